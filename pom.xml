@@ -83,6 +83,7 @@
     <maven-resolver.version>2.0.14</maven-resolver.version>
     <morfologik.version>2.1.9</morfologik.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
     <pekko.version>1.7.0</pekko.version>
     <pf4j.version>3.13.0</pf4j.version>
     <picocli.version>4.7.7</picocli.version>
@@ -214,6 +215,7 @@
       <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${config.version}</version></dependency>
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>${cron-utils.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${oauth2-oidc-sdk.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

@@ -1,6 +1,7 @@
 package io.mycelium.cli;
 
 import io.mycelium.cli.audit.AuditCommand;
+import io.mycelium.cli.audit.AuditWitnessCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.config.ApplyCommand;
@@ -334,6 +335,9 @@ public final class RootCommand implements Callable<Integer> {
       }
       if (type.equals(ReleaseCommand.class)) {
         return type.cast(new ReleaseCommand(keys));
+      }
+      if (type.equals(AuditWitnessCommand.class)) {
+        return type.cast(new AuditWitnessCommand(keys));
       }
       if (type.equals(ReleaseWitnessCommand.class)) {
         return type.cast(new ReleaseWitnessCommand(keys));

@@ -11,6 +11,11 @@ public interface SharedRecords {
   /** The records of one kind, by name. */
   Map<String, String> all(String kind);
 
+  /** Adds many records that are missing, to a store that no fleet uses yet. */
+  default void addAll(String kind, Map<String, String> records) {
+    records.forEach((name, text) -> swap(kind, name, "", text));
+  }
+
   /** One record. */
   String get(String kind, String name);
 

@@ -82,7 +82,7 @@ final class LoadDecisions {
     draft.add(new SlotActivated(generation, durationMs, memoryBytes));
     Version version = slot.get().version();
     if (draft.state().bundle(version).map(Bundle::yanked).orElse(false)) {
-      drain(draft, generation, "yanked");
+      drain(draft, generation, "its release is withdrawn");
       unloadDrained(draft);
     }
     return draft.state().slot(generation).filter(is -> is.phase() == Slot.Phase.ACTIVE);
@@ -209,7 +209,7 @@ final class LoadDecisions {
               draft.state().slots().stream()
                   .filter(slot -> slot.version().equals(version))
                   .filter(slot -> slot.phase() == Slot.Phase.ACTIVE)
-                  .forEach(slot -> drain(draft, slot.generation(), "yanked"));
+                  .forEach(slot -> drain(draft, slot.generation(), "its release is withdrawn"));
               unloadDrained(draft);
             });
   }

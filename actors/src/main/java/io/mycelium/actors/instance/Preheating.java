@@ -24,7 +24,8 @@ final class Preheating {
           true);
     }
     if (release.get().yanked()) {
-      return new PreheatReply.Refused("%s %s is yanked".formatted(component, version), false);
+      return new PreheatReply.Refused(
+          "%s %s is %s".formatted(component, version, release.get().withdrawal()), false);
     }
     Optional<Bundle> bundle = draft.state().bundle(version);
     if (bundle.isPresent() && bundle.get().phase() == Bundle.Phase.QUARANTINED) {

@@ -39,8 +39,8 @@ public interface Releases {
     }
     return found.get().yanked()
         ? new Choice.None(
-            "%s %s is yanked and nothing else is in %s"
-                .formatted(component, found.get().version(), range),
+            "%s %s is %s and nothing else is in %s"
+                .formatted(component, found.get().version(), found.get().withdrawal(), range),
             false)
         : new Choice.Take(found.get(), "the newest", false);
   }
@@ -105,6 +105,10 @@ public interface Releases {
       boolean yanked,
       boolean revoked,
       String foreign) {
+    String withdrawal() {
+      return revoked ? "revoked" : "yanked";
+    }
+
     /** A release that this node can run. */
     public Release(
         ComponentId component,

@@ -53,7 +53,9 @@ final class ReleaseDecisions {
     }
     return published.get().usable()
         ? Optional.empty()
-        : Optional.of("release %s of component %s is yanked".formatted(version, component));
+        : Optional.of(
+            "release %s of component %s is %s"
+                .formatted(version, component, published.get().withdrawal()));
   }
 
   /** Why a policy cannot be set; empty if it can. */

@@ -23,7 +23,11 @@ public final class PredecessorDecisions {
     return switch (task.phase()) {
       case SUBMITTED, PLACED, PREPARING, RUNNING, CANCELLING -> Optional.empty();
       case CANCELLED ->
-          failed(FAILED, "predecessor %s was cancelled: %s".formatted(predecessor, task.detail()));
+          // The message of an erasable task must stay out of other tasks' events.
+          failed(
+              FAILED,
+              "predecessor %s was cancelled%s"
+                  .formatted(predecessor, task.content() == null ? ": " + task.detail() : ""));
       case FAILED -> {
         TaskFailure why = TaskFailure.ofReason(task.detail());
         // The first failure is passed on as it is, so that a long chain does not cut it off.
@@ -31,7 +35,8 @@ public final class PredecessorDecisions {
             FAILED,
             why.code().equals(FAILED)
                 ? why.message()
-                : "predecessor %s failed: %s".formatted(predecessor, why.message()));
+                : "predecessor %s failed: %s"
+                    .formatted(predecessor, task.content() == null ? why.message() : why.code()));
       }
       case SUCCEEDED -> {
         try {

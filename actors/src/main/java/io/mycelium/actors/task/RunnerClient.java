@@ -5,11 +5,13 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.TaskId;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a task says to the runner of its attempt, once the lease on it is granted. */
 final class RunnerClient {
   private final TaskId task;
+  private final UnaryOperator<byte[]> input;
   private final ActorRef<RunnerReport> reports;
 
   /** The attempt that this entity has started and has had no report of; 0 for none. */
@@ -19,8 +21,10 @@ final class RunnerClient {
    * The talk of one task.
    *
    * @param reports hears what runners answer
+   * @param input decrypts the stored input
    */
-  RunnerClient(TaskId task, ActorRef<RunnerReport> reports) {
+  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, UnaryOperator<byte[]> input) {
+    this.input = input;
     this.task = task;
     this.reports = reports;
   }
@@ -43,7 +47,7 @@ final class RunnerClient {
             all.getFirst(),
             all.subList(1, all.size()),
             work.operation(),
-            work.input(),
+            input.apply(work.input()),
             reports,
             CutOffDecisions.continuation(running.order().body()).toMillis(),
             work.files(),

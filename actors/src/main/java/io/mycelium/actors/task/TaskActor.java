@@ -7,7 +7,6 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskReply.Refused;
@@ -61,6 +60,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final AwaitingEnd awaiting = new AwaitingEnd();
   private final TaskPast past = new TaskPast();
   private final EarlierAttempts earlier;
+  private final TaskContent content;
   private Cause origin;
   private AttemptProgress memory;
 
@@ -81,7 +81,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
             task, ports, context.messageAdapter(LeaseReply.class, TaskCommand.FromInstance::new));
     ActorRef<RunnerReport> reports =
         context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new);
-    this.runner = new RunnerClient(task, reports);
+    this.content = new TaskContent(task, ports.keys(), context);
+    this.runner = new RunnerClient(task, reports, content::input);
     this.earlier = new EarlierAttempts(lease -> leases.stop(lease, reports), ports.nanos());
     this.alarms = new TaskAlarms(context, timers, ports);
     ActorRef<TaskCommand> self = context.getSelf();
@@ -114,6 +115,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   protected void applied(Envelope event, TaskState after) {
     past.applied(event, after);
     earlier.applied(event, after);
+    content.applied(event);
   }
 
   @Override
@@ -128,9 +130,14 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   @Override
   protected Decision<TaskEvent, TaskState> decide(TaskState state, TaskCommand command) {
+    if (content.holdsBack(state, isArchived(), command)) {
+      return Decision.stash();
+    }
     return switch (command) {
-      case TaskCommand.Submit(var body, var cause, var replyTo) ->
-          admit(state, TaskDecisions.submit(state, task, body, cause, queue.view()), replyTo);
+      case TaskCommand.Submit order ->
+          admit(state, content.submit(state, order, queue.view()), order.replyTo());
+      case TaskCommand.KeyRead answer -> carry(state, content.read(state, answer)).thenUnstashAll();
+      case TaskCommand.Erase(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.Cancel cancel -> cancel(state, cancel);
       case TaskCommand.Withdraw order ->
           carry(state, isArchived() ? List.of() : Withdrawal.events(task, state, order))
@@ -139,7 +146,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           Decision.reply(replyTo::tell, ArchivedTask.notRetried(task));
       case TaskCommand.Retry(var cause, var replyTo) ->
           state instanceof TaskState.Known known
-              ? admit(state, TaskDecisions.retry(known, cause, queue.view()), replyTo)
+              ? admit(state, content.retry(known, cause, queue.view()), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
       case TaskCommand.NodeEnded ended ->
           carry(state, TaskDecisions.nodeEnded(state, ended, queue.view()));
@@ -150,21 +157,21 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           carry(state, Steering.steer(state, steer, queue.view()))
               .thenReply(steer.replyTo()::tell, this::described);
       case TaskCommand.KeepLog(long attempt, var log, var replyTo) ->
-          (isArchived() || !TaskDecisions.lacksLog(state, attempt)
+          (isArchived() || content.isErased() || !TaskDecisions.lacksLog(state, attempt)
                   ? Decision.<TaskEvent, TaskState>none()
                   : Decision.<TaskEvent, TaskState>persist(new TaskEvent.LogKept(attempt, log)))
               .thenReply(replyTo::tell, this::described);
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->
-          leases.isOurs(lost.lease()) ? leaseLost(state, lost) : Decision.none();
+          leases.isOurs(lost.lease()) ? replies().leaseLost(state, lost) : Decision.none();
       case TaskCommand.LeaseOutdated(Lease lease) -> {
         leases.releaseIfOver(state, lease, origin);
         yield Rebinding.isHeld(state, lease)
             ? carry(state, Rebinding.selected(state, queue.view()))
             : Decision.none();
       }
-      case TaskCommand.FromInstance(LeaseReply reply) -> fromInstance(state, reply);
+      case TaskCommand.FromInstance(LeaseReply reply) -> replies().fromInstance(state, reply);
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
       case TaskCommand.FromWorker(var node, RunnerReport report) ->
           earlier.ranOn(state, report.attempt(), node)
@@ -196,6 +203,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   protected void recovered(TaskState state) {
     queue.track(state);
     steps.reset(state);
+    content.recovered();
     ports.observer().recovered(task, state);
     drive(state);
   }
@@ -233,7 +241,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   private TaskReply described(TaskState state) {
     return state instanceof TaskState.Known known
-        ? TaskDescriptions.describe(known, memory, past, queue, ports.clock().instant())
+        ? content.decrypted(
+            TaskDescriptions.describe(known, memory, past, queue, ports.clock().instant()))
         : new TaskReply.Unknown(task);
   }
 
@@ -245,128 +254,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
             .thenReply(command.replyTo()::tell, after -> TaskDescriptions.notOpen(task, after));
   }
 
-  private Decision<TaskEvent, TaskState> fromInstance(TaskState state, LeaseReply reply) {
-    LeaseHolder holder = reply.asked().holder();
-    long attempt = holder.attempt();
-    if (!holder.task().equals(task)) {
-      context.getLog().warn("{}: ignored {}, which is not addressed to this task", task, reply);
-      return Decision.none();
-    }
-    leases.heard(reply);
-    if (!(state instanceof TaskState.Attempting current) || current.attempt() != attempt) {
-      if (reply instanceof LeaseReply.Granted(Lease lease, var runner)) {
-        leases.release(lease, origin);
-      }
-      return Decision.none();
-    }
-    return switch (reply) {
-      case LeaseReply.Granted granted -> granted(current, ports.runners().apply(granted));
-      case LeaseReply.Preparing(var asked, String phase, double fraction) -> {
-        if (current instanceof TaskState.Placed) {
-          memory.preparing(fraction, "%s: %s".formatted(asked.component(), phase));
-        }
-        yield Decision.none();
-      }
-      case LeaseReply.Refused refused -> refused(current, refused);
-    };
-  }
-
-  private Decision<TaskEvent, TaskState> refused(
-      TaskState.Attempting current, LeaseReply.Refused refusal) {
-    var component = refusal.asked().component();
-    if (current instanceof TaskState.Running && !current.names(component)) {
-      memory.lost().refused(component, refusal.reason());
-      return Decision.none();
-    }
-    String text = "%s refused: %s".formatted(component, refusal.reason());
-    memory.detail(text);
-    if (current instanceof TaskState.Running running) {
-      // The reply to a renewal tells whether the leases, or their node, have ended.
-      leases.renew(running, running.leases());
-      return Decision.none();
-    }
-    return switch (refusal.kind()) {
-      case LOAD_FAILED -> {
-        String reason = "%s can't be loaded: %s".formatted(component, refusal.reason());
-        yield carry(current, TaskDecisions.loadFailed(current, reason, queue.view()));
-      }
-      case NODE_ENDED -> nodeEnded(current, text);
-      case DRAINED -> carry(current, TaskDecisions.refusedByDrain(current, text));
-      case OTHER ->
-          refusal.retryable()
-              ? Decision.none()
-              : carry(current, TaskDecisions.lost(current, current.attempt(), text));
-    };
-  }
-
-  private Decision<TaskEvent, TaskState> nodeEnded(TaskState.Attempting current, String reason) {
-    earlier.stopped(current.attempt());
-    leases.askWhyEnded(current, reason, context.getSelf());
-    return Decision.none();
-  }
-
-  private Decision<TaskEvent, TaskState> granted(
-      TaskState.Attempting current, LeaseReply.Granted granted) {
-    Lease lease = granted.lease();
-    boolean isNeeded = current.needs().stream().anyMatch(need -> need.isMetBy(lease));
-    if (!isNeeded || !lease.node().equals(current.node())) {
-      context.getLog().warn("{}: {} is not for attempt {}", task, lease, current.attempt());
-      return Decision.none();
-    }
-    if (current instanceof TaskState.Running running) {
-      return grantedAgain(running, granted);
-    }
-    memory.granted(granted);
-    List<NetworkTask.Need> needs = current.needs();
-    List<Lease> all = memory.leases(needs);
-    if (all.size() < needs.size()) {
-      return askForMore(current);
-    }
-    return earlier.holdsBack(memory)
-        ? Decision.none()
-        : carry(current, TaskDecisions.granted(current, current.attempt(), all));
-  }
-
-  private Decision<TaskEvent, TaskState> grantedAgain(
-      TaskState.Running running, LeaseReply.Granted granted) {
-    boolean isHeld = running.leases().contains(granted.lease());
-    if (!isHeld && running.names(granted.lease().component())) {
-      leases.release(granted.lease(), origin);
-      String why = "lease on %s was replaced".formatted(granted.lease().component());
-      return carry(
-          running, TaskDecisions.lostAndPlaced(running, running.attempt(), why, queue.view()));
-    }
-    boolean known = memory.runner(running.order().body()) != null;
-    memory.granted(granted);
-    if (!known) {
-      runner.watch(running, memory);
-    }
-    return isHeld
-        ? askForMore(running)
-        : carry(running, Rebinding.leased(running, granted.lease()));
-  }
-
-  /** Requests the leases that the attempt still lacks. */
-  private Decision<TaskEvent, TaskState> askForMore(TaskState.Attempting current) {
-    return Decision.<TaskEvent, TaskState>none()
-        .thenRun(still -> leases.acquire(current, memory, origin));
-  }
-
-  private Decision<TaskEvent, TaskState> leaseLost(TaskState state, TaskCommand.LeaseLost lost) {
-    Lease lease = lost.lease();
-    if (!Rebinding.isHeld(state, lease)) {
-      String text = "lease lost: " + lost.reason();
-      return lost.withNode()
-              && state instanceof TaskState.Attempting current
-              && current.attempt() == lease.attempt()
-              && TaskDecisions.isNamed(state, lease)
-          ? nodeEnded(current, text)
-          : carry(state, TaskDecisions.leaseLost(state, lease, text, queue.view()));
-    }
-    if (memory.lost(lease, lost.reason(), ports.nanos().getAsLong())) {
-      alarms.leaseLost();
-    }
-    return Decision.none();
+  private LeaseReplies replies() {
+    return new LeaseReplies(
+        task, ports, context, leases, runner, earlier, alarms, queue, memory, origin, this::carry);
   }
 
   private Decision<TaskEvent, TaskState> fromRunner(TaskState state, RunnerReport report) {
@@ -377,7 +267,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       leases.acquire(placed, memory, origin);
     }
     if (report.attempt() != memory.attempt()) {
-      return Decision.persistAll(earlier.stale(state, report));
+      return Decision.persistAll(content.encrypted(report, earlier.stale(state, report)));
     }
     runner.reported();
     switch (report) {
@@ -395,7 +285,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
       case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
     }
-    return carry(state, TaskDecisions.report(state, report, queue.view()));
+    return carry(
+        state, content.encrypted(report, TaskDecisions.report(state, report, queue.view())));
   }
 
   private Decision<TaskEvent, TaskState> tick(TaskState state) {
@@ -422,7 +313,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     runner.watch(running, memory);
     List<TaskEvent> selected =
         memory.lost().isEmpty() ? List.of() : Rebinding.selected(running, view);
-    return selected.isEmpty() ? askForMore(running) : carry(running, selected);
+    return selected.isEmpty() ? replies().askForMore(running) : carry(running, selected);
   }
 
   private Decision.Proceed<TaskEvent, TaskState> carry(TaskState before, List<TaskEvent> events) {

@@ -23,7 +23,9 @@ final class TaskCauses {
       case TaskCommand.KeepLog _ -> origin.withCommand("keep-log");
       case TaskCommand.TryPlace _ -> origin.withCommand("place");
       case TaskCommand.Tick _ -> origin.withCommand("tick");
+      case TaskCommand.KeyRead _ -> origin.withCommand("read-key");
       case TaskCommand.Describe _,
+          TaskCommand.Erase _,
           TaskCommand.AwaitEnd _,
           TaskCommand.Wake _,
           TaskCommand.Stop _,

@@ -10,13 +10,22 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of {@link TaskActor}. */
 public sealed interface TaskCommand extends WireMessage {
 
   /** Submits the task; repeating it with the same body changes nothing. */
-  record Submit(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo)
-      implements TaskCommand {}
+  record Submit(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo, boolean erasable)
+      implements TaskCommand {
+    /** The submission of a task whose content is stored in plain. */
+    public Submit(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo) {
+      this(body, cause, replyTo, false);
+    }
+  }
+
+  /** Destroys the key of an erasable task that has ended; repeatable, returns a description. */
+  record Erase(ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
   /** Cancels the task. */
   record Cancel(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
@@ -99,6 +108,9 @@ public sealed interface TaskCommand extends WireMessage {
 
   /** The node of an attempt has ended; its {@code NodeActor} has said whether on purpose. */
   record NodeEnded(long attempt, String reason, boolean orderly) implements Private {}
+
+  /** The store of keys has answered, or has failed to; the key is null if there is none. */
+  record KeyRead(boolean answered, byte @Nullable [] key) implements Private {}
 
   /** Tries placement again, after a timer or a change of the view. */
   record TryPlace() implements Private {}

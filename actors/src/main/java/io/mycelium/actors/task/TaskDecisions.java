@@ -60,7 +60,16 @@ final class TaskDecisions {
 
   static Submission submit(
       TaskState state, TaskId task, NetworkTask body, Cause cause, FleetView view) {
-    Digest digest = BodyDigest.of(body);
+    return submit(
+        state,
+        new TaskEvent.Submitted(task, body, BodyDigest.of(body), cause.withTask(task)),
+        view);
+  }
+
+  static Submission submit(TaskState state, TaskEvent.Submitted submitted, FleetView view) {
+    TaskId task = submitted.task();
+    NetworkTask body = submitted.body();
+    Digest digest = submitted.bodyDigest();
     if (state instanceof TaskState.Known known) {
       return known.order().bodyDigest().equals(digest)
           ? new Submission.Same()
@@ -73,7 +82,7 @@ final class TaskDecisions {
     if (refusal.isPresent()) {
       return new Submission.Refused(TaskReply.Reason.CONTINUE_UNAVAILABLE, refusal.get());
     }
-    TaskEvent submitted = new TaskEvent.Submitted(task, body, digest, cause.withTask(task));
+
     return switch (Placement.of(task, body, view, Set.of())) {
       // The task first asks which nodes have its inputs.
       case Placement.Here _ when Placement.weighsInputs(body.work()) ->

@@ -23,13 +23,26 @@ public sealed interface TaskEvent {
    *
    * @param bodyDigest the digest of the canonical body; tells a repetition from another task
    * @param cause the cause of the events that follow
+   * @param encryption the header of {@link TaskCipher} if the task is erasable; null otherwise
    */
   @EventType(name = "task.submitted", version = 3, baseVersion = 2, openness = Openness.OPENED)
-  record Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause)
+  record Submitted(
+      TaskId task,
+      NetworkTask body,
+      Digest bodyDigest,
+      Cause cause,
+      @Added byte @Nullable [] encryption)
       implements TaskEvent, Extensible {
+    /** The same in plain. */
+    public Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {
+      this(task, body, bodyDigest, cause, null);
+    }
+
     @Override
     public boolean usesAddedFields() {
-      return !body.work().files().isEmpty() || body.work().scheduling() != null;
+      return !body.work().files().isEmpty()
+          || body.work().scheduling() != null
+          || encryption != null;
     }
   }
 

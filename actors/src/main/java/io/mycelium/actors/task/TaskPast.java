@@ -17,10 +17,17 @@ final class TaskPast {
     }
     ready = after instanceof TaskState.Waiting waiting && waiting.order().awaited().isEmpty();
     if (event.sequenceNr() == 1) {
-      past = new TaskReply.Past(event.time().wallMs(), null);
+      past = new TaskReply.Past(event.time().wallMs(), null, event.cause().principal(), null);
     } else if (past != null && after instanceof TaskState.Open) {
       NodeId node = after instanceof TaskState.Attempting current ? current.node() : null;
-      past = new TaskReply.Past(past.submittedMs(), node);
+      past =
+          new TaskReply.Past(
+              past.submittedMs(),
+              node,
+              past.principal(),
+              after instanceof TaskState.Running running
+                  ? running.leases().getFirst().version()
+                  : past.version());
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
  * @param recovering hears the persistence id of a task that is about to recover
  * @param observer follows the task's states
  * @param runners gives a grant on a worker the runner through which this member reaches it
+ * @param keys the keys of erasable tasks
  */
 public record TaskPorts(
     Entities entities,
@@ -29,30 +30,9 @@ public record TaskPorts(
     TaskSettings settings,
     Consumer<String> recovering,
     TaskObserver observer,
-    UnaryOperator<LeaseReply.Granted> runners) {
-  /** Ports in a fleet without workers. */
-  public TaskPorts(
-      Entities entities,
-      FleetViews fleet,
-      TaskQueue queue,
-      InstantSource clock,
-      LongSupplier nanos,
-      TaskSettings settings,
-      Consumer<String> recovering,
-      TaskObserver observer) {
-    this(
-        entities,
-        fleet,
-        queue,
-        clock,
-        nanos,
-        settings,
-        recovering,
-        observer,
-        UnaryOperator.identity());
-  }
-
-  /** Ports of a task that nobody observes. */
+    UnaryOperator<LeaseReply.Granted> runners,
+    TaskKeys keys) {
+  /** Ports without workers and keys, of a task that nobody observes. */
   public TaskPorts(
       Entities entities,
       FleetViews fleet,
@@ -61,6 +41,16 @@ public record TaskPorts(
       LongSupplier nanos,
       TaskSettings settings,
       Consumer<String> recovering) {
-    this(entities, fleet, queue, clock, nanos, settings, recovering, TaskObserver.NONE);
+    this(
+        entities,
+        fleet,
+        queue,
+        clock,
+        nanos,
+        settings,
+        recovering,
+        TaskObserver.NONE,
+        UnaryOperator.identity(),
+        TaskKeys.NONE);
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
@@ -57,7 +58,8 @@ public sealed interface TaskReply extends WireMessage {
       List<TaskEvent.LogKept> logs,
       @Nullable Version version,
       @Nullable Past past,
-      @Nullable Health health)
+      @Nullable Health health,
+      @Added @Nullable Content content)
       implements TaskReply {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
@@ -103,6 +105,7 @@ public sealed interface TaskReply extends WireMessage {
           logs,
           version,
           past,
+          null,
           null);
     }
 
@@ -168,7 +171,31 @@ public sealed interface TaskReply extends WireMessage {
           state.order().logs(),
           ended == null ? null : ended.version(),
           past,
-          health);
+          health,
+          content);
+    }
+
+    /** The same with other content. */
+    Description with(Work work, String reason, byte @Nullable [] outcome, Content kind) {
+      return new Description(
+          task,
+          body.with(work),
+          phase,
+          attempt,
+          node,
+          reason,
+          fraction,
+          nodes,
+          kind == Content.ERASABLE ? log : List.of(),
+          linesBefore,
+          outcome,
+          status,
+          outputs,
+          logs,
+          version,
+          past,
+          health,
+          kind);
     }
   }
 
@@ -178,7 +205,21 @@ public sealed interface TaskReply extends WireMessage {
    * @param submittedMs the time of its submission
    * @param lastNode the node of its current or final attempt; null if it waits, or ended waiting
    */
-  record Past(long submittedMs, @Nullable NodeId lastNode) {}
+  record Past(
+      long submittedMs,
+      @Nullable NodeId lastNode,
+      @Added @Nullable String principal,
+      @Added @Nullable Version version) {}
+
+  /** What became of the content of a task that was submitted while erasure was on. */
+  enum Content {
+    /** It is decrypted. */
+    ERASABLE,
+    /** Its key is destroyed. */
+    ERASED,
+    /** The reader has no key. */
+    ENCRYPTED
+  }
 
   /** The lifecycle phase of a task. */
   enum Phase {

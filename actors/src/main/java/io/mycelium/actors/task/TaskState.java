@@ -159,7 +159,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
   record Absent() implements TaskState {
     @Override
     public TaskState after(TaskEvent event) {
-      return event instanceof TaskEvent.Submitted(var task, var body, var bodyDigest, var cause)
+      return event instanceof TaskEvent.Submitted(var task, var body, var bodyDigest, var cause, _)
           ? new Waiting(new Order(task, body, bodyDigest, cause), 0, Losses.NONE)
           : refuse(event);
     }

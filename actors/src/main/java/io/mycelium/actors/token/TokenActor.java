@@ -25,8 +25,11 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
   /** The cause of changes that were made in a machine's directory. */
   public static final Cause FROM_DIRECTORY = Cause.of("core:tokens", "merge");
 
+  private final InstantSource clock;
+
   private TokenActor(InstantSource clock) {
     super(PersistenceId.of(KEY.name(), ID), EVENTS, clock);
+    this.clock = clock;
   }
 
   /** Creates the entity. */
@@ -45,6 +48,13 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
   }
 
   @Override
+  protected Cause causeOf(TokenCommand command, TokenEvent event) {
+    return event instanceof TokenEvent.Expired
+        ? FROM_DIRECTORY.withCommand("expire")
+        : causeOf(command);
+  }
+
+  @Override
   protected Cause causeOf(TokenCommand command) {
     return command instanceof TokenCommand.Merge merge ? merge.cause() : FROM_DIRECTORY;
   }
@@ -53,7 +63,8 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
   protected Decision<TokenEvent, TokenState> decide(TokenState state, TokenCommand command) {
     return switch (command) {
       case TokenCommand.Merge(var tokens, var revoked, long revision, _, var replyTo) ->
-          Decision.<TokenEvent, TokenState>persistAll(TokenDecisions.merge(state, tokens, revoked))
+          Decision.<TokenEvent, TokenState>persistAll(
+                  TokenDecisions.merge(state, tokens, revoked, clock.instant()))
               .thenReply(replyTo::tell, after -> reply(after, revision));
       case TokenCommand.Stop() -> Decision.stop();
     };

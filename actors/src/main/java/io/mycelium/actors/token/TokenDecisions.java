@@ -1,35 +1,70 @@
 package io.mycelium.actors.token;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Merges a machine's tokens into the fleet's. */
 final class TokenDecisions {
   private TokenDecisions() {}
 
-  /** Revocations come first, since they free names. A token whose name is taken is left out. */
-  static List<TokenEvent> merge(TokenState before, List<TokenHash> tokens, List<String> revoked) {
+  /** Ended tokens come first, since they free names. A token whose name is taken is left out. */
+  static List<TokenEvent> merge(
+      TokenState before, List<TokenHash> tokens, List<String> revoked, Instant now) {
     List<TokenEvent> events = new ArrayList<>();
     TokenState state = before;
-    for (String hash : revoked) {
-      if (!state.revoked().contains(hash)) {
-        events.add(new TokenEvent.Revoked(nameOf(state, hash), hash));
-        state = state.after(events.getLast());
+    for (TokenHash token : before.valid()) {
+      if (token.hasExpired(now)) {
+        state = add(events, state, new TokenEvent.Expired(token.name(), token.sha256()));
       }
     }
+    for (String hash : revoked) {
+      if (!state.revoked().contains(hash)) {
+        state = add(events, state, new TokenEvent.Revoked(nameOf(state, hash), hash));
+      }
+    }
+    Set<String> known =
+        before.valid().stream()
+            .map(TokenHash::sha256)
+            .collect(Collectors.toCollection(HashSet::new));
     for (TokenHash token : tokens) {
-      if (isNew(state, token) && state.valid().size() < TokenState.MAX_TOKENS) {
-        events.add(new TokenEvent.Created(token.name(), token.role(), token.sha256()));
-        state = state.after(events.getLast());
+      if (known.add(token.sha256()) && !token.hasExpired(now) && hasRoom(state, token)) {
+        List<TokenHash> own =
+            state.valid().stream().filter(is -> is.name().equals(token.name())).toList();
+        if (own.size() >= TokenState.MAX_LOGINS_OF_PERSON) {
+          state = add(events, state, new TokenEvent.Revoked(token.name(), own.getFirst().sha256()));
+        }
+        state =
+            add(
+                events,
+                state,
+                new TokenEvent.Created(
+                    token.name(),
+                    token.role(),
+                    token.sha256(),
+                    token.components(),
+                    token.expires()));
       }
     }
     return events;
   }
 
-  private static boolean isNew(TokenState state, TokenHash token) {
+  private static TokenState add(List<TokenEvent> events, TokenState state, TokenEvent event) {
+    events.add(event);
+    return state.after(event);
+  }
+
+  private static boolean hasRoom(TokenState state, TokenHash token) {
+    List<TokenHash> alike =
+        state.valid().stream().filter(is -> is.ofPerson() == token.ofPerson()).toList();
     return !state.revoked().contains(token.sha256())
-        && state.valid().stream()
-            .noneMatch(is -> is.name().equals(token.name()) || is.sha256().equals(token.sha256()));
+        && (token.ofPerson()
+            ? alike.size() < TokenState.MAX_LOGINS
+            : alike.size() < TokenState.MAX_TOKENS
+                && alike.stream().noneMatch(is -> is.name().equals(token.name())));
   }
 
   private static String nameOf(TokenState state, String hash) {

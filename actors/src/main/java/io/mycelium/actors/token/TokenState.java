@@ -10,12 +10,19 @@ import java.util.Set;
  *
  * @param valid the valid tokens, in the order of their creation
  * @param revoked the hashes of all revoked tokens
+ * @param expired the number of tokens that have expired
  */
-public record TokenState(List<TokenHash> valid, Set<String> revoked) {
-  /** The most valid tokens. */
+public record TokenState(List<TokenHash> valid, Set<String> revoked, long expired) {
+  /** The most valid tokens, without the logins of people. */
   public static final int MAX_TOKENS = 64;
 
-  static final TokenState EMPTY = new TokenState(List.of(), Set.of());
+  /** The most valid logins. */
+  public static final int MAX_LOGINS = 1_000;
+
+  /** The most valid logins of one person; a new one replaces the oldest. */
+  static final int MAX_LOGINS_OF_PERSON = 16;
+
+  static final TokenState EMPTY = new TokenState(List.of(), Set.of(), 0);
 
   /** Copies the collections. */
   public TokenState {
@@ -27,18 +34,20 @@ public record TokenState(List<TokenHash> valid, Set<String> revoked) {
     List<TokenHash> tokens = new ArrayList<>(valid);
     Set<String> hashes = new HashSet<>(revoked);
     switch (event) {
-      case TokenEvent.Created(String name, String role, String sha256) ->
-          tokens.add(new TokenHash(name, role, sha256));
+      case TokenEvent.Created(var name, var role, var sha256, var components, var expires) ->
+          tokens.add(new TokenHash(name, role, sha256, components, expires));
+      case TokenEvent.Expired(_, String sha256) ->
+          tokens.removeIf(token -> token.sha256().equals(sha256));
       case TokenEvent.Revoked(_, String sha256) -> {
         tokens.removeIf(token -> token.sha256().equals(sha256));
         hashes.add(sha256);
       }
     }
-    return new TokenState(tokens, hashes);
+    return new TokenState(tokens, hashes, expired + (event instanceof TokenEvent.Expired ? 1 : 0));
   }
 
   /** A number that grows with every event. */
   long revision() {
-    return valid.size() + 2L * revoked.size();
+    return valid.size() + 2 * (revoked.size() + expired);
   }
 }

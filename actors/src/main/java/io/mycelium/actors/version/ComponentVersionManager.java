@@ -57,7 +57,11 @@ public final class ComponentVersionManager {
     if (choice instanceof VersionChoice.Take(Version to, String because, boolean only)
         && !to.equals(is.version())) {
       String yanked =
-          usable(is.component(), is.version()) ? "" : "%s is yanked; ".formatted(is.version());
+          versionRegistry
+              .exactly(is.component(), is.version())
+              .filter(old -> !old.usable())
+              .map(old -> "%s is %s; ".formatted(old.version(), old.withdrawal()))
+              .orElse("");
       return Optional.of(found(is, to, UpdateType.AUTOMATIC, yanked + because));
     }
     return versionRegistry
@@ -112,10 +116,6 @@ public final class ComponentVersionManager {
                         .formatted(rules.policy(), opens)))
         .orElseGet(
             () -> found(is, candidate.get(), UpdateType.AUTOMATIC, "policy " + rules.policy()));
-  }
-
-  private boolean usable(ComponentId component, Version version) {
-    return versionRegistry.exactly(component, version).filter(PublishedVersion::usable).isPresent();
   }
 
   private static ComponentUpdate found(InUse is, Version to, UpdateType type, String reason) {

@@ -29,7 +29,26 @@ public record PublishedVersion(
     VersionRange api,
     List<Dependency> dependencies,
     List<Service> provides,
-    List<Service> requires) {
+    List<Service> requires,
+    boolean revoked) {
+  /** A version that is not revoked. */
+  public PublishedVersion(
+      ComponentId component,
+      Version version,
+      long logIndex,
+      boolean usable,
+      VersionRange api,
+      List<Dependency> dependencies,
+      List<Service> provides,
+      List<Service> requires) {
+    this(component, version, logIndex, usable, api, dependencies, provides, requires, false);
+  }
+
+  /** The word for a version that is not usable. */
+  public String withdrawal() {
+    return revoked ? "revoked" : "yanked";
+  }
+
   /** Copies the lists. */
   public PublishedVersion {
     dependencies = List.copyOf(dependencies);
@@ -48,7 +67,8 @@ public record PublishedVersion(
         manifest.api(),
         manifest.dependencies(),
         manifest.provides(),
-        manifest.requires());
+        manifest.requires(),
+        release.isRevoked());
   }
 
   /** Whether it offers a version of the contract that is in the range. */

@@ -309,7 +309,7 @@ public record Rollout(
       return Optional.of(new Move(back(), "aborted"));
     }
     if (!usable) {
-      return Optional.of(new Move(back(), to + " was yanked"));
+      return Optional.of(new Move(back(), to + " was withdrawn"));
     }
     if (rules.fleetPin() != null) {
       return Optional.of(new Move(back(), "the component was pinned to " + rules.fleetPin()));

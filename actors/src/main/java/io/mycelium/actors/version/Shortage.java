@@ -62,7 +62,7 @@ record Shortage(ComponentVersionRegistry registry, VersionBound.OfComponents bou
 
   private Optional<String> whyNot(PublishedVersion is) {
     if (!is.usable()) {
-      return Optional.of(is.version() + " is yanked");
+      return Optional.of(is.version() + " is " + is.withdrawal());
     }
     return is.api().contains(api)
         ? Optional.empty()
@@ -84,7 +84,7 @@ record Shortage(ComponentVersionRegistry registry, VersionBound.OfComponents bou
             .limit(MAX_NAMED)
             .map(PublishedVersion::toString)
             .collect(Collectors.joining(", "))
-        + " can be used: yanked, not allowed, in conflict, or for another component API"
+        + " can be used: yanked, revoked, not allowed, in conflict, or for another component API"
         + barred(offering);
   }
 

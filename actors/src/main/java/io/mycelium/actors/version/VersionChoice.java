@@ -113,11 +113,14 @@ public sealed interface VersionChoice {
   }
 
   private static VersionChoice pinned(Ask ask, Version pin, ComponentVersionRegistry registry) {
-    boolean usable =
-        registry.exactly(ask.component(), pin).filter(PublishedVersion::usable).isPresent();
-    if (!usable) {
+    Optional<PublishedVersion> published = registry.exactly(ask.component(), pin);
+    if (published.filter(PublishedVersion::usable).isEmpty()) {
       return new None(
-          "%s is pinned to %s, which is yanked: unpin it".formatted(ask.component(), pin));
+          "%s is pinned to %s, which is %s: unpin it"
+              .formatted(
+                  ask.component(),
+                  pin,
+                  published.map(PublishedVersion::withdrawal).orElse("not published")));
     }
     return ask.range().contains(pin)
         ? new Take(pin, "pinned", true)

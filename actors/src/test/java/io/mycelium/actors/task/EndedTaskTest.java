@@ -105,9 +105,15 @@ class EndedTaskTest {
     NodeId node = ((TaskState.Attempting) task.getState().state()).node();
     task.runCommand(new TaskCommand.FromRunner(succeeded()));
 
-    assertThat(past()).isEqualTo(new TaskReply.Past(1_000, node));
+    assertThat(past())
+        .returns(1_000L, TaskReply.Past::submittedMs)
+        .returns(node, TaskReply.Past::lastNode)
+        .returns(Tasks.CAUSE.principal(), TaskReply.Past::principal);
     task.restart();
-    assertThat(past()).isEqualTo(new TaskReply.Past(1_000, node));
+    assertThat(past())
+        .returns(1_000L, TaskReply.Past::submittedMs)
+        .returns(node, TaskReply.Past::lastNode)
+        .returns(Tasks.CAUSE.principal(), TaskReply.Past::principal);
   }
 
   @Test
@@ -117,7 +123,9 @@ class EndedTaskTest {
 
     task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(Tasks.CAUSE, to));
 
-    assertThat(past()).isEqualTo(new TaskReply.Past(1_000, null));
+    assertThat(past())
+        .returns(1_000L, TaskReply.Past::submittedMs)
+        .returns(null, TaskReply.Past::lastNode);
   }
 
   @Test

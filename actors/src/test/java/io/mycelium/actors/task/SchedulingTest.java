@@ -131,7 +131,7 @@ class SchedulingTest {
   }
 
   private void end(String id, Phase phase, String reason) {
-    question(id).complete(ended(id, phase, reason, new TaskReply.Past(0, null)));
+    question(id).complete(ended(id, phase, reason, new TaskReply.Past(0, null, null, null)));
     after(0);
   }
 

@@ -47,6 +47,8 @@ class TaskMessagesTest {
             new TaskCommand.Cancel(CAUSE, replyTo),
             new TaskCommand.FromWorker(Tasks.node(1), new RunnerReport.NotRunning(Tasks.TASK, 1)),
             new TaskCommand.Describe(replyTo),
+            new TaskCommand.Erase(replyTo),
+            new TaskCommand.KeyRead(true, new byte[] {1}),
             new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),
             new TaskCommand.AwaitEnd(replyTo),
             new TaskCommand.Retry(CAUSE, replyTo),
@@ -91,7 +93,7 @@ class TaskMessagesTest {
                 List.of(Tasks.BOOK),
                 List.of(new TaskEvent.LogKept(1, Tasks.LOG)),
                 Version.parse("1.0.0"),
-                new TaskReply.Past(1_000, node(1)))));
+                new TaskReply.Past(1_000, node(1), "olga", null))));
   }
 
   @Test

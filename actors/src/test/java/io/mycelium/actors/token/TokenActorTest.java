@@ -69,6 +69,41 @@ class TokenActorTest {
   }
 
   @Test
+  void merge_ofLogins_keepsSeveralOfAPerson_andLeavesOutTheExpiredAndTheOldest() {
+    List<TokenHash> logins =
+        IntStream.rangeClosed(0, 17)
+            .mapToObj(
+                i ->
+                    new TokenHash(
+                        "oidc:ada",
+                        "VIEWER",
+                        "h" + i,
+                        List.of("acme.*"),
+                        Instant.ofEpochMilli(1_000 + i)))
+            .toList();
+    merge(logins);
+    entity.restart();
+
+    assertThat(merge(logins).tokens()).isEqualTo(logins.subList(2, 18));
+  }
+
+  @Test
+  void merge_afterATokensEnd_freesItsName_andChangesTheRevision() {
+    TokenState before =
+        TokenState.EMPTY.after(
+            new TokenEvent.Created("ci", "VIEWER", "old", List.of(), Instant.EPOCH));
+
+    List<TokenEvent> events =
+        TokenDecisions.merge(
+            before, List.of(before.valid().getFirst(), CI), List.of(), Instant.EPOCH);
+
+    assertThat(events)
+        .containsExactly(
+            new TokenEvent.Expired("ci", "old"), new TokenEvent.Created("ci", "OPERATOR", "b2"));
+    assertThat(before.after(events.getFirst()).revision()).isGreaterThan(before.revision());
+  }
+
+  @Test
   void merge_beyondTheLimit_leavesTheRestOut() {
     List<TokenHash> many =
         IntStream.range(0, 70).mapToObj(i -> new TokenHash("t" + i, "VIEWER", "h" + i)).toList();
@@ -92,7 +127,12 @@ class TokenActorTest {
         TokenEvent.class,
         TokenActor.EVENTS,
         List.of(
-            new TokenEvent.Created("ci", "OPERATOR", "b2"), new TokenEvent.Revoked("ci", "b2")));
+            new TokenEvent.Created("ci", "OPERATOR", "b2"),
+            new TokenEvent.Expired("ci", "b2"),
+            new TokenEvent.Revoked("ci", "b2")));
+    Golden.verify(
+        TokenActor.EVENTS,
+        new TokenEvent.Created("ci", "VIEWER", "b2", List.of("acme.*"), Instant.EPOCH));
     RoundTrips.verify(
         ACTORS.system(),
         TokenCommand.class,

@@ -138,7 +138,7 @@ class RolloutTest {
     assertThat(after(in(Stage.SOAK).aborted(), Duration.ZERO))
         .hasValue(new Move(Stage.ROLLING_BACK, "aborted"));
     assertThat(in(Stage.SOAK).next(RULES, false, "", START))
-        .hasValue(new Move(Stage.ROLLING_BACK, "1.1.0 was yanked"));
+        .hasValue(new Move(Stage.ROLLING_BACK, "1.1.0 was withdrawn"));
     assertThat(in(Stage.SOAK).next(RULES.withPin(null, FROM), true, "", START))
         .hasValue(new Move(Stage.ROLLING_BACK, "the component was pinned to 1.0.0"));
 
@@ -158,7 +158,7 @@ class RolloutTest {
         .hasValue(
             new Move(Stage.ROLLING_BACK, "2 failures, the error budget is 1: task t-1: broken"));
     assertThat(failed.next(RULES, false, "task t-1: broken", START))
-        .hasValue(new Move(Stage.ROLLING_BACK, "1.1.0 was yanked"));
+        .hasValue(new Move(Stage.ROLLING_BACK, "1.1.0 was withdrawn"));
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.audit.ChainVerifier;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ final class ChainCheck {
   private final SequencedMap<String, Audited<String>> tasks = new LinkedHashMap<>();
   private final Map<String, Audited<String>> others = new HashMap<>();
   private long lastIndex;
+  private long latestMs;
 
   /** Keeps the heads of {@code maxTasks} tasks, and reads an older one again when it is needed. */
   ChainCheck(JournalReader journal, int maxTasks) {
@@ -46,7 +48,9 @@ final class ChainCheck {
                 new EventName(0, row.persistenceId(), head.sequenceNr() + 1),
                 "it is missing or out of order; the next one is " + EventName.of(row)));
       }
-      heads.put(row.persistenceId(), ChainVerifier.follow(head, row));
+      head = ChainVerifier.follow(head, row);
+      heads.put(row.persistenceId(), head);
+      latestMs = Math.max(latestMs, head.time().wallMs());
     } catch (BrokenChainException | EventFormatException e) {
       return fault(row, String.valueOf(e.getMessage()));
     }
@@ -54,6 +58,11 @@ final class ChainCheck {
       tasks.pollFirstEntry();
     }
     return Optional.empty();
+  }
+
+  /** The latest time of the events so far. */
+  Instant latest() {
+    return Instant.ofEpochMilli(latestMs);
   }
 
   private Audited<String> headBefore(StoredRow row) {

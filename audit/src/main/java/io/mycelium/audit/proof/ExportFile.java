@@ -28,6 +28,7 @@ import java.util.Arrays;
 /** Reads the records of an export by their offsets. Not thread-safe. */
 final class ExportFile implements AutoCloseable {
   static final byte[] BEGIN = "mycelium-export 1\n".getBytes(US_ASCII);
+  static final byte[] BEGIN_WITH_ANNEX = "mycelium-export 2\n".getBytes(US_ASCII);
   static final byte[] END = "\nend of mycelium-export\n".getBytes(US_ASCII);
   static final byte HEADER = 'H';
   static final byte EVENT = 'E';
@@ -77,7 +78,10 @@ final class ExportFile implements AutoCloseable {
     this.firstRecord = BEGIN.length + FRAME_BYTES + (long) body.remaining();
     try {
       this.header = ExportHeader.decode(take(body, body.remaining()));
-    } catch (CertificateException | CborException | VerificationException e) {
+    } catch (CertificateException
+        | CborException
+        | VerificationException
+        | IllegalArgumentException e) {
       throw damaged(BEGIN.length, "the header is not readable: " + e.getMessage());
     }
   }
@@ -105,11 +109,15 @@ final class ExportFile implements AutoCloseable {
 
   private void requireWhole() {
     int length = (int) Math.min(size, BEGIN.length);
-    int differs = Arrays.mismatch(take(read(0, length), length), Arrays.copyOf(BEGIN, length));
+    byte[] start = take(read(0, length), length);
+    int differs =
+        Arrays.equals(start, BEGIN_WITH_ANNEX)
+            ? -1
+            : Arrays.mismatch(start, Arrays.copyOf(BEGIN, length));
     if (differs >= BEGIN.length - VERSION_BYTES) {
       throw new AuditException(
           Outcome.Reason.CONFLICT,
-          "%s is an export of a newer format than 1; update this program".formatted(path));
+          "%s is an export of a newer format than 2; update this program".formatted(path));
     }
     if (differs >= 0) {
       throw new AuditException(

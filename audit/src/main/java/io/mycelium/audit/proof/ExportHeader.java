@@ -17,9 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param created when the export was written
  * @param scope which events it holds
  * @param nodes the checkpoints of the nodes at that time
+ * @param annex what a reader needs beyond the log; a file without one has format 1
  */
 public record ExportHeader(
-    FleetTrust trust, Instant created, Scope scope, List<NodeCheckpoints> nodes) {
+    FleetTrust trust,
+    Instant created,
+    Scope scope,
+    List<NodeCheckpoints> nodes,
+    ExportAnnex annex) {
   static final int MAX_BYTES = 32 << 20;
 
   private static final int FIELDS = 9;
@@ -65,7 +70,7 @@ public record ExportHeader(
   byte[] encoded() {
     CborWriter out =
         new CborWriter()
-            .array(FIELDS)
+            .array(hasAnnex() ? FIELDS + 1 : FIELDS)
             .text(trust.fleet())
             .bytes(trust.root().encoded())
             .bytes(NodeCertificates.encoded(trust.authority()))
@@ -76,12 +81,19 @@ public record ExportHeader(
             .bool(scope.archive())
             .array(nodes.size());
     nodes.forEach(node -> out.bytes(node.encoded()));
+    if (hasAnnex()) {
+      annex.write(out);
+    }
     return out.toBytes();
+  }
+
+  boolean hasAnnex() {
+    return !annex.equals(ExportAnnex.NONE);
   }
 
   static ExportHeader decode(byte[] encoded) throws CertificateException {
     CborReader in = new CborReader(encoded, MAX_BYTES);
-    var _ = in.array(FIELDS);
+    boolean hasAnnex = in.array(FIELDS + 1) > FIELDS;
     FleetTrust trust =
         new FleetTrust(
             in.text(MAX_BYTES),
@@ -94,8 +106,9 @@ public record ExportHeader(
     for (int left = in.array(MAX_NODES); left > 0; left--) {
       nodes.add(NodeCheckpoints.decode(in.bytes(NodeCheckpoints.MAX_BYTES)));
     }
+    ExportAnnex annex = hasAnnex ? ExportAnnex.read(in) : ExportAnnex.NONE;
     in.end();
-    return new ExportHeader(trust, created, scope, nodes);
+    return new ExportHeader(trust, created, scope, nodes, annex);
   }
 
   private static long millis(@Nullable Instant time) {

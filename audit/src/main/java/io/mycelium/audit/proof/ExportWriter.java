@@ -13,6 +13,8 @@ import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -26,7 +28,10 @@ final class ExportWriter {
   private final Set<Long> checkpointSizes;
   private MerkleRange omitted = new MerkleRange(0);
 
-  ExportWriter(OutputStream target, ExportHeader header) throws IOException {
+  /**
+   * A writer whose file shows the root at each checkpoint, and after each of {@code sizes} leaves.
+   */
+  ExportWriter(OutputStream target, ExportHeader header, List<Long> sizes) throws IOException {
     out =
         new DataOutputStream(
             new BufferedOutputStream(new DigestOutputStream(target, sha256), BUFFER_BYTES));
@@ -34,8 +39,8 @@ final class ExportWriter {
         header.nodes().stream()
             .flatMap(node -> node.signed().stream())
             .map(signed -> Checkpoint.read(signed).size())
-            .collect(Collectors.toSet());
-    out.write(ExportFile.BEGIN);
+            .collect(Collectors.toCollection(() -> new HashSet<>(sizes)));
+    out.write(header.hasAnnex() ? ExportFile.BEGIN_WITH_ANNEX : ExportFile.BEGIN);
     write(ExportFile.HEADER, header.encoded());
   }
 

@@ -37,6 +37,7 @@ import java.util.function.Supplier;
  * @param key signs exports
  * @param witnesses the nodes that sign checkpoints
  * @param clock dates exports
+ * @param annex collects what exports hold beyond the log; may block
  */
 public record JournalProof(
     JournalReader store,
@@ -44,7 +45,8 @@ public record JournalProof(
     FleetTrust trust,
     NodeKey key,
     Witnesses witnesses,
-    InstantSource clock)
+    InstantSource clock,
+    Supplier<ExportAnnex> annex)
     implements FleetProof {
 
   @Override
@@ -92,25 +94,38 @@ public record JournalProof(
   @Override
   public Content export(ExportOrder order) {
     try (ArchivedJournal all = new ArchivedJournal(store, archives)) {
-      JournalReader journal = reading(() -> order.skipArchives() ? store : whole(all));
+      JournalReader journal = reading(() -> needsArchives(order) ? whole(all) : store);
       Instant to = order.to();
       if (to != null) {
         requireBegun(journal, to);
       }
     }
-    if (order.format() != ExportOrder.Format.NATIVE) {
+    if (order.format() == ExportOrder.Format.JSONL || order.format() == ExportOrder.Format.CSV) {
       return out -> write(order, journal -> writeLines(journal, order, out));
     }
     witnesses.signNow();
-    ExportHeader header = header(new ExportHeader.Scope(order.from(), order.to(), false));
+    ExportHeader header =
+        header(
+            new ExportHeader.Scope(order.from(), order.to(), false),
+            order.format() == ExportOrder.Format.NATIVE ? annex.get() : ExportAnnex.NONE);
     return out ->
         write(
             order,
-            journal -> writeExport(journal, header, ExportFilter.of(journal, header.scope()), out));
+            journal ->
+                writeExport(
+                    journal,
+                    order.format() == ExportOrder.Format.DIGESTS
+                        ? _ -> false
+                        : ExportFilter.of(journal, header.scope()),
+                    new ExportWriter(out, header, order.sizes())));
   }
 
-  ExportHeader header(ExportHeader.Scope scope) {
-    return new ExportHeader(trust, clock.instant(), scope, witnesses.collect().nodes());
+  private static boolean needsArchives(ExportOrder order) {
+    return !order.skipArchives() && order.format() != ExportOrder.Format.DIGESTS;
+  }
+
+  ExportHeader header(ExportHeader.Scope scope, ExportAnnex annexed) {
+    return new ExportHeader(trust, clock.instant(), scope, witnesses.collect().nodes(), annexed);
   }
 
   private interface Writing {
@@ -119,16 +134,14 @@ public record JournalProof(
 
   private void write(ExportOrder order, Writing writing) throws IOException {
     try (ArchivedJournal all = new ArchivedJournal(store, archives)) {
-      writing.from(order.skipArchives() ? store : all);
+      writing.from(needsArchives(order) ? all : store);
     } catch (JournalUnavailableException | EventFormatException e) {
       throw refusal(e);
     }
   }
 
-  void writeExport(
-      JournalReader journal, ExportHeader header, Predicate<StoredRow> included, OutputStream out)
+  void writeExport(JournalReader journal, Predicate<StoredRow> included, ExportWriter writer)
       throws IOException {
-    ExportWriter writer = new ExportWriter(out, header);
     FeedCursor feed = new FeedCursor(journal);
     for (Leaf leaf = feed.next(); leaf != null; leaf = feed.next()) {
       StoredRow row = leaf.row();

@@ -5,19 +5,33 @@ import io.mycelium.distribution.MerkleRange;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the Merkle tree over the feed and compares its roots with checkpoints. */
 final class RootCheck {
   private final MerkleRange tree = new MerkleRange(0);
   private final Deque<Checkpoint> ahead;
+  private final Predicate<Checkpoint> count;
+  private final Set<Long> sizes;
+  private final Map<Long, Digest> roots = new HashMap<>();
   private @Nullable Checkpoint lastGood;
   private @Nullable Checkpoint refuted;
   private @Nullable EventName firstUnproven;
 
   RootCheck(List<Checkpoint> checkpoints) {
+    this(checkpoints, _ -> true, Set.of());
+  }
+
+  /** Compares the checkpoints that {@code count} accepts, and notes the roots at these sizes. */
+  RootCheck(List<Checkpoint> checkpoints, Predicate<Checkpoint> count, Set<Long> sizes) {
+    this.count = count;
+    this.sizes = sizes;
     ahead =
         new ArrayDeque<>(
             checkpoints.stream().sorted(Comparator.comparingLong(Checkpoint::size)).toList());
@@ -42,8 +56,14 @@ final class RootCheck {
   }
 
   private void compare() {
+    if (!sizes.isEmpty() && sizes.contains(tree.end())) {
+      roots.put(tree.end(), tree.root());
+    }
     while (refuted == null && !ahead.isEmpty() && ahead.element().size() <= tree.end()) {
       Checkpoint next = ahead.remove();
+      if (!count.test(next)) {
+        continue;
+      }
       if (next.size() == tree.end() && next.root().equals(tree.root())) {
         lastGood = next;
         firstUnproven = null;
@@ -61,6 +81,11 @@ final class RootCheck {
     return tree.root();
   }
 
+  /** The root at one of the noted sizes; empty if the log is shorter, or hides it. */
+  Optional<Digest> rootAt(long size) {
+    return Optional.ofNullable(roots.get(size));
+  }
+
   boolean isRefuted() {
     return refuted != null;
   }
@@ -76,7 +101,7 @@ final class RootCheck {
 
   /** The first checkpoint that is refuted or was not reached. */
   Optional<Checkpoint> unmet() {
-    return Optional.ofNullable(refuted == null ? ahead.peek() : refuted);
+    return Optional.ofNullable(refuted).or(() -> ahead.stream().filter(count).findFirst());
   }
 
   /** What is wrong, once the whole feed was added. */

@@ -117,7 +117,7 @@ public final class TaskArchiver {
   }
 
   private Path write(Set<String> tasks, Instant time) throws IOException {
-    ExportHeader header = log.header(new ExportHeader.Scope(null, time, true));
+    ExportHeader header = log.header(new ExportHeader.Scope(null, time, true), ExportAnnex.NONE);
     Path file = log.archives().resolve(NAME.format(header.created()));
     progress.accept("writing %d tasks to %s".formatted(tasks.size(), file));
     try {
@@ -136,7 +136,10 @@ public final class TaskArchiver {
         draft -> {
           try (OutputStream out =
               Files.newOutputStream(Files.createFile(draft, DurableFile.OWNER_ONLY))) {
-            log.writeExport(log.store(), header, row -> tasks.contains(row.persistenceId()), out);
+            log.writeExport(
+                log.store(),
+                row -> tasks.contains(row.persistenceId()),
+                new ExportWriter(out, header, List.of()));
           }
           DurableFile.force(draft);
           requireIntact(Verifier.ofFile(draft, _ -> {}));

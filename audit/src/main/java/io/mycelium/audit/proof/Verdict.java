@@ -1,7 +1,9 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.fleet.routes.AuditApi.LogPosition;
 import io.mycelium.fleet.routes.AuditApi.LogVerdict;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastGood the latest checkpoint that holds
  * @param firstUnproven the first event after that checkpoint
  * @param notes what the result does not prove
+ * @param latest the latest time of an event that was read
+ * @param revoked when the log revoked each node
  */
 public record Verdict(
     FleetTrust trust,
@@ -26,7 +30,9 @@ public record Verdict(
     @Nullable Fault fault,
     @Nullable Checkpoint lastGood,
     @Nullable EventName firstUnproven,
-    List<String> notes) {
+    List<String> notes,
+    Instant latest,
+    Map<NodeId, Instant> revoked) {
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
   /** Copies the list. */
@@ -82,7 +88,7 @@ public record Verdict(
   }
 
   /** Text from a log that may be forged, without characters that control a terminal. */
-  static String printable(String text) {
+  public static String printable(String text) {
     return CONTROL.matcher(text).replaceAll("?");
   }
 }

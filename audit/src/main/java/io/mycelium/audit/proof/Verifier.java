@@ -1,5 +1,6 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.persistence.JournalReader;
@@ -11,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a store or an export: every hash chain, and the tree against every checkpoint. */
@@ -24,11 +28,20 @@ public final class Verifier {
   private final List<String> notes = new ArrayList<>();
   private final ChainCheck chains;
   private final RootCheck roots;
+  private final Demands demands;
+  private final Revocations revocations;
+  private final Set<NodeId> ignored = new TreeSet<>();
   private @Nullable Fault fault;
   private long events;
 
   private Verifier(
-      JournalReader journal, FleetTrust trust, List<NodeCheckpoints> nodes, LongConsumer progress) {
+      JournalReader journal,
+      FleetTrust trust,
+      List<NodeCheckpoints> nodes,
+      Demands demands,
+      LongConsumer progress) {
+    this.demands = demands;
+    this.revocations = new Revocations(demands.revoked());
     this.trust = trust;
     this.progress = progress;
     this.chains = new ChainCheck(journal, MAX_TASK_HEADS);
@@ -47,8 +60,20 @@ public final class Verifier {
         fault = new Fault(null, "a checkpoint is not genuine: " + e.getMessage());
       }
     }
-    this.roots = new RootCheck(checkpoints);
+    this.roots =
+        new RootCheck(
+            checkpoints,
+            this::counts,
+            demands.witnessed().stream().map(Countersignature::size).collect(Collectors.toSet()));
     noteStart(checkpoints);
+  }
+
+  private boolean counts(Checkpoint checkpoint) {
+    boolean allowed = revocations.allow(checkpoint.node(), checkpoint.time());
+    if (!allowed) {
+      ignored.add(checkpoint.node());
+    }
+    return allowed;
   }
 
   private void noteStart(List<Checkpoint> checkpoints) {
@@ -82,10 +107,15 @@ public final class Verifier {
    * @throws AuditException if the file is no export, or is truncated
    */
   public static Verdict ofFile(Path path, LongConsumer progress) {
+    return ofFile(path, Demands.NONE, progress);
+  }
+
+  /** The same for a reader who knows more than the file. */
+  public static Verdict ofFile(Path path, Demands demands, LongConsumer progress) {
     try (ExportFile file = ExportFile.open(path)) {
       ExportHeader header = file.header();
       Verifier verifier =
-          new Verifier(new ExportReader(file), header.trust(), header.nodes(), progress);
+          new Verifier(new ExportReader(file), header.trust(), header.nodes(), demands, progress);
       Optional<Fault> unsealed = Optional.empty();
       try {
         unsealed = verifier.read(file);
@@ -93,7 +123,8 @@ public final class Verifier {
         verifier.fault = new Fault(null, String.valueOf(e.getMessage()));
       }
       verifier.notes.addAll(header.notes());
-      return verifier.verdict(verifier.found().orElse(unsealed.orElse(null)));
+      return verifier.verdict(
+          verifier.found().orElse(unsealed.or(verifier::unwitnessed).orElse(null)));
     }
   }
 
@@ -114,16 +145,53 @@ public final class Verifier {
         }
         case ExportFile.Entry.Seal seal -> {
           try {
-            notes.add(
-                "node %s wrote this file at %s"
-                    .formatted(file.signer(seal).shortForm(), file.header().created()));
-            return Optional.empty();
+            return sealedBy(file.signer(seal), file.header().created());
           } catch (IllegalArgumentException e) {
             return Optional.of(
                 new Fault(null, "the file was changed after it was written: " + e.getMessage()));
           }
         }
       }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Fault> sealedBy(NodeId node, Instant created) {
+    notes.add("node %s wrote this file at %s".formatted(node.shortForm(), created));
+    if (!revocations.allow(node, created) || !revocations.allow(node, chains.latest())) {
+      return Optional.of(
+          new Fault(
+              null,
+              "the file is signed by node %s, whose key was revoked, and nothing shows that it is older than that"
+                  .formatted(node.shortForm())));
+    }
+    if (revocations.name(node)) {
+      notes.add("the key of that node was revoked later, and the file's date is that key's word");
+    }
+    return Optional.empty();
+  }
+
+  /** The first witness whose checkpoint the file does not extend. */
+  private Optional<Fault> unwitnessed() {
+    for (Countersignature seen : demands.witnessed()) {
+      Optional<Digest> root = roots.rootAt(seen.size());
+      String wrong;
+      if (!seen.authority().equals(trust.authorityDigest())) {
+        wrong = "of another fleet, with the authority " + seen.authority();
+      } else if (roots.size() < seen.size()) {
+        wrong =
+            "but this log has only %d: it was cut, restored from a backup, or exported earlier"
+                .formatted(roots.size());
+      } else if (root.isEmpty()) {
+        wrong = "but this file leaves out the last of them; export the whole log";
+      } else if (!root.get().equals(seen.root())) {
+        wrong = "and this log has other ones: it was rewritten, or restored from a backup";
+      } else {
+        notes.add(
+            "%s, and this log extends them by %d".formatted(seen, roots.size() - seen.size()));
+        continue;
+      }
+      return Optional.of(new Fault(null, seen + ", " + wrong));
     }
     return Optional.empty();
   }
@@ -135,7 +203,7 @@ public final class Verifier {
    */
   static Verdict ofStore(
       JournalReader journal, FleetTrust trust, Witnesses.Collected signed, LongConsumer progress) {
-    Verifier verifier = new Verifier(journal, trust, signed.nodes(), progress);
+    Verifier verifier = new Verifier(journal, trust, signed.nodes(), Demands.NONE, progress);
     verifier.notes.addAll(signed.notes());
     FeedCursor feed = new FeedCursor(journal);
     long reached = 0;
@@ -173,6 +241,7 @@ public final class Verifier {
       if (++events % PROGRESS_EVERY == 0) {
         progress.accept(events);
       }
+      revocations.add(row);
     }
     roots.add(leaf);
   }
@@ -183,6 +252,11 @@ public final class Verifier {
   }
 
   private Verdict verdict(@Nullable Fault found) {
+    ignored.forEach(
+        node ->
+            notes.add(
+                "the key of node %s was revoked, so its later checkpoints do not count"
+                    .formatted(node.shortForm())));
     long omitted = roots.size() - events;
     if (omitted > 0) {
       notes.add("%d events are left out; only their digests were checked".formatted(omitted));
@@ -194,6 +268,8 @@ public final class Verifier {
         found,
         roots.lastGood().orElse(null),
         roots.firstUnproven().orElse(null),
-        notes);
+        notes,
+        chains.latest(),
+        revocations.read());
   }
 }

@@ -30,8 +30,15 @@ public sealed interface AuditQuery {
    * The state at a time.
    *
    * @param name one resource of the only kind; empty for all
+   * @param open whether to list only open tasks, loaded instances and nodes that are not lost
    */
-  record At(Instant time, List<ResourceKind> kinds, String name) implements AuditQuery {
+  record At(Instant time, List<ResourceKind> kinds, String name, boolean open)
+      implements AuditQuery {
+    /** All resources of these kinds, or the named one. */
+    public At(Instant time, List<ResourceKind> kinds, String name) {
+      this(time, kinds, name, false);
+    }
+
     /** Refuses a name without a kind. */
     public At {
       kinds = List.copyOf(kinds);
@@ -68,6 +75,12 @@ public sealed interface AuditQuery {
       }
     }
   }
+
+  /** The libraries in the SBOMs of all releases. */
+  record Libraries() implements AuditQuery {}
+
+  /** Where the libraries with exactly these package URLs were, up to a time. */
+  record Exposure(List<String> purls, Instant time) implements AuditQuery {}
 
   /** The changes of a live setting up to a time. */
   record WhySetting(String key, Instant time) implements AuditQuery {}

@@ -23,6 +23,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.audit.setting.SettingId;
@@ -73,6 +74,9 @@ final class CauseChain {
   private final Map<ComponentId, Set<Version>> versions = new HashMap<>();
   private boolean writtenBeforeMergedClocks;
 
+  /** Whether the subject is a task, whose answer has no steps of other tasks. */
+  private boolean ofOneTask;
+
   private record Step(HybridTime time, long index, Map<String, Object> facts) {}
 
   /** An incarnation of a node that took work with it no later than a time. */
@@ -87,6 +91,7 @@ final class CauseChain {
 
   /** Collects the steps of a task, and returns its state in a sentence. */
   String ofTask(String id) {
+    ofOneTask = true;
     Set<InstanceId> instances = new LinkedHashSet<>();
     List<Loss> losses = new ArrayList<>();
     List<Recorded<?, ?>> first = new ArrayList<>();
@@ -113,6 +118,7 @@ final class CauseChain {
     if (!(state instanceof TaskState.Known task)) {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
+    addErasure(task.order().task());
     addResident(task.order().task());
     jobs().addOrigin(task.order().task());
     services().addOrigin(task.order().task());
@@ -127,6 +133,35 @@ final class CauseChain {
         task instanceof TaskState.Attempting now ? " on " + Sentences.node(now.node()) : "";
     return "At %s, task %s had the state %s%s, in attempt %d."
         .formatted(time, id, RecordedViews.task(task, "", "").text("state"), where, task.attempt());
+  }
+
+  private void addErasure(TaskId task) {
+    history.chain(
+        Erasure.ENTITY,
+        time,
+        (index, envelope) ->
+            Erasure.of(envelope)
+                .filter(erasure -> erasure.task().equals(task))
+                .ifPresent(
+                    erasure ->
+                        add(
+                                index,
+                                envelope.time(),
+                                envelope.cause(),
+                                (erasure.done()
+                                    ? "%s erased the input, the result and %d files of task %s."
+                                        .formatted(
+                                            Sentences.who(envelope.cause()),
+                                            erasure.files().size(),
+                                            task)
+                                    : "%s asked to erase task %s."
+                                        .formatted(Sentences.who(envelope.cause()), task)))
+                            .putAll(
+                                new CauseStepFacts.Source(
+                                        Erasure.ENTITY,
+                                        envelope.sequenceNr(),
+                                        envelope.payload().type())
+                                    .fields())));
   }
 
   private static CauseStepFacts.Files files(TaskEvent event) {
@@ -290,7 +325,7 @@ final class CauseChain {
 
   /** Who submitted a task, and its last placement on a node by a time. */
   private void addSubmission(@Nullable TaskId task, NodeId node, Instant by) {
-    if (task == null) {
+    if (task == null || ofOneTask) {
       return;
     }
     List<Recorded<TaskEvent, TaskState>> placements = new ArrayList<>();

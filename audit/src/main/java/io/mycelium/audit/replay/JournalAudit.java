@@ -8,6 +8,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
@@ -24,8 +25,10 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,18 @@ public final class JournalAudit implements FleetAudit {
   private final JournalReader journal;
   private final Supplier<ReleaseLog> known;
   private final @Nullable ReplayPoints points;
+  private final Beside beside;
   private final Semaphore running = new Semaphore(MAX_RUNNING);
+
+  /**
+   * The facts that are not in the log.
+   *
+   * @param keys the key of an erasable task, while it has one; blocks
+   */
+  public record Beside(Sboms sboms, Function<TaskId, Optional<byte[]>> keys) {
+    /** Nothing but the log. */
+    public static final Beside NONE = new Beside(Sboms.NONE, _ -> Optional.empty());
+  }
 
   /**
    * An audit of one journal.
@@ -54,6 +68,16 @@ public final class JournalAudit implements FleetAudit {
   /** The same; its replays begin at saved points of that journal where they can. */
   public JournalAudit(
       JournalReader journal, Supplier<ReleaseLog> known, @Nullable ReplayPoints points) {
+    this(journal, known, points, Beside.NONE);
+  }
+
+  /** The same with facts from outside of the log. */
+  public JournalAudit(
+      JournalReader journal,
+      Supplier<ReleaseLog> known,
+      @Nullable ReplayPoints points,
+      Beside beside) {
+    this.beside = beside;
     this.points = points;
     this.journal = journal;
     this.known = known;
@@ -114,6 +138,11 @@ public final class JournalAudit implements FleetAudit {
               FileTrail trail = FileTrail.find(history, digest, time);
               yield why(trail.digest(), time, chain.ofFile(trail), chain, notes);
             }
+            case AuditQuery.Libraries() -> exposure(history, notes).libraries();
+            case AuditQuery.Exposure(List<String> purls, Instant time) -> {
+              history.requireBegun(time);
+              yield exposure(history, notes).of(purls, time);
+            }
             case AuditQuery.WhatIf whatIf -> {
               history.requireBegun(whatIf.time());
               yield WhatIfReplay.answer(history, whatIf, notes);
@@ -139,7 +168,10 @@ public final class JournalAudit implements FleetAudit {
     Map<ResourceKind, List<Resource>> lists = new EnumMap<>(ResourceKind.class);
     for (ResourceKind kind : query.kinds()) {
       lists.put(
-          kind, query.name().isEmpty() ? fleet.list(kind) : List.of(fleet.one(kind, query.name())));
+          kind,
+          query.name().isEmpty()
+              ? (query.open() ? fleet.open(kind) : fleet.list(kind))
+              : List.of(fleet.one(kind, query.name())));
     }
     return new FleetAt(
         query.time(),
@@ -164,6 +196,17 @@ public final class JournalAudit implements FleetAudit {
     return new Diff(query.from(), query.to(), changes, List.copyOf(notes));
   }
 
+  private Exposure exposure(History history, Set<String> notes) {
+    return new Exposure(
+        history, PastReleases.at(history, known.get(), Instant.MAX).log(), beside.sboms(), notes);
+  }
+
+  /** The release log that a journal holds, verified from the first root key on. */
+  public static ReleaseLog releases(JournalReader journal, PublicKeySet root) {
+    return PastReleases
+        .at(new History(journal, null, _ -> {}), ReleaseLog.rootedIn(root), Instant.MAX).log();
+  }
+
   private CauseChain chain(History history, Instant time, Set<String> notes) {
     history.requireBegun(time);
     return new CauseChain(history, PastReleases.at(history, known.get(), time), time, notes);
@@ -176,6 +219,6 @@ public final class JournalAudit implements FleetAudit {
 
   private PastFleet fleet(History history, Instant time, Set<String> notes) {
     history.requireBegun(time);
-    return new PastFleet(history, known.get(), time, notes);
+    return new PastFleet(history, known.get(), time, notes, beside.keys());
   }
 }

@@ -3,9 +3,10 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -13,6 +14,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.InstanceFacts;
 import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes, instances, tasks and releases at one time. */
 final class PastFleet {
@@ -34,9 +38,17 @@ final class PastFleet {
   private final ReleaseLog known;
   private final Instant time;
   private final Set<String> notes;
+  private final Function<TaskId, Optional<byte[]>> keys;
+  private @Nullable PastReleases releases;
 
   /** A view that adds to {@code notes} what it can't show. */
-  PastFleet(History history, ReleaseLog known, Instant time, Set<String> notes) {
+  PastFleet(
+      History history,
+      ReleaseLog known,
+      Instant time,
+      Set<String> notes,
+      Function<TaskId, Optional<byte[]>> keys) {
+    this.keys = keys;
     this.history = history;
     this.known = known;
     this.time = time;
@@ -47,16 +59,39 @@ final class PastFleet {
     return switch (kind) {
       case NODES -> nodes();
       case INSTANCES -> instanceIds().stream().map(this::instance).toList();
-      case TASKS -> tasks(taskIds());
-      case RELEASES -> PastReleases.at(history, known, time).shown();
+      case TASKS -> tasks(taskIds(false));
+      case RELEASES -> releases().shown();
       default -> throw new IllegalArgumentException("the log has no past " + kind.path());
     };
+  }
+
+  /**
+   * The open tasks, the instances with a slot, the nodes that are not lost, the usable releases.
+   */
+  List<Resource> open(ResourceKind kind) {
+    return switch (kind) {
+      case TASKS -> tasks(taskIds(true));
+      case INSTANCES ->
+          list(kind).stream()
+              .filter(each -> !Set.of("", "none", "unloaded").contains(each.text("slot")))
+              .toList();
+      case NODES -> list(kind).stream().filter(each -> !each.text("state").equals("lost")).toList();
+      default ->
+          list(kind).stream().filter(each -> each.text("state").equals("published")).toList();
+    };
+  }
+
+  private PastReleases releases() {
+    if (releases == null) {
+      releases = PastReleases.at(history, known, time);
+    }
+    return releases;
   }
 
   /** The one resource that a name or a unique prefix means. */
   Resource one(ResourceKind kind, String name) {
     if (kind == ResourceKind.TASKS) {
-      return task(Lookup.task(history, name, time))
+      return task(Lookup.task(history, name, time), true)
           .orElseThrow(() -> Lookup.missing(kind, name, time));
     }
     if (kind == ResourceKind.INSTANCES) {
@@ -99,7 +134,7 @@ final class PastFleet {
         .with(new InstanceFacts.Origin(history.created(Kind.INSTANCE, id.toString(), time)));
   }
 
-  private List<String> taskIds() {
+  private List<String> taskIds(boolean open) {
     ReplayPoint point = history.pointAt(time);
     TaskWindow tasks = point.tasks();
     history.feed(
@@ -110,8 +145,8 @@ final class PastFleet {
             tasks.add(envelope);
           }
         });
-    List<String> ids = tasks.ids();
-    if (tasks.submitted() > ids.size()) {
+    List<String> ids = open ? tasks.openIds() : tasks.ids();
+    if (open ? ids.size() == MAX_TASKS : tasks.submitted() > ids.size()) {
       notes.add(
           "%d of %d tasks are listed: open ones, then those that ended last. Ask for others by name."
               .formatted(ids.size(), tasks.submitted()));
@@ -147,50 +182,42 @@ final class PastFleet {
 
   /** A task with the facts of a list, which leave out its input, result, release and files. */
   private Optional<Resource> taskLine(String id) {
-    return task(id)
+    return task(id, false)
         .map(
             task -> {
               Map<String, Object> facts = new LinkedHashMap<>(task.facts());
-              List.of("loads", "operation", "input", "time-limit", "result").forEach(facts::remove);
-              List.of("release", "inputs", "outputs", "logs").forEach(facts::remove);
+              List.of("loads", "input", "time-limit", "result").forEach(facts::remove);
+              List.of("release", "inputs", "outputs", "logs", "content").forEach(facts::remove);
               return new Resource(task.name(), facts);
             });
   }
 
-  private Optional<Resource> task(String id) {
-    class Attempt {
-      String node = "";
-      String lostBecause = "";
-      Instant submitted = Instant.EPOCH;
+  /** A task; its content is decrypted only if it is shown {@code whole}. */
+  private Optional<Resource> task(String id, boolean whole) {
+    PastTask past = new PastTask();
+    if (!(history.replay(Kind.TASK, id, time, past) instanceof TaskState.Known task)) {
+      return Optional.empty();
     }
-    Attempt last = new Attempt();
-    TaskState state =
-        history.replay(
-            Kind.TASK,
-            id,
-            time,
-            recorded -> {
-              if (recorded.event() instanceof TaskEvent.Submitted) {
-                last.submitted = recorded.time();
-              } else if (recorded.event() instanceof TaskEvent.Placed placed) {
-                last.node = placed.node().value();
-                last.lostBecause = "";
-              } else if (recorded.event() instanceof TaskEvent.AttemptLost lost) {
-                last.node = "";
-                last.lostBecause = lost.reason();
-              } else if (recorded.event() instanceof TaskEvent.AttemptFailed failed) {
-                last.node = "";
-                last.lostBecause = failed.reason();
-              } else if (recorded.event() instanceof TaskEvent.Retried) {
-                last.node = "";
-                last.lostBecause = "";
-              }
-            });
-    if (state instanceof TaskState.Open) {
+    if (task instanceof TaskState.Open) {
       notes.add("The progress of a task is not recorded, and shows as 0 until it succeeds.");
     }
-    return state instanceof TaskState.Known task
-        ? Optional.of(RecordedViews.task(task, last.node, last.lostBecause, last.submitted))
-        : Optional.empty();
+    Resource shown = past.shown(task, () -> releases().log(), whole ? keys : _ -> Optional.empty());
+    return Optional.of(
+        whole && shown.text("content").equals("encrypted") && isErased(task.order().task())
+            ? shown.with(new TaskStatusFacts.Content("erased"))
+            : shown);
+  }
+
+  /** An erasure also holds for the times before it. */
+  private boolean isErased(TaskId task) {
+    List<Erasure> done = new ArrayList<>();
+    history.chain(
+        Erasure.ENTITY,
+        Instant.MAX,
+        (_, envelope) ->
+            Erasure.of(envelope)
+                .filter(each -> each.done() && each.task().equals(task))
+                .ifPresent(done::add));
+    return !done.isEmpty();
   }
 }

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskState;
@@ -52,7 +53,7 @@ final class Sentences {
 
   static String ofTask(String id, Recorded<TaskEvent, TaskState> recorded) {
     String task = "task " + id;
-    return switch (recorded.event()) {
+    return switch (TaskCipher.withoutMessage(recorded.event())) {
       case TaskEvent.Submitted e ->
           "%s submitted %s: operation '%s' of %s%s%s."
               .formatted(

@@ -38,6 +38,11 @@ final class TaskWindow {
     return listed.stream().limit(PastFleet.MAX_TASKS).toList();
   }
 
+  /** Those of them that have not ended. */
+  List<String> openIds() {
+    return listed.stream().filter(id -> !ended.contains(id)).limit(PastFleet.MAX_TASKS).toList();
+  }
+
   /** The number of all tasks, listed or not. */
   long submitted() {
     return submitted;

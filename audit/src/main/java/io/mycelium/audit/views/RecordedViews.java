@@ -15,6 +15,7 @@ import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Shows replayed states as {@code get} shows live ones, without the facts that are not stored. */
 public final class RecordedViews {
@@ -52,8 +53,12 @@ public final class RecordedViews {
    * @param node the node of its current or final attempt; empty while it waits for one
    * @param lostBecause why its last attempt was lost, if it waits for the next
    */
-  @SuppressWarnings("NullAway") // It misses the annotation of the nullable result array.
   public static Resource task(TaskState.Known state, String node, String lostBecause) {
+    return TaskView.of(described(state, lostBecause), node);
+  }
+
+  @SuppressWarnings("NullAway") // It misses the annotation of the nullable result array.
+  private static TaskReply.Description described(TaskState.Known state, String lostBecause) {
     TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
     TaskReply.Phase phase =
         switch (state) {
@@ -63,28 +68,31 @@ public final class RecordedViews {
               running.cancelling() ? TaskReply.Phase.CANCELLING : TaskReply.Phase.RUNNING;
           case TaskState.Ended end -> TaskReply.Phase.valueOf(end.outcome().name());
         };
-    return TaskView.of(
-        new TaskReply.Description(
-                state.order().task(),
-                state.order().body(),
-                phase,
-                state.attempt(),
-                null,
-                ended == null ? lostBecause : ended.reason(),
-                phase == TaskReply.Phase.SUCCEEDED ? 1 : 0,
-                List.of(),
-                List.of(),
-                0,
-                ended == null ? null : ended.result())
-            .with(state, "", null),
-        node);
+    return new TaskReply.Description(
+            state.order().task(),
+            state.order().body(),
+            phase,
+            state.attempt(),
+            null,
+            ended == null ? lostBecause : ended.reason(),
+            phase == TaskReply.Phase.SUCCEEDED ? 1 : 0,
+            List.of(),
+            List.of(),
+            0,
+            ended == null ? null : ended.result())
+        .with(state, "", null);
   }
 
-  /** The same with its component and the time of its submission. */
+  /** The same with its component and the time of its submission, after {@code decrypt}. */
   public static Resource task(
-      TaskState.Known state, String node, String lostBecause, Instant submitted) {
+      TaskState.Known state,
+      String node,
+      String lostBecause,
+      Instant submitted,
+      UnaryOperator<TaskReply.Description> decrypt) {
     String component = state.order().body().loads().getFirst().component().value();
-    return TaskView.submitted(task(state, node, lostBecause), component, submitted);
+    return TaskView.submitted(
+        TaskView.of(decrypt.apply(described(state, lostBecause)), node), component, submitted);
   }
 
   /** The releases of a log; {@code times} says when each statement was appended. */

@@ -1,6 +1,7 @@
 package io.mycelium.audit.views;
 
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
@@ -101,7 +102,7 @@ public record TaskLine(
   }
 
   public TaskLine after(TaskEvent event, long timeMs) {
-    return switch (event) {
+    return switch (TaskCipher.withoutMessage(event)) {
       case TaskEvent.Placed placed ->
           new TaskLine(
               submission, "placed", placed.attempt(), placed.node().value().intern(), "", timeMs);

@@ -16,6 +16,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.runtime.exec.TerminalLine;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -58,8 +59,11 @@ public final class TaskView {
 
   private static Resource submitted(Resource task, TaskLine line) {
     TaskLine.Submission submission = line.submission();
+    Instant ended = line.hasEnded() ? Instant.ofEpochMilli(line.changedMs()) : null;
     return submitted(
-        task, submission.components().getFirst(), Instant.ofEpochMilli(submission.timeMs()));
+        task.with(new TaskStatusFacts.Listed(submission.operation(), ended)),
+        submission.components().getFirst(),
+        Instant.ofEpochMilli(submission.timeMs()));
   }
 
   static Resource submitted(Resource task, String component, Instant time) {
@@ -96,6 +100,19 @@ public final class TaskView {
       shown = shown.with(options(work.options()));
     }
     shown = withStatus(explained(shown), task.status()).with(files(task));
+    TaskReply.Past past = task.past();
+    if (past != null) {
+      shown =
+          shown.with(
+              new TaskStatusFacts.Provenance(
+                  past.version() == null ? null : past.version().toString(),
+                  null,
+                  past.principal()));
+    }
+    if (task.content() != null) {
+      shown =
+          shown.with(new TaskStatusFacts.Content(task.content().name().toLowerCase(Locale.ROOT)));
+    }
     if (task.version() != null) {
       shown =
           shown.with(
@@ -105,9 +122,15 @@ public final class TaskView {
     if (task.result() == null) {
       return shown;
     }
-    String text = EventView.ofBytes(task.result());
+    String text = EventView.ofBytes(shown(task.result()));
     boolean exact = Arrays.equals(text.getBytes(UTF_8), task.result());
     return shown.with(new TaskStatusFacts.Result(text, exact ? null : task.result()));
+  }
+
+  /** A result that was written for a terminal, as it would look there. */
+  private static byte[] shown(byte[] result) {
+    String text = new String(result, UTF_8);
+    return text.contains("\uFFFD") ? result : TerminalLine.shown(text).getBytes(UTF_8);
   }
 
   private static TaskStatusFacts options(Scheduling set) {

@@ -44,6 +44,7 @@ import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskKeys;
 import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
@@ -133,7 +134,8 @@ final class EntityTypes {
             TaskObserver.NONE,
             granted ->
                 WorkerAgent.withRunner(
-                    granted, process.gateway.placeholder(), process.gateway.board));
+                    granted, process.gateway.placeholder(), process.gateway.board),
+            TaskKeys.NONE);
     add(
         TaskActor.KEY,
         new TaskCommand.Stop(),

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -51,12 +52,18 @@ final class AuditAtCommand implements Callable<Integer> {
       description = "Shows the details of the resource with this name or unique prefix.")
   private String name = "";
 
+  @Option(
+      names = "--open",
+      description =
+          "Lists only open tasks, loaded instances, nodes that are not lost and usable releases.")
+  private boolean open;
+
   @Override
   public Integer call() {
     List<ResourceKind> kinds = source.checked(() -> AuditQuery.kinds(kind));
     ResourceKind first = kinds.getFirst();
     String id = name.isEmpty() ? name : source.names().inResource(first, name);
-    JsonNode answer = source.ask(new AuditQuery.At(time, kinds, id));
+    JsonNode answer = source.ask(new AuditQuery.At(source.covered(time), kinds, id, open));
     for (JsonNode node : answer.path("nodes")) {
       String known = source.names().nameOfId().getOrDefault(node.path("name").asText(), "");
       node.withObjectProperty("facts").put("name", known);
@@ -69,8 +76,13 @@ final class AuditAtCommand implements Callable<Integer> {
     } else {
       shown = kinds.stream().map(each -> list(answer, each)).collect(Collectors.joining("\n\n"));
     }
-    spec.commandLine().getOut().println(shown);
-    source.printNotes(answer);
+    if (answer.has(AuditSource.UNPROVEN)) {
+      // A bare list has no place for the mark.
+      source.print(output, answer, () -> shown);
+    } else {
+      spec.commandLine().getOut().println(shown);
+      source.printNotes(answer);
+    }
     return ExitCodes.DONE;
   }
 
@@ -81,6 +93,9 @@ final class AuditAtCommand implements Callable<Integer> {
 
       columns.remove("address");
       columns.addFirst("name");
+    } else if (of == ResourceKind.TASKS) {
+      columns =
+          List.of("task component version signer principal state attempt node reason".split(" "));
     }
     return output.list(items, columns);
   }

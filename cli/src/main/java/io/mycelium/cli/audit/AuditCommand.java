@@ -14,10 +14,12 @@ import picocli.CommandLine.Spec;
       AuditVerifyCommand.class,
       AuditExportCommand.class,
       AuditCheckpointsCommand.class,
+      AuditWitnessCommand.class,
       AuditAtCommand.class,
       AuditDiffCommand.class,
       AuditWhyCommand.class,
       AuditWhatIfCommand.class,
+      AuditExposureCommand.class,
     })
 public final class AuditCommand implements Runnable {
   @Spec

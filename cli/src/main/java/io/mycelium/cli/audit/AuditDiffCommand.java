@@ -38,7 +38,9 @@ final class AuditDiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode answer = source.ask(source.checked(() -> new AuditQuery.Diff(from, to)));
+    JsonNode answer =
+        source.ask(
+            source.checked(() -> new AuditQuery.Diff(source.covered(from), source.covered(to))));
     List<String> columns = List.of("kind", "resource", "change", "details");
     source.print(output, answer, () -> output.list(answer.path("items"), columns));
     return ExitCodes.DONE;

@@ -11,7 +11,6 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
-import io.mycelium.fleet.routes.AuditApi;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,7 +68,8 @@ final class AuditExportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "native (the default), or for other tools jsonl or csv, which prove nothing.")
+      description =
+          "native (the default); native-1 for readers of release 0.1.0; or for other tools jsonl or csv, which prove nothing.")
   private String format = "native";
 
   @Option(names = "--skip-archives", description = "Leaves out archived tasks.")
@@ -118,7 +118,7 @@ final class AuditExportCommand implements Callable<Integer> {
           draft -> {
             Files.createFile(draft, DurableFile.OWNER_ONLY);
             try (OutputStream out = new Counting(Files.newOutputStream(draft), status)) {
-              fetch(order, out);
+              FleetExports.write(fleet, order, out);
             }
             DurableFile.force(draft);
           });
@@ -126,25 +126,6 @@ final class AuditExportCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new RefusedException(
           "%s was not written: %s".formatted(target, RefusedException.reason(e)), e);
-    }
-  }
-
-  private void fetch(ExportOrder order, OutputStream out) throws IOException {
-    if (LocalLog.isNeeded(fleet)) {
-      var _ =
-          LocalLog.with(
-              fleet.data(),
-              (log, _) -> {
-                log.export(order).writeTo(out);
-                return true;
-              });
-    } else {
-      var export =
-          AuditApi.EXPORT_LOG
-              .at()
-              .query("format", order.format())
-              .query("skip-archives", skipArchives);
-      fleet.client().download(export.query("from", from).query("to", to).target(), out);
     }
   }
 

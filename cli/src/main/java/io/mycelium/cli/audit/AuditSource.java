@@ -7,17 +7,21 @@ import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.NameSource;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.Call;
+import io.mycelium.machine.identity.NodeNameFiles;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -28,6 +32,9 @@ import picocli.CommandLine.Spec;
 
 /** The options that say which event log a query reads. */
 final class AuditSource implements NameSource {
+  /** The field of an answer that is not proven, with the reason. */
+  static final String UNPROVEN = "unproven";
+
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -40,12 +47,35 @@ final class AuditSource implements NameSource {
       description = "Reads a file of 'audit export' or 'journal archive' instead of a fleet.")
   private @Nullable Path file;
 
+  @Mixin private final ProofOptions proof = new ProofOptions();
+
+  @Option(
+      names = "--unproven",
+      description = "Answers from an export that is not intact, and marks the answer.")
+  private boolean unproven;
+
+  private @Nullable ExportAudit export;
+
+  private Optional<ExportAudit> export() {
+    if (file == null) {
+      proof.requireNone();
+    } else if (export == null) {
+      export = new ExportAudit(file, proof, unproven, spec.commandLine().getErr());
+    }
+    return Optional.ofNullable(export);
+  }
+
+  /** The time to ask for; an export refuses one after its end. */
+  Instant covered(Instant time) {
+    return export().map(file -> file.covered(time, InstantSource.system().instant())).orElse(time);
+  }
+
   /** The answer to a query; progress goes to standard error. */
   JsonNode ask(AuditQuery query) {
     PrintWriter progress = spec.commandLine().getErr();
-    return file == null
-        ? follow(fleet.client(), call(query), progress)
-        : ExportAudit.answer(file, query, progress);
+    return export()
+        .map(file -> file.answer(query))
+        .orElseGet(() -> follow(fleet.client(), call(query), progress));
   }
 
   /** Builds a value from arguments; an illegal one is reported as wrong usage. */
@@ -59,12 +89,20 @@ final class AuditSource implements NameSource {
 
   @Override
   public NodeNames names() {
-    return fleet.names();
+    // A file of format 1 has no names, but the directory may be of its fleet.
+    return export()
+        .map(ExportAudit::names)
+        .map(names -> names.equals(NodeNames.NONE) ? NodeNameFiles.read(fleet.data()) : names)
+        .orElseGet(fleet::names);
   }
 
   /** Prints an answer whole for programs, or as text and notes for people. */
   void print(OutputOptions output, JsonNode answer, Supplier<String> text) {
-    spec.commandLine().getOut().println(output.isForPrograms() ? output.one(answer) : text.get());
+    PrintWriter out = spec.commandLine().getOut();
+    if (answer.has(UNPROVEN) && !output.isForPrograms()) {
+      out.println("UNPROVEN: " + answer.path(UNPROVEN).asText() + "\n");
+    }
+    out.println(output.isForPrograms() ? output.one(answer) : text.get());
     if (!output.isForPrograms()) {
       printNotes(answer);
     }
@@ -74,7 +112,9 @@ final class AuditSource implements NameSource {
   void printNotes(JsonNode answer) {
     answer
         .path("notes")
-        .forEach(note -> spec.commandLine().getErr().println("note: " + note.asText()));
+        .forEach(
+            note ->
+                spec.commandLine().getErr().println("note: " + TerminalText.line(note.asText())));
   }
 
   /** Calls an audit route, prints its progress, and returns its result. */
@@ -104,12 +144,16 @@ final class AuditSource implements NameSource {
 
   private static Call<Void, ?> call(AuditQuery query) {
     return switch (query) {
-      case AuditQuery.At(Instant time, List<ResourceKind> kinds, String name) ->
+      case AuditQuery.At(Instant time, List<ResourceKind> kinds, String name, boolean open) ->
           AuditApi.GET_FLEET_AT
               .at()
               .query("time", time)
               .query("kind", kinds.size() == 1 ? kinds.getFirst().path() : "")
-              .query("name", name);
+              .query("name", name)
+              .query("open", open ? true : null);
+      case AuditQuery.Libraries() -> AuditApi.LIST_LIBRARIES.at();
+      case AuditQuery.Exposure(List<String> purls, Instant time) ->
+          AuditApi.GET_EXPOSURE.at().query("purls", String.join(" ", purls)).query("at", time);
       case AuditQuery.Diff(Instant from, Instant to) ->
           AuditApi.DIFF_FLEET.at().query("from", from).query("to", to);
       case AuditQuery.WhyTask(TaskId task, Instant time) ->

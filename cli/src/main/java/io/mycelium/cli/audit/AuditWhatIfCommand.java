@@ -51,7 +51,10 @@ final class AuditWhatIfCommand implements Callable<Integer> {
   public Integer call() {
     JsonNode answer =
         source.ask(
-            source.checked(() -> AuditQuery.WhatIf.parse(retention, memoryLimit, idleGrace, time)));
+            source.checked(
+                () ->
+                    AuditQuery.WhatIf.parse(
+                        retention, memoryLimit, idleGrace, source.covered(time))));
     List<String> columns = List.of("measure", "recorded", "what-if");
     source.print(output, answer, () -> output.list(answer.path("items"), columns));
     return ExitCodes.DONE;

@@ -76,6 +76,7 @@ final class AuditWhyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    time = source.covered(time);
     JsonNode answer = source.ask(source.checked(this::query));
     source.print(output, answer, () -> text(answer));
     return ExitCodes.DONE;

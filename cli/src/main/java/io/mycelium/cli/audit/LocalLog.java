@@ -1,22 +1,31 @@
 package io.mycelium.cli.audit;
 
+import io.mycelium.actors.event.BrokenChainException;
+import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.audit.proof.CheckpointFile;
+import io.mycelium.audit.proof.ExportAnnex;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.NodeKey;
 import io.mycelium.audit.proof.Witnesses;
+import io.mycelium.audit.replay.BundleSboms;
+import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.warden.WardenState;
 import io.mycelium.persistence.EventStore;
+import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Opens a fleet's event log in this process, with the checkpoints of this machine's nodes. A log
@@ -49,7 +58,12 @@ public final class LocalLog {
     if (nodes.isEmpty()) {
       throw new RefusedException("the fleet in %s has never had a node".formatted(data));
     }
-    NodeIdentity signer = fleet.identity(nodes.getFirst());
+    NodeIdentity signer =
+        fleet.identity(
+            nodes.stream()
+                .filter(node -> fleet.revocation(node).isEmpty())
+                .findFirst()
+                .orElse(nodes.getFirst()));
     Witnesses witnesses =
         () ->
             new Witnesses.Collected(
@@ -69,10 +83,24 @@ public final class LocalLog {
               Endorsement.trustOf(fleet, signer),
               NodeKey.of(signer),
               witnesses,
-              InstantSource.system());
+              InstantSource.system(),
+              () -> annex(fleet, store.reader()));
       return work.on(log, store.events());
     } catch (AuditException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static ExportAnnex annex(FleetDirectory fleet, JournalReader journal) {
+    NodeNames names = NodeNameFiles.read(fleet.root());
+    try {
+      return new ExportAnnex(
+          names,
+          BundleSboms.inFolder(fleet.source())
+              .of(JournalAudit.releases(journal, fleet.rootPublicKey())));
+    } catch (BrokenChainException | EventFormatException e) {
+      // A changed log must still be exported, as evidence.
+      return new ExportAnnex(names, Map.of());
     }
   }
 }

@@ -94,15 +94,20 @@ public final class FleetReleases {
 
   /** Sends a statement. The gate is asked here too: an older node would pass it on unread. */
   public static JsonNode send(ApiClient client, SignedStatement signed) {
-    new VersionGate(
-            () -> Names.resources(client.json(ResourcesApi.all(ResourceKind.NODES))),
-            () -> NodeNames.NONE)
+    gate(client)
         .refusal(signed.cose())
         .ifPresent(
             refused -> {
               throw new RefusedException(refused.message());
             });
     return client.json(ReleasesApi.APPEND_STATEMENT.at().body(signed.cose()));
+  }
+
+  /** The gate of a fleet as a client sees it. */
+  public static VersionGate gate(ApiClient client) {
+    return new VersionGate(
+        () -> Names.resources(client.json(ResourcesApi.all(ResourceKind.NODES))),
+        () -> NodeNames.NONE);
   }
 
   private static byte[] bytes(JsonNode statement) throws IOException {

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Opens a link in the user's browser. */
-final class BrowserLauncher {
+public final class BrowserLauncher {
   private BrowserLauncher() {}
 
   /**
    * Returns why no browser was started. Other users can read a command line, so the browser gets a
    * private file in {@code folder} that redirects to the link.
    */
-  static Optional<String> open(String link, Path folder, Map<String, String> environment) {
+  public static Optional<String> open(String link, Path folder, Map<String, String> environment) {
     String program = environment.getOrDefault("BROWSER", "");
     if (program.isBlank()) {
       boolean mac = System.getProperty("os.name").startsWith("Mac");
@@ -31,7 +31,8 @@ final class BrowserLauncher {
     Path file = folder.resolve("dashboard.html").toAbsolutePath();
     // A URI has neither a double quote nor an angle bracket.
     String page =
-        "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=%s\">".formatted(link);
+        "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=%s\">"
+            .formatted(link.replace("&", "&amp;"));
     try {
       PrivateFiles.createDirectories(folder);
       DurableFile.replace(file, page.getBytes(StandardCharsets.UTF_8), DurableFile.OWNER_ONLY);

@@ -1,8 +1,10 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.Version;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -10,6 +12,7 @@ import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
@@ -22,6 +25,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,6 +43,22 @@ public final class TokenCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
+
+  /** The options that limit a token; they need a running node. */
+  static final class Limits {
+    @Option(
+        names = "--ttl",
+        paramLabel = "DURATION",
+        description = "How long the token is valid, such as 30d (default: until it is revoked).")
+    private @Nullable String ttl;
+
+    @Option(
+        names = "--components",
+        paramLabel = "PATTERNS",
+        description =
+            "The only components that it may use and read, such as 'acme.*,billing' (default: all).")
+    private @Nullable String components;
+  }
 
   @Override
   public void run() {
@@ -61,7 +81,11 @@ public final class TokenCommand implements Runnable {
               required = true,
               paramLabel = "ROLE",
               description = "One of: ${COMPLETION-CANDIDATES}; each includes those before it.")
-          Role role) {
+          Role role,
+      @Mixin Limits limits) {
+    if (limits.ttl != null || limits.components != null) {
+      return createLimited(fleet, output, name, role, limits);
+    }
     String token =
         file(fleet)
             .map(file -> file.create(name, role, new SecureRandom()))
@@ -89,9 +113,32 @@ public final class TokenCommand implements Runnable {
     return code;
   }
 
+  /** Only a running fleet can tell that all of its nodes would keep the limits. */
+  private int createLimited(
+      FleetOptions fleet, OutputOptions output, String name, Role role, Limits limits) {
+    ApiClient client =
+        file(fleet).isPresent() ? DirectoryAccess.asMachine(fleet.data()) : fleet.client();
+    FleetReleases.gate(client)
+        .refusal("a token with limits", Version.parse("0.2.0"))
+        .ifPresent(
+            refused -> {
+              throw new RefusedException(refused.message());
+            });
+    String token =
+        Names.fact(
+            client.json(
+                SecurityApi.CREATE_TOKEN
+                    .at(name)
+                    .query("role", role)
+                    .query("ttl", limits.ttl)
+                    .query("components", limits.components)),
+            "token");
+    return done(output, new Resource(name, Map.of("token", token)), token);
+  }
+
   @Command(
       name = "list",
-      description = "Lists the names and roles of the tokens.",
+      description = "Lists the tokens and logins, with their roles and limits.",
       mixinStandardHelpOptions = true)
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     JsonNode items =
@@ -99,7 +146,9 @@ public final class TokenCommand implements Runnable {
             .map(file -> file.all().stream().map(each -> SecurityApi.shown(each.principal())))
             .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
             .orElseGet(() -> fleet.client().json(SecurityApi.LIST_TOKENS.at()).path("items"));
-    spec.commandLine().getOut().println(output.list(items, List.of("name", "role")));
+    spec.commandLine()
+        .getOut()
+        .println(output.list(items, List.of("name", "role", "components", "expires")));
     return ExitCodes.DONE;
   }
 

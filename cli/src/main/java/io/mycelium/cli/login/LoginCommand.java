@@ -84,8 +84,24 @@ public final class LoginCommand implements Callable<Integer> {
   @Option(names = "--name", description = "The context's name (default: the host and port).")
   private @Nullable String name;
 
+  @Option(
+      names = "--oidc",
+      description =
+          "Logs in with the fleet's OpenID Connect provider, in a browser, instead of with a token.")
+  private boolean oidc;
+
+  @Option(
+      names = "--callback-port",
+      paramLabel = "PORT",
+      description =
+          "The loopback port to which the browser returns (default: " + BrowserLogin.PORT + ").")
+  private int callbackPort = BrowserLogin.PORT;
+
   @Override
   public Integer call() {
+    if (oidc && tokenFile != null) {
+      throw new ParameterException(spec.commandLine(), "give --oidc or --token-file, not both");
+    }
     URI url = url();
     String chosen =
         Contexts.checked(
@@ -93,7 +109,13 @@ public final class LoginCommand implements Callable<Integer> {
                 ? name
                 : url.getAuthority().replaceAll("[^A-Za-z0-9.]+", "-").replaceAll("^-|-$", ""));
     String authority = authority(url);
-    String token = token();
+    String token =
+        oidc
+            ? BrowserLogin.token(
+                ApiClient.ofAny(List.of(url), "none", authority),
+                callbackPort,
+                spec.commandLine().getErr())
+            : token();
     ApiClient client = ApiClient.ofAny(List.of(url), token, authority);
     JsonNode who = client.json(SecurityApi.GET_PRINCIPAL.at());
     JsonNode fleet = client.json(SecurityApi.GET_IDENTITY.at());
@@ -112,8 +134,13 @@ public final class LoginCommand implements Callable<Integer> {
         .println(
             output.done(
                 Json.MAPPER.valueToTree(new Resource(chosen, facts)),
-                "logged in to fleet %s as %s (%s); the current context is %s"
-                    .formatted(facts.get("fleet"), facts.get("token"), role, chosen)));
+                "logged in to fleet %s as %s (%s)%s; the current context is %s"
+                    .formatted(
+                        facts.get("fleet"),
+                        facts.get("token"),
+                        role,
+                        who.has("expires") ? " until " + who.path("expires").asText() : "",
+                        chosen)));
     return ExitCodes.DONE;
   }
 
@@ -227,7 +254,7 @@ public final class LoginCommand implements Callable<Integer> {
     char[] typed = terminal().map(user -> user.readPassword("Token: ")).orElse(null);
     if (typed == null) {
       throw new RefusedException(
-          "a token is needed: name its file with --token-file, or set MYCELIUM_TOKEN");
+          "a token is needed: name its file with --token-file, or set MYCELIUM_TOKEN; or log in with --oidc");
     }
     return TokenText.of(new String(typed).getBytes(UTF_8), "the token");
   }

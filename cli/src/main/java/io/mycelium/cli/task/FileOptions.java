@@ -82,7 +82,7 @@ final class FileOptions {
     } else {
       try {
         err.println(
-            TerminalText.line(fetch(client, outputs, new OutputFolder(folder, overwrite), err)));
+            TerminalText.line(fetch(client, task, new OutputFolder(folder, overwrite), err)));
       } catch (RefusedException e) {
         throw new RefusedException(
             "%s. The task has ended (%s), and the fleet keeps its outputs. To fetch them: %s --output-dir %s"
@@ -95,11 +95,11 @@ final class FileOptions {
   }
 
   /** Fetches outputs with progress, and returns a sentence that says so. */
-  static String fetch(
-      ApiClient client, List<NamedFile> outputs, OutputFolder into, PrintWriter err) {
+  static String fetch(ApiClient client, Task task, OutputFolder into, PrintWriter err) {
+    List<NamedFile> outputs = task.outputs();
     return Ticker.during(
         status -> {
-          into.fetch(outputs, new FileTransfers(client), status);
+          into.fetch(outputs, new FileTransfers(client).of(task.id()), status);
           return "Fetched %s into %s".formatted(listed(outputs), into.root());
         },
         new ProgressLines(err, ""));

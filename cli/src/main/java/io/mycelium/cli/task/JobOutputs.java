@@ -60,7 +60,7 @@ record JobOutputs(FleetClient fleet, OutputFolder folder) {
       throw new RefusedException("its task is " + task.reason());
     }
     OutputFolder own = folder.below(item.item());
-    own.fetch(task.outputs(), fleet.files(), status);
+    own.fetch(task.outputs(), fleet.files().of(new TaskId(item.task())), status);
     if (task.result().length > 0
         && task.outputs().stream().noneMatch(file -> file.name().equals(RESULT))) {
       own.write(RESULT, task.result());

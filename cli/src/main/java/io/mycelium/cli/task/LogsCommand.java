@@ -52,7 +52,7 @@ public final class LogsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Instant since = lines.since(spec);
+    Instant since = lines.since();
     var _ =
         new FleetClient(fleet.client()).searchLogs(component, text, since).allMatch(this::print);
     PrintWriter err = spec.commandLine().getErr();

@@ -19,6 +19,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.runtime.exec.TerminalLine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -191,7 +192,7 @@ public final class RunCommand implements Callable<Integer> {
     byte[] bytes = Base64.getDecoder().decode(encoded.asText());
     String text = new String(bytes, UTF_8);
     return Arrays.equals(text.getBytes(UTF_8), bytes)
-        ? text
+        ? TerminalLine.shown(text)
         : "(%d bytes that are not text; -o json shows them in Base64)".formatted(bytes.length);
   }
 }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** The verbs of tasks. */
 @Command(
     name = "task",
-    description = "Submits, cancels and repeats tasks, and gets their logs and outputs.",
+    description = "Submits, cancels, repeats and erases tasks, and gets their logs and outputs.",
     mixinStandardHelpOptions = true,
     subcommands = {
       TaskSubmitCommand.class,
@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
       TaskRetryCommand.class,
       TaskRerunCommand.class,
       TaskLogsCommand.class,
-      TaskOutputCommand.class
+      TaskOutputCommand.class,
+      TaskEraseCommand.class
     })
 public final class TaskCommand implements Runnable {
   @Spec
@@ -26,6 +27,6 @@ public final class TaskCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "missing command: submit, cancel, retry, rerun, logs or output");
+        spec.commandLine(), "missing command: submit, cancel, retry, rerun, logs, output or erase");
   }
 }

@@ -67,7 +67,7 @@ final class TaskLogsCommand implements Callable<Integer> {
               ? "--tail is %d; give 0 or more lines".formatted(tail)
               : "--attempt is %d; attempts are counted from 1".formatted(attempt));
     }
-    LogQuery query = new LogQuery(attempt == null ? 0 : attempt, 0, tail, lines.since(spec));
+    LogQuery query = new LogQuery(attempt == null ? 0 : attempt, 0, tail, lines.since());
     ApiClient client = fleet.client();
     String name = Names.whole(client, ResourceKind.TASKS, task);
     TaskId id = idOf(name);

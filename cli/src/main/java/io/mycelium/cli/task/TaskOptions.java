@@ -94,13 +94,15 @@ public final class TaskOptions {
     Instant now = Instant.ofEpochMilli(clock.millis());
     Instant time;
     try {
-      time =
-          text.startsWith("+")
-              ? now.plus(Times.duration(text.substring(1)))
-              : Times.parse(text, now, clock.getZone());
+      time = Times.parse(text, now, clock.getZone());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "--at: " + String.valueOf(e.getMessage()).replace(Times.FORMS, TIMES), e);
+    }
+    if (text.strip().matches("(?i)(\\d+[a-z]+)+")) {
+      throw new IllegalArgumentException(
+          "--at %s would be in the past; write +%s for that long from now"
+              .formatted(text, text.strip()));
     }
     if (time.isBefore(now) && text.strip().matches("\\d{1,2}:.*")) {
       throw new IllegalArgumentException(

@@ -53,14 +53,15 @@ final class TaskOutputCommand implements Callable<Integer> {
           "task %s is %s, and has no outputs before its end; 'mycelium task logs %s --follow' waits for that"
               .formatted(task.id(), task.state(), task.id()));
     }
+    if (Names.fact(task.json(), "content").equals("erased")) {
+      throw new RefusedException(
+          "task %s was erased, and with it its outputs".formatted(task.id()));
+    }
     String done =
         task.outputs().isEmpty()
             ? "Task %s has no output files.".formatted(task.id())
             : FileOptions.fetch(
-                client,
-                task.outputs(),
-                new OutputFolder(folder, overwrite),
-                spec.commandLine().getErr());
+                client, task, new OutputFolder(folder, overwrite), spec.commandLine().getErr());
     spec.commandLine().getOut().println(output.done(task.json(), done));
     return ExitCodes.DONE;
   }

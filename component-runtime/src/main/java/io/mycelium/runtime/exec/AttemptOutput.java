@@ -113,8 +113,7 @@ final class AttemptOutput {
   }
 
   private void flush(StringBuilder line, Consumer<String> log) {
-    boolean crlf = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
-    String text = line.substring(0, line.length() - (crlf ? 1 : 0));
+    String text = TerminalLine.shown(line.toString());
     line.setLength(0);
     if (!text.isBlank()) {
       lastLine = text;

@@ -334,6 +334,19 @@ public final class FileFolder {
     }
   }
 
+  /** Deletes a copy, also one in use, unless it was stored or renewed after this time. */
+  public synchronized void erase(Digest digest, long untilMs) {
+    try {
+      Optional<BasicFileAttributes> now = attributes(digest);
+      if (now.isPresent() && now.get().lastModifiedTime().toMillis() <= untilMs) {
+        delete(digest, now.get().size());
+        DurableFile.force(path(digest).resolveSibling(""));
+      }
+    } catch (IOException e) {
+      throw FileStoreException.io("delete file " + digest, e);
+    }
+  }
+
   private void delete(Digest digest, long sizeBytes) throws IOException {
     Files.deleteIfExists(chunksPath(digest));
     Files.delete(path(digest));

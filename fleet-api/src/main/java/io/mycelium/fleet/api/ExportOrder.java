@@ -2,6 +2,7 @@ package io.mycelium.fleet.api;
 
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +13,28 @@ import org.jspecify.annotations.Nullable;
  * @param from the start of the period; null for the start of the log
  * @param to its end, included; null for the end of the log
  * @param skipArchives whether archived events are left out
+ * @param sizes numbers of events after which the file must show the root, for witnesses
  */
 public record ExportOrder(
-    Format format, @Nullable Instant from, @Nullable Instant to, boolean skipArchives) {
+    Format format,
+    @Nullable Instant from,
+    @Nullable Instant to,
+    boolean skipArchives,
+    List<Long> sizes) {
+  /** An order without sizes. */
+  public ExportOrder(
+      Format format, @Nullable Instant from, @Nullable Instant to, boolean skipArchives) {
+    this(format, from, to, skipArchives, List.of());
+  }
+
   /** The forms of an export. */
   public enum Format {
     /** Can be verified and replayed. */
     NATIVE("application/octet-stream"),
+    /** The same for the readers of release 0.1.0, without the names of nodes and the SBOMs. */
+    NATIVE_1("application/octet-stream"),
+    /** The checkpoints and digests that a witness needs, without any event. */
+    DIGESTS("application/octet-stream"),
     /** A JSON object for each event. */
     JSONL("application/jsonl"),
     /** A row for each event. */
@@ -33,12 +49,13 @@ public record ExportOrder(
     /** The format with this name, in any case. */
     public static Format named(String name) {
       return Arrays.stream(values())
-          .filter(format -> format.name().equalsIgnoreCase(name))
+          .filter(format -> format.toString().equalsIgnoreCase(name))
           .findFirst()
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      "format '%s' is none of native, jsonl, csv".formatted(name)));
+                      "format '%s' is none of native, jsonl, csv, native-1, digests"
+                          .formatted(name)));
     }
 
     /** Its media type. */
@@ -48,12 +65,13 @@ public record ExportOrder(
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
   /** Refuses a period that ends before it begins. */
   public ExportOrder {
+    sizes = List.copyOf(sizes);
     if (from != null && to != null && from.isAfter(to)) {
       throw new IllegalArgumentException(
           "the period from %s to %s ends before it begins; exchange the times".formatted(from, to));

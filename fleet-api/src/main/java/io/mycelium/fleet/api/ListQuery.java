@@ -1,6 +1,7 @@
 package io.mycelium.fleet.api;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit the most items of a page; 0 for a list without pages
  * @param cursor {@link ListPage#next} of the page before
  * @param search a part of the name, in any case
+ * @param within the patterns of the only components that the caller may see; none for all
  */
 public record ListQuery(
     String state,
@@ -25,7 +27,8 @@ public record ListQuery(
     boolean newestFirst,
     int limit,
     String cursor,
-    String search) {
+    String search,
+    List<String> within) {
   /** The most items of a page. */
   public static final int MAX_LIMIT = 10_000;
 
@@ -45,6 +48,25 @@ public record ListQuery(
     search = search.strip().toLowerCase(Locale.ROOT);
   }
 
+  /** A query of a caller without limits. */
+  public ListQuery(
+      String state,
+      String component,
+      String node,
+      @Nullable Instant since,
+      @Nullable Instant until,
+      boolean newestFirst,
+      int limit,
+      String cursor,
+      String search) {
+    this(state, component, node, since, until, newestFirst, limit, cursor, search, List.of());
+  }
+
+  /** Whether the caller may see the work of a component. */
+  public boolean sees(String other) {
+    return ComponentPatterns.allow(within, other);
+  }
+
   /** A query without a search. */
   public ListQuery(
       String state,
@@ -60,7 +82,8 @@ public record ListQuery(
 
   /** The same with another size of its page. */
   public ListQuery withLimit(int other) {
-    return new ListQuery(state, component, node, since, until, newestFirst, other, cursor, search);
+    return new ListQuery(
+        state, component, node, since, until, newestFirst, other, cursor, search, within);
   }
 
   /** Whether a name passes the search. */

@@ -19,7 +19,7 @@ public final class Times {
   /** The accepted forms of a time, for help texts and errors. */
   public static final String FORMS =
       "RFC 3339 (2026-03-01T14:00:00Z), a local time (2026-03-01 14:00, or 14:00 for today),"
-          + " a duration before now (-2h, -1d12h) or now";
+          + " a duration before now (2h, -1d12h) or after it (+5m), or now";
 
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9}(MS|S|MIN|M|H|D)){1,5}");
   private static final Pattern CLOCK = Pattern.compile("\\d{1,2}:.*");
@@ -30,21 +30,27 @@ public final class Times {
   private Times() {}
 
   /**
-   * The time that a text in one of the {@link #FORMS} means. {@code now-2h} equals {@code -2h}, and
-   * a date alone means its start.
+   * The time that a text in one of the {@link #FORMS} means. {@code now-2h} and {@code 2h} equal
+   * {@code -2h}, and a date alone means its start.
    *
    * @param zone the time zone of local times
    * @throws IllegalArgumentException for any other text, and for a local time that a change of the
    *     clocks skips or repeats
    */
   public static Instant parse(String text, Instant now, ZoneId zone) {
-    String plain = text.strip().toUpperCase(Locale.ROOT).replace(' ', 'T');
+    // A URL's query turns the plus of an offset into a space.
+    String plain =
+        text.strip()
+            .replaceFirst("(:\\d[\\d.]*) (\\d\\d:\\d\\d)$", "$1+$2")
+            .toUpperCase(Locale.ROOT)
+            .replace(' ', 'T');
     String relative = plain.startsWith("NOW") ? plain.substring("NOW".length()) : plain;
     if (plain.equals("NOW")) {
       return now;
     }
-    if (relative.startsWith("-") && DURATION.matcher(relative.substring(1)).matches()) {
-      return now.minus(duration(relative.substring(1)));
+    String length = relative.replaceFirst("^[-+]", "");
+    if (DURATION.matcher(length).matches()) {
+      return relative.startsWith("+") ? now.plus(duration(length)) : now.minus(duration(length));
     }
     try {
       if (DATE.matcher(plain).matches()) {

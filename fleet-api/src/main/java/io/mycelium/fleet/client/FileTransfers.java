@@ -1,5 +1,6 @@
 package io.mycelium.fleet.client;
 
+import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Protocol;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Uploads and downloads files by their SHA-256, in constant memory. A transfer continues where a
@@ -44,6 +46,7 @@ public final class FileTransfers {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
   private final ApiClient fleet;
+  private final @Nullable String task;
 
   /** A file in the fleet: its SHA-256 in hexadecimal digits, and its length. */
   public record Stored(String digest, long sizeBytes) {
@@ -77,7 +80,17 @@ public final class FileTransfers {
 
   /** Transfers through this client. */
   public FileTransfers(ApiClient fleet) {
+    this(fleet, null);
+  }
+
+  private FileTransfers(ApiClient fleet, @Nullable String task) {
     this.fleet = fleet;
+    this.task = task;
+  }
+
+  /** The same for the files of one task, as a token that is limited to components needs it. */
+  public FileTransfers of(TaskId owner) {
+    return new FileTransfers(fleet, owner.value());
   }
 
   /** Refuses a local file that can't be uploaded, without reading it. */
@@ -183,7 +196,11 @@ public final class FileTransfers {
 
   private Stored describe(String digest) {
     return new Stored(
-        digest, fleet.send(FilesApi.GET_FILE.at(digest)).as(FilesApi.FileFacts.class).sizeBytes());
+        digest,
+        fleet
+            .send(FilesApi.GET_FILE.at(digest).query("task", task))
+            .as(FilesApi.FileFacts.class)
+            .sizeBytes());
   }
 
   /**
@@ -256,6 +273,7 @@ public final class FileTransfers {
                   FilesApi.GET_FILE_CONTENT
                       .at(file.digest())
                       .query("offset", reached.get())
+                      .query("task", task)
                       .target(),
                   counted);
             }

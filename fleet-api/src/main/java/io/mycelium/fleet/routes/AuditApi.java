@@ -61,6 +61,10 @@ public final class AuditApi {
                   "name",
                   String.class,
                   "One resource of that kind, or a unique prefix of its name"),
+              query(
+                  "open",
+                  boolean.class,
+                  "Only open tasks, loaded instances and nodes that are not lost"),
               PROGRESS)
           .fails(INVALID);
 
@@ -180,6 +184,29 @@ public final class AuditApi {
               PROGRESS)
           .fails(INVALID);
 
+  public static final Operation<Void, Libraries> LIST_LIBRARIES =
+      API.get(
+              "/v1/audit/libraries",
+              "listLibraries",
+              json(Libraries.class),
+              "The libraries in the SBOMs of all releases, and the bundles without a readable SBOM")
+          .with(PROGRESS);
+
+  public static final Operation<Void, Exposure> GET_EXPOSURE =
+      API.get(
+              "/v1/audit/exposure",
+              "getExposure",
+              json(Exposure.class),
+              "On which nodes and for which tasks libraries were on disk and in memory")
+          .with(
+              query(
+                  "purls",
+                  String.class,
+                  "Package URLs as /v1/audit/libraries has them, separated by spaces"),
+              time("at"),
+              PROGRESS)
+          .fails(INVALID);
+
   public static final Operation<Void, Report> LIST_CHECKPOINTS =
       API.get(
           "/v1/audit/checkpoints",
@@ -208,7 +235,12 @@ public final class AuditApi {
   public static final Operation<Void, byte[]> EXPORT_LOG =
       API.get("/v1/audit/export", "exportLog", Body.BYTES, "The event log as a file")
           .with(
-              query("format", String.class, "native (the default), jsonl or csv"),
+              query(
+                  "format", String.class, "native (the default), native-1, digests, jsonl or csv"),
+              query(
+                  "sizes",
+                  String.class,
+                  "Numbers of events, separated by commas, after which the file must show the Merkle root"),
               query(
                   "from",
                   Times.class,
@@ -319,6 +351,37 @@ public final class AuditApi {
   /** All measures for one instance. */
   public record WhatIfInstanceFacts(
       String instance, Map<String, Long> recorded, Map<String, Long> whatIf) implements ApiRecord {}
+
+  /** The package URLs of all releases, and the bundles whose libraries are not known. */
+  public record Libraries(
+      List<String> purls,
+      @Field(of = UnknownBundleFacts.class) List<Resource> unknown,
+      @Field(required = true) List<String> notes)
+      implements ApiRecord {}
+
+  /** A bundle without a readable SBOM. */
+  public record UnknownBundleFacts(String bundle, String reason) implements ApiRecord {}
+
+  /** The bundles that have some libraries, and their stays on nodes. */
+  public record Exposure(
+      Instant time,
+      List<String> bundles,
+      @Field(of = ExposureFacts.class) List<Resource> items,
+      @Field(required = true) List<String> notes)
+      implements ApiRecord {}
+
+  /** One stay of a bundle on a node. */
+  public record ExposureFacts(
+      String node,
+      String bundle,
+      List<String> libraries,
+      @Field(oneOf = "disk memory") String place,
+      Instant from,
+      @Field("Left out while the stay lasts") @Nullable Instant to,
+      @Field("How the stay ended, and whether that is proven") String end,
+      long attempts,
+      List<String> tasks)
+      implements ApiRecord {}
 
   /** The nodes that did not answer. */
   public record CheckpointReportFacts(List<String> notes) implements ApiRecord {}

@@ -12,6 +12,11 @@ public final class FilesApi {
   private static final Group API = new Group("files");
   private static final Detail DIGEST =
       Detail.path("digest", String.class, "The SHA-256 of the file, as sha256sum prints it");
+  private static final Detail TASK =
+      Detail.query(
+          "task",
+          String.class,
+          "A task that lists the file; a token that is limited to components needs it");
   private static final Detail SIZE =
       Detail.path("size", long.class, "The length of the whole file in bytes, at most 10 GiB");
 
@@ -21,7 +26,7 @@ public final class FilesApi {
               "getFile",
               Body.resource(FileFacts.class),
               "Whether the fleet has a file, on which nodes, and until when")
-          .with(DIGEST)
+          .with(DIGEST, TASK)
           .fails(ApiError.INVALID, ApiError.NOT_FOUND, ApiError.UNAVAILABLE);
 
   public static final Operation<Void, byte[]> GET_FILE_CONTENT =
@@ -32,6 +37,7 @@ public final class FilesApi {
               "The bytes of a file, from whichever node has them")
           .with(
               DIGEST,
+              TASK,
               Detail.query("offset", long.class, "Leaves out so many bytes at the start"),
               new Detail.Parameter(
                   "header", "Range", String.class, "One range of bytes, such as bytes=100-"),

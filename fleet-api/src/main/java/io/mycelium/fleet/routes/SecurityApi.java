@@ -9,6 +9,7 @@ import static io.mycelium.fleet.routes.Detail.query;
 
 import io.mycelium.api.Secrets;
 import io.mycelium.fleet.api.Access;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.ListPage;
@@ -16,10 +17,13 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The routes of tokens, secrets and the security policy. */
 public final class SecurityApi {
+  private static final int MAX_LOGIN_BYTES = 16 << 10;
   private static final Group API = new Group("security");
   private static final Detail COMPONENT =
       path("component", String.class, "The component that reads the secret");
@@ -55,7 +59,41 @@ public final class SecurityApi {
               TokenFacts.class,
               "Creates an API token and returns its text, once")
           .needs(Access.ADMIN)
-          .with(query("role", String.class, "viewer (the default), operator or admin"));
+          .with(
+              query("role", String.class, "viewer (the default), operator or admin"),
+              query("ttl", String.class, "How long it is valid, such as 30d; for ever by default"),
+              query(
+                  "components",
+                  String.class,
+                  "The only components that it may use, separated by commas; a name may end with a star"));
+
+  public static final Operation<Void, LoginOffer> GET_LOGIN =
+      API.get(
+              "/v1/login",
+              "getLogin",
+              json(LoginOffer.class),
+              "Whether people can log in by OpenID Connect")
+          .needs(Access.PUBLIC);
+
+  public static final Operation<LoginRequest, LoginStart> START_LOGIN =
+      API.post(
+              "/v1/login/start",
+              "startLogin",
+              json(LoginStart.class),
+              "The address at which a person logs in with the provider")
+          .needs(Access.PUBLIC)
+          .takes(json(LoginRequest.class), MAX_LOGIN_BYTES)
+          .fails(ApiError.CONFLICT, ApiError.UNAVAILABLE);
+
+  public static final Operation<LoginProof, Resource> FINISH_LOGIN =
+      API.order(
+              "/v1/login/finish",
+              "finishLogin",
+              TokenFacts.class,
+              "Exchanges the provider's code for an API token of the person")
+          .needs(Access.PUBLIC)
+          .takes(json(LoginProof.class), MAX_LOGIN_BYTES)
+          .fails(ApiError.FORBIDDEN);
 
   public static final Operation<Void, Resource> REVOKE_TOKEN =
       API.order(
@@ -115,6 +153,10 @@ public final class SecurityApi {
     record Listed(String name, @Field(oneOf = "viewer operator admin") String role)
         implements TokenFacts {}
 
+    /** Its limits; one that it lacks is left out. */
+    record Limits(@Nullable List<String> components, @Nullable String expires)
+        implements TokenFacts {}
+
     /** Its text. */
     record Created(@Field("Only in the answer that creates it") String token)
         implements TokenFacts {}
@@ -122,6 +164,24 @@ public final class SecurityApi {
     /** It is no longer valid. */
     record Revoked(boolean revoked) implements TokenFacts {}
   }
+
+  /** The provider of logins; empty if there is none. */
+  public record LoginOffer(String issuer) implements ApiRecord {}
+
+  /** Where the provider sends the browser afterwards; it must be registered there. */
+  public record LoginRequest(@Field(required = true) String redirectUri) implements ApiRecord {}
+
+  /**
+   * The provider's page, the state that it must send back, and the secret that finishes the login.
+   */
+  public record LoginStart(String url, String state, String verifier) implements ApiRecord {}
+
+  /** The provider's code, with the values of the start. */
+  public record LoginProof(
+      @Field(required = true) String code,
+      @Field(required = true) String verifier,
+      @Field(required = true) String redirectUri)
+      implements ApiRecord {}
 
   /** A secret, without its value. */
   public record SecretFacts(String component, String name, long version) implements ApiRecord {}
@@ -141,7 +201,11 @@ public final class SecurityApi {
   /** A token as lists show it. */
   public static Resource shown(Principal owner) {
     return Resource.of(
-        owner.name(),
-        new TokenFacts.Listed(owner.name(), owner.role().name().toLowerCase(Locale.ROOT)));
+            owner.name(),
+            new TokenFacts.Listed(owner.name(), owner.role().name().toLowerCase(Locale.ROOT)))
+        .with(
+            new TokenFacts.Limits(
+                owner.components().isEmpty() ? null : owner.components(),
+                owner.expires().isEmpty() ? null : owner.expires()));
   }
 }

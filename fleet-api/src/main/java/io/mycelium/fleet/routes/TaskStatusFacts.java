@@ -75,6 +75,27 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       @Field("The reason without exception classes and stack frames") String message)
       implements TaskStatusFacts {}
 
+  /** What a list adds to the summary. */
+  record Listed(
+      String operation, @Field("When it ended; left out while it is open") @Nullable Instant ended)
+      implements TaskStatusFacts {}
+
+  /** What ran, and for whom. */
+  record Provenance(
+      @Field("Of the last attempt that ran") @Nullable String version,
+      @Field("The keys that signed that release; only in answers of the audit")
+          @Nullable String signer,
+      @Field("Who submitted the task") @Nullable String principal)
+      implements TaskStatusFacts {}
+
+  /** Only for a task that was submitted while erasure was on. */
+  record Content(
+      @Field(
+              oneOf = "erasable erased encrypted",
+              value = "Without its key, as in an export, it is encrypted")
+          String content)
+      implements TaskStatusFacts {}
+
   /** From its submission in the event log. */
   record Origin(String component, Instant submitted) implements TaskStatusFacts {}
 }

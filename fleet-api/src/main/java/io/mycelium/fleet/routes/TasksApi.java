@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiRecord;
@@ -88,6 +89,15 @@ public final class TasksApi {
           "retryTask",
           TaskStatusFacts.class,
           "Runs a failed or cancelled task again");
+
+  public static final Operation<Void, Resource> ERASE_TASK =
+      API.order(
+              "/v1/tasks/{task}/erase",
+              "eraseTask",
+              ErasureFacts.class,
+              "Destroys the input, result, files and logs of an erasable task; repeat it until it is done")
+          .needs(Access.ADMIN)
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> RERUN_TASK =
       API.order(
@@ -367,6 +377,16 @@ public final class TasksApi {
           .submission();
     }
   }
+
+  /** The progress or the result of an erasure. */
+  public record ErasureFacts(
+      boolean done,
+      @Field("The events that were searched for other uses of the files") long eventsRead,
+      int deletedFiles,
+      @Field("The files that stay, each with what needs it") Map<String, String> keptFiles,
+      @Field("The nodes that have not answered; they delete their copies when they are back")
+          List<String> pendingNodes)
+      implements ApiRecord {}
 
   private TasksApi() {}
 }

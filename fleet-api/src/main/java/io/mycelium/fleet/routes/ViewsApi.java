@@ -6,10 +6,12 @@ import static io.mycelium.fleet.routes.Body.json;
 import static io.mycelium.fleet.routes.Body.list;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Times;
 import io.mycelium.fleet.routes.AuditApi.LogVerdict;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +28,24 @@ public final class ViewsApi {
           "countTasks",
           json(JsonNode.class, Long.class),
           "The number of listed tasks in each state");
+
+  public static final Operation<Void, NodeClock> GET_CLOCK =
+      API.get(
+          "/v1/clock",
+          "getClock",
+          Body.json(NodeClock.class),
+          "The time of this node, and the last index of the event log");
+
+  public static final Operation<Void, TaskActivity> GET_TASK_ACTIVITY =
+      API.get(
+              "/v1/task-activity",
+              "getTaskActivity",
+              Body.json(TaskActivity.class),
+              "How many of the listed tasks succeeded, failed and were open, in 60 steps up to now")
+          .with(
+              Detail.query("since", Times.class, "The start of the period; an hour ago by default"),
+              Detail.query("component", String.class, "Only the tasks of this component"))
+          .fails(ApiError.INVALID);
 
   public static final Operation<Void, ListPage> LIST_ATTEMPTS =
       API.get(
@@ -141,6 +161,18 @@ public final class ViewsApi {
 
   /** The loss of a node. */
   public record NodeLoss(String node, Instant time) implements ApiRecord {}
+
+  /** The time of a node, and the last index of the event log. */
+  public record NodeClock(Instant time, long index) implements ApiRecord {}
+
+  /** The listed tasks of a period, in steps of equal length. */
+  public record TaskActivity(
+      Instant from,
+      Instant to,
+      List<Long> succeeded,
+      List<Long> failed,
+      @Field("The tasks that waited or ran at some time in each step") List<Long> open)
+      implements ApiRecord {}
 
   private ViewsApi() {}
 }

@@ -117,10 +117,14 @@ public final class FleetTokens {
       throw new WardenException(
           "there is a token '%s' already; revoke it first or choose another name".formatted(name));
     }
-    if (tokens.size() >= MAX_TOKENS) {
+    long named =
+        tokens.stream()
+            .filter(each -> !each.principal().name().startsWith(Principal.PERSON))
+            .count();
+    if (named >= MAX_TOKENS) {
       throw new WardenException(
           "the fleet has %d tokens, the limit is %d; revoke one first"
-              .formatted(tokens.size(), MAX_TOKENS));
+              .formatted(named, MAX_TOKENS));
     }
   }
 
@@ -135,27 +139,34 @@ public final class FleetTokens {
   public void revoke(String name) {
     try (LockFile _ = lock()) {
       Copy copy = copy();
-      ApiToken token = revocable(copy.valid(), name);
       List<ApiToken> entries = new ArrayList<>(copy.entries());
-      entries.remove(token);
-      entries.add(new ApiToken(token.principal(), REVOKED + token.sha256()));
+      for (ApiToken token : revocable(copy.valid(), name)) {
+        entries.remove(token);
+        entries.add(new ApiToken(token.principal(), REVOKED + token.sha256()));
+      }
       PrivateFiles.write(root.resolve(FILE), entries);
     }
   }
 
-  /** The token of this name; refuses the last one with the role admin. */
-  public static ApiToken revocable(List<ApiToken> tokens, String name) {
-    ApiToken token =
-        tokens.stream()
-            .filter(each -> each.principal().name().equals(name))
-            .findFirst()
-            .orElseThrow(() -> new WardenException("there is no token '%s'".formatted(name)));
-    if (tokens.stream()
-        .noneMatch(each -> !each.equals(token) && each.principal().role() == Role.ADMIN)) {
-      throw new WardenException(
-          "'%s' is the last token with the role admin; create another one first".formatted(name));
+  /** The token, or a person's logins, of this name; refuses the last admin that does not expire. */
+  public static List<ApiToken> revocable(List<ApiToken> tokens, String name) {
+    List<ApiToken> named =
+        tokens.stream().filter(each -> each.principal().name().equals(name)).toList();
+    if (named.isEmpty()) {
+      throw new WardenException("there is no token '%s'".formatted(name));
     }
-    return token;
+    List<ApiToken> lasting =
+        tokens.stream()
+            .filter(
+                each ->
+                    each.principal().role() == Role.ADMIN && each.principal().expires().isEmpty())
+            .toList();
+    if (!lasting.isEmpty() && named.containsAll(lasting)) {
+      throw new WardenException(
+          "'%s' is the last token with the role admin; create another one first, without --ttl"
+              .formatted(name));
+    }
+    return named;
   }
 
   /** Nodes hold the lock for a moment after each change, so it is tried for a while. */

@@ -78,7 +78,7 @@ public final class JoinTokens {
   }
 
   /** The public name of a token. */
-  static String idOf(String secret) {
+  public static String idOf(String secret) {
     return ApiToken.hash(secret).substring(0, ID_LENGTH);
   }
 

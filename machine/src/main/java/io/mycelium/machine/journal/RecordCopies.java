@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.persistence.SharedRecords;
 import java.nio.charset.StandardCharsets;
@@ -8,9 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Copies the shared records that move with a journal: the join tokens, and the roster's workers.
- * Members stay behind, because a member finds out that its keyspace was restored by missing its own
- * entry.
+ * Copies the shared records that move with a journal: the join tokens, the keys of erasable tasks,
+ * and the roster's workers. Members stay behind, because a member finds out that its keyspace was
+ * restored by missing its own entry.
  */
 public final class RecordCopies {
   /** The kind of the records of join tokens. */
@@ -19,12 +20,27 @@ public final class RecordCopies {
   /** The kind of the roster's records. */
   public static final String ROSTER = "member";
 
+  /**
+   * The keys of tasks are spread over so many kinds, since each kind is a partition in Cassandra.
+   */
+  private static final int TASK_KEY_KINDS = 256;
+
+  private static final String TASK_KEYS = "task-key-";
+
   private RecordCopies() {}
+
+  /** The kind of the record with a task's key. */
+  public static String kindOfKey(TaskId task) {
+    return TASK_KEYS + Math.floorMod(task.value().hashCode(), TASK_KEY_KINDS);
+  }
 
   /** Copies into a store that no fleet uses yet, and replaces what an earlier attempt left. */
   static void copy(SharedRecords source, SharedRecords target) {
     copy(source, target, JOIN_TOKENS, _ -> true);
     copy(source, target, ROSTER, RecordCopies::isWorker);
+    for (int kind = 0; kind < TASK_KEY_KINDS; kind++) {
+      copy(source, target, TASK_KEYS + kind, _ -> true);
+    }
   }
 
   private static void copy(
@@ -32,14 +48,16 @@ public final class RecordCopies {
     Map<String, String> wanted = new TreeMap<>(source.all(kind));
     wanted.values().removeIf(moves.negate());
     Map<String, String> found = target.all(kind);
-    found.keySet().forEach(name -> wanted.putIfAbsent(name, ""));
-    wanted.forEach(
+    found.forEach(
         (name, text) -> {
-          if (!target.swap(kind, name, found.getOrDefault(name, ""), text)) {
+          String next = wanted.getOrDefault(name, "");
+          if (!next.equals(text) && !target.swap(kind, name, text, next)) {
             throw new IllegalStateException(
                 "another process writes to the copy of the journal; let only one command run");
           }
         });
+    wanted.keySet().removeAll(found.keySet());
+    target.addAll(kind, wanted);
   }
 
   private static boolean isWorker(String record) {

@@ -30,10 +30,16 @@ public final class LiveKeys {
           "instance.idle-grace",
           LABELS + "NAME",
           "programs.max-running",
+          "tasks.erasable",
           "tasks.max-waiting",
           "tasks.max-waiting-input");
 
   private LiveKeys() {}
+
+  /** Whether new tasks are erasable. */
+  public static boolean erasesTasks(Config settings) {
+    return settings.getBoolean("mycelium.tasks.erasable");
+  }
 
   /** The settings with one value of the node replaced; refuses a wrong key or value. */
   public static Config with(Config settings, String key, String value) {
@@ -58,6 +64,7 @@ public final class LiveKeys {
       var _ = NodeSettings.from(changed);
       var _ = ComponentSettings.from(changed);
       var _ = QueueLimits.from(changed);
+      var _ = erasesTasks(changed);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
           "%s can't be '%s'; give a value like '%s'"

@@ -77,6 +77,7 @@ public final class ListFilter {
   private static boolean passes(Resource item, Map<String, String> facts, ListQuery query) {
     String time = item.text(facts.getOrDefault(TIME, TIME));
     return query.finds(item.name())
+        && (!COMPONENT.equals(facts.get(COMPONENT)) || query.sees(item.text(COMPONENT)))
         && has(item, facts.getOrDefault(STATE, STATE), query.state())
         && has(item, facts.getOrDefault(COMPONENT, COMPONENT), query.component())
         && has(item, facts.getOrDefault(NODE, NODE), query.node())

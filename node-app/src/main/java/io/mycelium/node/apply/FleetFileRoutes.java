@@ -1,14 +1,11 @@
 package io.mycelium.node.apply;
 
 import io.mycelium.fleet.api.ListPage;
-import io.mycelium.fleet.api.Times;
 import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFileApi;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.openapi.FileSchema;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.List;
 
 /** Binds the routes of the fleet file. */
@@ -16,16 +13,15 @@ public final class FleetFileRoutes {
   private FleetFileRoutes() {}
 
   /** The routes. */
-  public static List<Route> over(FleetFileControl fleet, InstantSource clock) {
+  public static List<Route> over(FleetFileControl fleet) {
     return List.of(
         Route.of(
             FleetFileApi.EXPORT_FLEET,
-            request -> {
-              String at = request.query("at", "");
-              return at.isEmpty()
-                  ? fleet.export(request.who())
-                  : fleet.export(request.who(), Times.parse(at, clock.instant(), ZoneOffset.UTC));
-            }),
+            request ->
+                request
+                    .time("at")
+                    .map(at -> fleet.export(request.who(), at))
+                    .orElseGet(() -> fleet.export(request.who()))),
         Route.of(FleetFileApi.GET_SCHEMA, _ -> FileSchema.of(FleetFile.class)),
         Route.of(
             FleetFileApi.DIFF_FLEET,

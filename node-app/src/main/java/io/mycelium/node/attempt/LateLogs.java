@@ -48,6 +48,7 @@ public record LateLogs(AttemptStore store, Tasks tasks) implements BiPredicate<L
     @Override
     public Need need(LeaseHolder attempt) {
       if (!(ask(attempt, TaskCommand.Describe::new) instanceof TaskReply.Description task)
+          || task.content() == TaskReply.Content.ERASED
           || task.logs().stream().anyMatch(kept -> kept.attempt() == attempt.attempt())) {
         return Need.NOTHING;
       }

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.ViewSaver;
+import io.mycelium.node.api.actors.ActivityViews;
 import io.mycelium.node.api.actors.DeclaredTables;
 import io.mycelium.node.api.actors.JournalViews;
 import io.mycelium.node.api.actors.TaskBoard;
@@ -65,6 +66,12 @@ final class DashboardWiring {
                 proof.journal(), context.entities(), tasks, timeline, proof.proof()::read),
             up,
             remote::call);
-    return Stream.of(login.routes(), views, tables).flatMap(List::stream).toList();
+    return Stream.of(
+            login.routes(),
+            views,
+            tables,
+            ActivityViews.over(journal, tasks, InstantSource.system()))
+        .flatMap(List::stream)
+        .toList();
   }
 }

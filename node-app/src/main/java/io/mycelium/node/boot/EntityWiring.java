@@ -101,6 +101,7 @@ final class EntityWiring {
             this::sclerotia,
             taskQueue(reach),
             tasks,
+            StoredTaskKeys.of(context),
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             withoutPauses(System::nanoTime),

@@ -13,6 +13,7 @@ import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.file.FileDownloads;
@@ -35,8 +36,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Wires the files of tasks to this node's disk, the other nodes and the API. */
 final class FileWiring implements AutoCloseable {
@@ -49,6 +52,7 @@ final class FileWiring implements AutoCloseable {
   private final FileUploads uploads;
   private final FleetFiles files;
   private final FileKeeper keeper;
+  private final Supplier<Optional<Set<Digest>>> needed;
   private final FileEventGate gate;
   private final AttemptStore attempts;
 
@@ -74,9 +78,8 @@ final class FileWiring implements AutoCloseable {
     this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
     JournalReader journal = SystemStore.of(context.system()).reader();
     PlannedFiles planned = new PlannedFiles(journal, limits.retention(), InstantSource.system());
-    this.keeper =
-        new FileKeeper(
-            files, uploads, limits, () -> new OpenTaskFiles(journal).get().flatMap(planned::and));
+    this.needed = () -> new OpenTaskFiles(journal).get().flatMap(planned::and);
+    this.keeper = new FileKeeper(files, uploads, limits, needed);
     folder.whenFull(keeper::makeRoom);
     this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
     this.attempts =
@@ -126,6 +129,11 @@ final class FileWiring implements AutoCloseable {
   /** The fleet's files, for tasks and their logs. */
   FleetFiles store() {
     return files;
+  }
+
+  /** The files of open tasks, jobs and schedules; empty while the journal is away. Blocks. */
+  Optional<Set<Digest>> needed() {
+    return needed.get();
   }
 
   /** The files of this node's attempts. */

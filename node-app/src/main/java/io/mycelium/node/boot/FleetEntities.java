@@ -50,6 +50,7 @@ import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskKeys;
 import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
@@ -105,6 +106,7 @@ final class FleetEntities {
    * @param sclerotia the node ids that are sclerotia now
    * @param queue the open tasks whose entities live here
    * @param observer follows those tasks
+   * @param taskKeys the keys of erasable tasks
    * @param instances the current settings of instances
    * @param clock stamps events
    * @param nanos a monotonic clock
@@ -123,6 +125,7 @@ final class FleetEntities {
       Supplier<Set<String>> sclerotia,
       TaskQueue queue,
       TaskObserver observer,
+      TaskKeys taskKeys,
       Supplier<ComponentSettings> instances,
       InstantSource clock,
       LongSupplier nanos,
@@ -244,7 +247,8 @@ final class FleetEntities {
             TaskSettings.DEFAULTS,
             ReadAhead.of(system)::expect,
             ports.observer(),
-            this::withRunner);
+            this::withRunner,
+            ports.taskKeys());
     spread(
         TaskActor.KEY,
         context -> TaskActor.create(new TaskId(context.getEntityId()), task, context.getShard()),

@@ -28,21 +28,24 @@ import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.actors.RuleChecks;
 import io.mycelium.node.api.actors.ServiceOrders;
+import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
+import io.mycelium.node.api.http.RecordedRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.apply.FleetFileRoutes;
+import io.mycelium.node.erasure.LocalErasure;
+import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingRoutes;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +98,8 @@ final class LiveNode implements AutoCloseable {
             features.agent(), identity, setup.root(), observations, features.files().store());
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names(), features::memory);
-    this.proof = new ProofWiring(context, setup, journal);
+    FleetSboms sboms = new FleetSboms(context, setup.source(), features.disk());
+    this.proof = new ProofWiring(context, setup, journal, sboms);
     LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
     FleetApi api =
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
@@ -104,27 +108,14 @@ final class LiveNode implements AutoCloseable {
     FleetSettingStore stored = live.start(context, features.ports(), parts, gate);
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
-    RemoteWiring remote = new RemoteWiring(context, setup, parts, features, this::started);
-    List<Route> routes = new ArrayList<>();
+    RemoteWiring remote = new RemoteWiring(context, setup, parts, features, gate, this::started);
     DashboardWiring dashboard = new DashboardWiring(context, remote);
-    routes.addAll(
-        NamedNodeRoutes.over(
-            dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
-    routes.addAll(PolicyRoutes.over(security.policy()));
-    routes.addAll(features.files().routes());
-    ServiceOrders services =
-        new ServiceOrders(parts, new RuleChecks(parts, api), features.address()::whyTaken);
-    routes.add(features.address().discovery());
-    routes.addAll(
-        NamedNodeRoutes.over(
-            ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
-    LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
-    routes.addAll(
-        FleetFileRoutes.over(
-            new LiveFleetFile(parts, api, services, jobs, stored), InstantSource.system()));
-    routes.addAll(
-        NamedNodeRoutes.over(
-            JobWiring.start(context, regions, jobs), setup.names(), (_, _) -> Map.of()));
+    List<Route> routes =
+        new ArrayList<>(named(dashboard.start(journal, proof, parts.tasks()), setup));
+    routes.addAll(workRoutes(setup, parts, api, regions, stored));
+    ErasureWiring erasure = new ErasureWiring(context, features, proof.journal());
+    routes.add(erasure.route());
+    routes.addAll(remote.logins());
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(
@@ -132,20 +123,29 @@ final class LiveNode implements AutoCloseable {
                     Stream.concat(SettingRoutes.over(stored).stream(), Routes.over(api).stream())
                         .toList(),
                     this::started),
-                features.logs().sources()),
+                Map.of(
+                    RelayedLogs.ROUTE,
+                    features.logs().sources()::serve,
+                    FleetSboms.ROUTE,
+                    sboms::serve,
+                    LocalErasure.ROUTE,
+                    erasure::serve)),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));
+    List<Route> all =
+        Stream.concat(
+                setup.machineRoutes().stream(), StartGate.over(routes, this::started).stream())
+            .toList();
+
     this.http =
         ApiWiring.start(
             ApiWiring.settings(setup),
             setup.keptPort(),
             dashboard.tokens(),
             OpenApi.serving(
-                Stream.concat(
-                        setup.machineRoutes().stream(),
-                        StartGate.over(routes, this::started).stream())
-                    .toList()),
+                new ComponentScope(api.queries()::describe)
+                    .over(RecordedRoutes.over(all, security::record))),
             security::refused);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);
@@ -159,6 +159,7 @@ final class LiveNode implements AutoCloseable {
     proof.start();
     features.ports().kubernetes().start();
     gateway.start(gate);
+    security.recordSettings(setup.keptPort().node());
     readiness = new Readiness(true, "incarnation " + incarnation);
   }
 
@@ -170,6 +171,29 @@ final class LiveNode implements AutoCloseable {
    */
   static LiveNode start(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
     return new LiveNode(setup, ended, superseded);
+  }
+
+  /** The routes of the policy, files, services, jobs and the fleet file. */
+  private List<Route> workRoutes(
+      NodeSetup setup,
+      LiveFleet.Parts parts,
+      FleetApi api,
+      FleetEntities regions,
+      FleetSettingStore stored) {
+    List<Route> routes = new ArrayList<>(PolicyRoutes.over(features.security().policy()));
+    routes.addAll(features.files().routes());
+    ServiceOrders services =
+        new ServiceOrders(parts, new RuleChecks(parts, api), features.address()::whyTaken);
+    routes.add(features.address().discovery());
+    routes.addAll(named(ServiceWiring.start(context, services), setup));
+    LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
+    routes.addAll(FleetFileRoutes.over(new LiveFleetFile(parts, api, services, jobs, stored)));
+    routes.addAll(named(JobWiring.start(context, regions, jobs), setup));
+    return routes;
+  }
+
+  private static List<Route> named(List<Route> routes, NodeSetup setup) {
+    return NamedNodeRoutes.over(routes, setup.names(), (_, _) -> Map.of());
   }
 
   private CardFacts facts(NodeSetup setup) {

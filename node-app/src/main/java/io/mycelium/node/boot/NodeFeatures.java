@@ -13,6 +13,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.machine.lease.LeaseKeeper;
+import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.machine.settings.ViewSettings;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.actors.LiveFleet;
@@ -166,6 +167,7 @@ final class NodeFeatures implements AutoCloseable {
         security.facts(),
         logs.sources(),
         files.store(),
+        context.live().reading(LiveKeys::erasesTasks)::get,
         System::nanoTime);
   }
 

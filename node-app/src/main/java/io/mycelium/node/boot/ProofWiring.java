@@ -4,6 +4,7 @@ import io.mycelium.actors.checkpoint.CheckpointEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.ArchivedJournal;
 import io.mycelium.audit.proof.CheckpointSigner;
+import io.mycelium.audit.proof.ExportAnnex;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.LastVerification;
 import io.mycelium.audit.proof.NodeCheckpoints;
@@ -12,6 +13,7 @@ import io.mycelium.audit.proof.Witnesses;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.audit.replay.ReplayPoints;
+import io.mycelium.audit.replay.Sboms;
 import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.fleet.api.AuditException;
@@ -22,7 +24,9 @@ import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +44,14 @@ import org.slf4j.LoggerFactory;
 final class ProofWiring implements Witnesses, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProofWiring.class);
   private static final Duration SIGN_LIMIT = Duration.ofSeconds(20);
+
+  /** Clocks may differ by this much, so only a later time is certainly in the future. */
+  private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
   private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
   private final NodeContext context;
+  private final Sboms sboms;
   private final JournalProof proof;
   private final LastVerification remembered;
   private final ArchivedJournal archived;
@@ -52,7 +61,8 @@ final class ProofWiring implements Witnesses, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("checkpoints").factory());
 
-  ProofWiring(NodeContext context, NodeSetup setup, JournalReader journal) {
+  ProofWiring(NodeContext context, NodeSetup setup, JournalReader journal, Sboms sboms) {
+    this.sboms = sboms;
     NodeKey key = NodeKey.of(setup.identity());
     InstantSource clock = InstantSource.system();
     this.context = context;
@@ -61,7 +71,15 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     this.points =
         new ReplayPoints(
             context.folders().replayPoints(), archived, this::basis, ViewSaver.MIN_UNSAVED);
-    this.proof = new JournalProof(journal, setup.archives(), setup.trust(), key, this, clock);
+    this.proof =
+        new JournalProof(
+            journal,
+            setup.archives(),
+            setup.trust(),
+            key,
+            this,
+            clock,
+            () -> new ExportAnnex(setup.names().get(), sboms.of(context.registry().verified())));
     Path verification = setup.keptPort().root().resolve(LastVerification.FILE);
     this.remembered = new LastVerification(proof, verification, clock);
   }
@@ -92,19 +110,41 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     return points;
   }
 
-  /** Replays the log with its archives; the notes of an answer name those that are missing. */
+  /** Replays the log with its archives; the notes of an answer say what it can't prove. */
   FleetAudit audit() {
-    FleetAudit audit = new JournalAudit(archived, context.registry()::verified, points);
+    FleetAudit audit =
+        new JournalAudit(
+            archived,
+            context.registry()::verified,
+            points,
+            new JournalAudit.Beside(sboms, StoredTaskKeys.of(context)::read));
     return (query, progress) -> {
       Map<String, Object> answer = new LinkedHashMap<>(audit.answer(query, progress));
-      Stream<String> missing =
-          archived.missing().stream()
-              .map(file -> "the archive %s is missing, and with it tasks".formatted(file));
+
       if (answer.get("notes") instanceof List<?> notes) {
-        answer.put("notes", Stream.concat(notes.stream(), missing).toList());
+        answer.put("notes", Stream.concat(notes.stream(), doubts(answer).stream()).toList());
       }
       return answer;
     };
+  }
+
+  private List<String> doubts(Map<String, Object> answer) {
+    List<String> doubts = new ArrayList<>();
+    archived
+        .missing()
+        .forEach(
+            file -> doubts.add("the archive %s is missing, and with it tasks".formatted(file)));
+    Instant now = InstantSource.system().instant();
+    if (answer.getOrDefault("time", answer.get("to")) instanceof String time
+        && Instant.parse(time).isAfter(now.plus(CLOCK_SKEW))) {
+      doubts.add(
+          "%s is in the future; the answer covers the log as it was at %s".formatted(time, now));
+    }
+    String alarm = signer.checkpoints().alarm();
+    if (!alarm.isEmpty()) {
+      doubts.add("this node has raised an alarm, so the answer may be false: " + alarm);
+    }
+    return doubts;
   }
 
   List<Metric> metrics() {

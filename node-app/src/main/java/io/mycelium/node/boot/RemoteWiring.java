@@ -2,6 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Readiness;
@@ -21,12 +22,16 @@ import io.mycelium.node.api.http.RemoteRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.http.Tokens;
-import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.node.oidc.OidcRoutes;
+import io.mycelium.node.oidc.OidcSettings;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Wires what clients without a fleet directory need: tokens, uploads and the relay. */
@@ -45,6 +50,7 @@ final class RemoteWiring {
       NodeSetup setup,
       LiveFleet.Parts parts,
       NodeFeatures features,
+      VersionGate gate,
       Supplier<Readiness> started) {
     this.started = started;
     this.context = context;
@@ -52,7 +58,11 @@ final class RemoteWiring {
     Path directory = setup.keptPort().root();
     this.tokens =
         new TokenOrders(
-            parts.entities(), parts.journal(), new FleetTokens(directory), new SecureRandom());
+            parts.entities(),
+            parts.journal(),
+            new FleetTokens(directory),
+            gate,
+            new SecureRandom());
     BundleOrders.Machine machine =
         new BundleOrders.Machine(
             context.node(),
@@ -90,7 +100,10 @@ final class RemoteWiring {
   Tokens tokens() {
     return setup
         .tokens()
-        .without(tokens::isRevoked)
+        .without(
+            token ->
+                tokens.isRevoked(token)
+                    || token.principal().hasExpired(InstantSource.system().instant()))
         .refreshedBy(
             () -> {
               tokens.refresh();
@@ -104,16 +117,26 @@ final class RemoteWiring {
     tokens.refresh();
   }
 
-  /** Starts the relay and the refreshing of tokens; returns all routes. */
-  List<Route> start(List<Route> routes, RelayedLogs logs) {
+  /** The routes by which people log in. */
+  List<Route> logins() {
+    return OidcRoutes.over(
+        OidcSettings.from(setup.system().settings().config(), setup.keptPort().root()),
+        tokens::logIn,
+        InstantSource.system());
+  }
+
+  /**
+   * Starts the relay, also for these routes between nodes, and the refreshing of tokens; returns
+   * all routes.
+   */
+  List<Route> start(
+      List<Route> routes,
+      Map<String, Function<RelayEndpoint.Request, RelayEndpoint.Answer>> internal) {
     RelayRoutes relay = new RelayRoutes(routes);
     context.spawn(
         "api-relay",
         RelayEndpoint.create(
-            request ->
-                request.route().equals(RelayedLogs.ROUTE)
-                    ? logs.serve(request)
-                    : relay.serve(request),
+            request -> internal.getOrDefault(request.route(), relay::serve).apply(request),
             context.blocking()));
     context.repeat(Duration.ZERO, TOKENS_EVERY, () -> Thread.startVirtualThread(tokens::refresh));
     return RemoteRoutes.before(api, relay.through(this::call));

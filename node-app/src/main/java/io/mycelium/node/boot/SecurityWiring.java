@@ -22,6 +22,7 @@ import io.mycelium.node.security.FleetPolicy;
 import io.mycelium.node.security.PastTasks;
 import io.mycelium.node.security.PolicedSlots;
 import io.mycelium.node.security.PolicyVersions;
+import io.mycelium.node.security.RecordedSettings;
 import io.mycelium.node.security.RefusedLogins;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
@@ -102,7 +103,19 @@ final class SecurityWiring {
                             slot.component(), new ComponentCommand.Evict(slot.generation(), why))));
   }
 
-  private void record(String type, Map<String, ?> fields) {
+  /** Records the settings with which this node has started, in the background. */
+  void recordSettings(String name) {
+    context
+        .blocking()
+        .execute(
+            () ->
+                RecordedSettings.of(context.system().settings().config())
+                    .forEach(
+                        part -> record("node.settings", Map.of("name", name, "settings", part))));
+  }
+
+  /** Stores an event of the core. Blocks; a failure is logged with the event. */
+  void record(String type, Map<String, ?> fields) {
     try {
       var _ = audit.append(type, 1, Json.bytes(new TreeMap<>(fields)));
     } catch (UncheckedIOException | IllegalStateException e) {

@@ -30,6 +30,7 @@ import io.mycelium.node.api.http.CacheRoutes;
 import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptSlots;
+import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
 import io.mycelium.node.log.LogFolder;
@@ -299,6 +300,8 @@ final class WorkerFeatures implements AutoCloseable {
                         frame.number(), LinkCodec.write(RelayEndpoint.Answer.class, answer)));
     switch (request.route()) {
       case RelayedLogs.ROUTE -> reply.accept(logs.sources().serve(request));
+      case LocalErasure.ROUTE ->
+          reply.accept(new LocalErasure(files.folder(), logs.folder()).serve(request));
       case EnlistWiring.ROUTE ->
           EnlistWiring.accept(setup, request, reply, !offline.orders().isEmpty());
       default -> reply.accept(new RelayRoutes(routes()).serve(request));

@@ -34,6 +34,7 @@ final class WorkerFileWiring implements AutoCloseable {
 
   private final NodeContext context;
   private final FileDownloads downloads;
+  private final FileFolder folder;
   private final WorkerFiles files;
   private final AttemptStore attempts;
 
@@ -45,7 +46,7 @@ final class WorkerFileWiring implements AutoCloseable {
       Function<List<NodeId>, Peers> sources) {
     this.context = context;
     FileLimits limits = FileSettings.from(context.system().settings().config());
-    FileFolder folder =
+    this.folder =
         new FileFolder(
             context.folders().files(), limits, FreeSpace.ofFileSystem(), InstantSource.system());
     context.live().follow(config -> folder.limit(FileSettings.from(config)));
@@ -83,6 +84,10 @@ final class WorkerFileWiring implements AutoCloseable {
     Stream.concat(now.reachable().stream(), Stream.of(context.node()))
         .forEach(node -> reachable.put(node, new FileNodes.Node("", "", false, 0)));
     return new FileNodes(context.node(), reachable, now.members().size());
+  }
+
+  FileFolder folder() {
+    return folder;
   }
 
   WorkerFiles store() {

@@ -36,7 +36,7 @@ public final class DashboardProxy implements DashboardServer {
   /** The first parts that the pages use. The user's token may allow much more. */
   private static final List<String> FORWARDED =
       List.of(
-          "audit components each-node extensions files instances memory nodes releases task-counts tasks volumes whoami"
+          "audit clock components config each-node events extensions files instances jobs memory nodes releases residents schedules services task-activity task-counts tasks volumes whoami"
               .split(" "));
 
   private final HttpApi http;
@@ -110,7 +110,7 @@ public final class DashboardProxy implements DashboardServer {
       }
       if (method.equals("GET") && path.startsWith("/v1/files/") && path.endsWith("/content?")) {
         return new ApiResponse.Download(
-            "application/octet-stream", out -> download(fleet, path, out));
+            "application/octet-stream", out -> download(fleet, path + query, out));
       }
       return ApiResponse.ok(
           method.equals("GET")

@@ -123,12 +123,18 @@ public final class LoginRoutes implements BrowserLogins {
     Response.addCookie(
         response,
         HttpCookie.build(cookieName(request), value)
-            .path("/v1")
+            .path(prefix(request) + "/v1")
             .maxAge(seconds)
             .httpOnly(true)
             .sameSite(HttpCookie.SameSite.STRICT)
             .secure(secure)
             .build());
+  }
+
+  /** The path below which a proxy serves this node. The page names it, and so may the proxy. */
+  private static String prefix(Request request) {
+    String prefix = header(request, "X-Forwarded-Prefix").replaceFirst("/$", "");
+    return prefix.matches("/[\\w.~%/@+:-]{1,200}") ? prefix : "";
   }
 
   /** Nodes on one host share their cookies, so each has a name of its own. */

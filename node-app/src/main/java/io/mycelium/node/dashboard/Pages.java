@@ -59,9 +59,10 @@ final class Pages {
     }
   }
 
+  /** The address is relative, because a proxy may serve the node below a prefix. */
   static void redirect(Request request, Response response, Callback callback) {
     response.setStatus(302);
-    response.getHeaders().put("Location", "/dashboard/");
+    response.getHeaders().put("Location", "dashboard/");
     send(response, "text/plain", new byte[0], callback);
   }
 

@@ -202,6 +202,16 @@ public final class LogFolder implements AttemptLogs {
     }
   }
 
+  /** Deletes the log of an attempt, ended or not. */
+  public void erase(LeaseHolder attempt) {
+    try {
+      deleteSegments(attempt);
+      Files.deleteIfExists(ended.resolve(name(attempt)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Deletes expired logs once an hour, and the oldest ones when the folder exceeds its limit. */
   public void expire() {
     expire(_ -> false);

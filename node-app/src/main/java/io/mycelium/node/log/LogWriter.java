@@ -2,6 +2,7 @@ package io.mycelium.node.log;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.exec.TerminalLine;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ final class LogWriter implements AttemptLogs.Log {
   }
 
   @Override
-  public synchronized void append(String text) {
+  public synchronized void append(String written) {
+    String text = TerminalLine.shown(written);
     int from = 0;
     while (!closed) {
       int to = Math.min(text.length(), from + MAX_LINE_CHARACTERS);

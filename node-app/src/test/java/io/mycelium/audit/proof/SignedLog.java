@@ -59,6 +59,9 @@ final class SignedLog {
   private final CheckpointSigner signer;
   private Instant now = START;
 
+  /** What exports hold beyond the log. */
+  ExportAnnex annex = ExportAnnex.NONE;
+
   /** {@code folder} is the node's directory, and holds exports and archives. */
   SignedLog(JournalStore store, Path folder) {
     this.store = store;
@@ -94,7 +97,8 @@ final class SignedLog {
         () ->
             new Witnesses.Collected(
                 List.of(CheckpointFile.shown(folder, KEY)), List.of(folder), List.of());
-    return new JournalProof(store.reader(), folder.resolve("archive"), TRUST, KEY, node, this::now);
+    return new JournalProof(
+        store.reader(), folder.resolve("archive"), TRUST, KEY, node, this::now, () -> annex);
   }
 
   Verdict verify() {

@@ -59,6 +59,13 @@ final class TimelineTest {
       JsonNode indexed = at(timeline, second, ListQuery.ALL);
       JsonNode oracle =
           Json.MAPPER.valueToTree(log.ask(new AuditQuery.At(second(second), AuditQuery.KINDS, "")));
+      // Only the replay reads the release log, and names who ran what.
+      oracle
+          .path("tasks")
+          .forEach(
+              task ->
+                  task.withObjectProperty("facts")
+                      .remove(List.of("version", "signer", "principal")));
       assertThat(shown(indexed.at("/tasks/items"))).isEqualTo(shown(oracle.path("tasks")));
       assertThat(shown(indexed.path("nodes"))).isEqualTo(shown(oracle.path("nodes")));
       assertThat(shown(indexed.path("instances"))).isEqualTo(shown(oracle.path("instances")));

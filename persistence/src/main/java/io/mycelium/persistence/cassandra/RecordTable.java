@@ -5,9 +5,11 @@ import io.mycelium.persistence.SharedRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 
-/** The shared records in Cassandra. Every write is conditional. */
+/** The shared records in Cassandra. Every write of a running fleet is conditional. */
 final class RecordTable implements SharedRecords {
+  private static final int AT_ONCE = 64;
   private static final String ONE = " WHERE kind = ? AND name = ?";
 
   private final Cql cql;
@@ -37,6 +39,24 @@ final class RecordTable implements SharedRecords {
     return outcome.getBoolean("[applied]")
         || next.equals(
             outcome.getColumnDefinitions().contains("value") ? Cql.text(outcome, "value") : "");
+  }
+
+  @Override
+  public void addAll(String kind, Map<String, String> records) {
+    for (var part : records.entrySet().stream().gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
+      Cql.await(
+          Cql.all(
+              part.stream()
+                  .map(
+                      each ->
+                          cql.run(
+                              Cql.Query.of(
+                                  "INSERT INTO mycelium.records (kind, name, value) VALUES (?, ?, ?)",
+                                  kind,
+                                  each.getKey(),
+                                  each.getValue())))
+                  .toList()));
+    }
   }
 
   private List<Row> write(String kind, String name, String expected, String next) {

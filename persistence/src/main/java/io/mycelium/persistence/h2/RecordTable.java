@@ -7,9 +7,11 @@ import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 
 /** The shared records in H2. Every write is one conditional statement, and is forced to disk. */
 record RecordTable(JournalSessions sessions) implements SharedRecords {
+  private static final int PER_FORCE = 500;
   private static final String SELECT = "SELECT NAME, CONTENT FROM JOURNAL.RECORDS WHERE KIND = ?";
   private static final String INSERT =
       "INSERT INTO JOURNAL.RECORDS (KIND, NAME, CONTENT) VALUES (?, ?, ?)";
@@ -38,6 +40,23 @@ record RecordTable(JournalSessions sessions) implements SharedRecords {
       applied = write(UPDATE, next, kind, name, expected);
     }
     return applied || get(kind, name).equals(next);
+  }
+
+  @Override
+  public void addAll(String kind, Map<String, String> records) {
+    for (var part : records.entrySet().stream().gather(Gatherers.windowFixed(PER_FORCE)).toList()) {
+      var _ =
+          sessions.call(
+              "add shared records",
+              session -> {
+                for (Map.Entry<String, String> each : part) {
+                  var _ =
+                      bound(session, INSERT, kind, each.getKey(), each.getValue()).executeUpdate();
+                }
+                EventTable.force(session);
+                return true;
+              });
+    }
   }
 
   private Map<String, String> select(String sql, String... values) {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,6 +55,8 @@ final class ActorFleetCommands implements FleetCommands {
   private final TaskPrerequisites prerequisites;
   private final NeededResidents needed;
   private final NodeDrains drains;
+  private final BooleanSupplier erasable;
+  private final RecentPass erasureIsKnown = new RecentPass(System::nanoTime);
 
   ActorFleetCommands(
       EntityClient asking,
@@ -65,7 +68,9 @@ final class ActorFleetCommands implements FleetCommands {
       TaskAdmission admission,
       SubmissionPace pace,
       InputFiles inputs,
+      BooleanSupplier erasable,
       MoveOrders moves) {
+    this.erasable = erasable;
     this.asking = asking;
     this.registry = registry;
     this.statements = statements;
@@ -158,6 +163,7 @@ final class ActorFleetCommands implements FleetCommands {
   private Optional<Outcome> admit(TaskId task, NetworkTask body, Principal who) {
     return admission
         .refusal(task, body, who)
+        .or(this::refusalOfErasure)
         // A repeated submission is answered by its task, also after its files have expired.
         .or(
             () ->
@@ -166,6 +172,17 @@ final class ActorFleetCommands implements FleetCommands {
                     .or(() -> prerequisites.refusal(task, body.work()))
                     .filter(_ -> describe(task).isEmpty()))
         .or(() -> addResidents(body, who));
+  }
+
+  private Optional<Outcome.Refused> refusalOfErasure() {
+    return erasable.getAsBoolean()
+        ? erasureIsKnown.refusal(
+            () ->
+                prerequisites
+                    .inputs()
+                    .gate()
+                    .refusal("the setting tasks.erasable", Version.parse("0.2.0")))
+        : Optional.empty();
   }
 
   private Optional<TaskReply.Description> describe(TaskId task) {
@@ -225,7 +242,8 @@ final class ActorFleetCommands implements FleetCommands {
     return asking.order(
         TaskActor.KEY,
         task.value(),
-        (ActorRef<TaskReply> replyTo) -> new TaskCommand.Submit(body, cause, replyTo));
+        (ActorRef<TaskReply> replyTo) ->
+            new TaskCommand.Submit(body, cause, replyTo, erasable.getAsBoolean()));
   }
 
   private static boolean isUnreleased(TaskReply reply) {
@@ -283,6 +301,11 @@ final class ActorFleetCommands implements FleetCommands {
     TaskReply.Description known = describe(task).orElse(null);
     if (known == null) {
       return outcome(task, new TaskReply.Unknown(task));
+    }
+    if (known.content() == TaskReply.Content.ERASED) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s was erased; submit its work as a new task".formatted(task));
     }
     Version version = known.version();
     if (version == null) {

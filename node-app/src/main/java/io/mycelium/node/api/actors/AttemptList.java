@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ViewsApi.AttemptFacts;
@@ -24,7 +25,7 @@ final class AttemptList implements Consumer<StoredRow> {
   public void accept(StoredRow row) {
     Envelope envelope = row.envelope();
     Instant time = envelope.time().wall();
-    switch (TaskActor.EVENTS.decode(envelope.payload())) {
+    switch (TaskCipher.withoutMessage(TaskActor.EVENTS.decode(envelope.payload()))) {
       case TaskEvent.Submitted _, TaskEvent.Retried _ -> waitsSince = time;
       case TaskEvent.Placed placed -> place(placed, time);
       case TaskEvent.Running _ -> addToOpen(new AttemptFacts.Running(time));

@@ -10,15 +10,13 @@ import io.mycelium.actors.instance.PreheatReply;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.audit.replay.BundleSboms;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.source.DirectorySource;
-import io.mycelium.distribution.source.SourceException;
-import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -234,17 +232,16 @@ public final class BundleOrders implements RemoteApi.BundleControl {
           ApiError.FORBIDDEN,
           "%s is restricted; downloading it needs the role admin".formatted(component));
     }
-    return release.flatMap(manifest -> read(ContentLayout.of(manifest), (int) index));
+    return release.flatMap(
+        manifest ->
+            read(machine.source(), machine.cache(), ContentLayout.of(manifest), (int) index));
   }
 
-  private Optional<byte[]> read(ContentLayout layout, int index) {
-    ByteBuffer bytes = ByteBuffer.allocate(layout.span(index).lengthBytes());
-    try (SourceSession folder = new DirectorySource(machine.source()).session(layout)) {
-      folder.fetch(index, bytes);
-      return Optional.of(bytes.array());
-    } catch (SourceException notInFolder) {
-      return machine.cache().share(layout.root()).flatMap(content -> read(content, layout, index));
-    }
+  /** A chunk from a machine's source folder or a node's cache, unverified. */
+  public static Optional<byte[]> read(
+      Path source, ComponentDiskCache cache, ContentLayout layout, int index) {
+    return BundleSboms.chunkIn(source, layout, index)
+        .or(() -> cache.share(layout.root()).flatMap(content -> read(content, layout, index)));
   }
 
   private static Optional<byte[]> read(SharedContent content, ContentLayout layout, int index) {

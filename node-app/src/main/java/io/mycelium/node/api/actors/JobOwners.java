@@ -40,7 +40,7 @@ final class JobOwners {
             .isPresent()) {
       throw new ApiException(
           error,
-          "the token '%s' is revoked; create it again with the role %s, or %s"
+          "the token '%s' is revoked or has expired; create it again with the role %s, or %s"
               .formatted(by.name(), ScheduleQueries.text(owner.role()), remedy));
     }
   }

@@ -70,6 +70,7 @@ public final class LiveFleet {
    * @param facts describes tasks for it
    * @param logs where the logs of attempts are read
    * @param files the fleet's stored files
+   * @param erasable whether new tasks are erasable
    * @param nanos a monotonic clock
    */
   public record Parts(
@@ -97,6 +98,7 @@ public final class LiveFleet {
       PolicyFacts facts,
       LogSources logs,
       FileStore files,
+      BooleanSupplier erasable,
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
@@ -146,6 +148,7 @@ public final class LiveFleet {
             new TaskAdmission(parts.policy(), parts.facts(), asking),
             parts.pace(),
             new InputFiles(parts.files(), gate),
+            parts.erasable(),
             new MoveOrders(asking, parts.registry(), readings)),
         new JournalEventFeed(parts.journal(), new TaskLogs(parts, asking), parts.nanos()),
         parts.cache(),

@@ -11,8 +11,11 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.Times;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -96,7 +99,25 @@ final class TaskBodies {
             ? duration(TIME_LIMIT, options.get(TIME_LIMIT))
             : DEFAULT_TIME_LIMIT,
         task.files().stream().map(TaskBodies::file).toList(),
-        Scheduling.parse(options));
+        Scheduling.parse(withExactTime(options)));
+  }
+
+  /** Reads the option {@code at} in every form that means the same when the request is repeated. */
+  private static Map<String, String> withExactTime(Map<String, String> options) {
+    String text = options.get("at");
+    if (text == null) {
+      return options;
+    }
+    Instant time = Times.parse(text, Instant.EPOCH, ZoneOffset.UTC);
+    if (!time.equals(
+        Times.parse(text, Instant.EPOCH.plus(Duration.ofDays(2)), ZoneOffset.ofHours(1)))) {
+      throw new IllegalArgumentException(
+          "option at is '%s', which depends on when and where it is read; give a time with its offset, like 2027-01-01T03:00:00Z, or use --at"
+              .formatted(text));
+    }
+    Map<String, String> exact = new TreeMap<>(options);
+    exact.put("at", time.toString());
+    return exact;
   }
 
   /** The options that make this work, without those that have their defaults. */

@@ -131,6 +131,7 @@ final class TaskIndex {
         && (query.node().isEmpty() || query.node().equals(line.node()))
         && (query.component().isEmpty()
             || line.submission().components().contains(query.component()))
+        && query.sees(line.submission().components().getFirst())
         && query.finds(line.task())
         && query.covers(Instant.ofEpochMilli(line.submission().timeMs()));
   }

@@ -6,6 +6,9 @@ import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.actors.token.TokenHash;
 import io.mycelium.actors.token.TokenReply;
+import io.mycelium.actors.token.TokenState;
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
@@ -16,7 +19,10 @@ import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.persistence.JournalReader;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,13 +40,19 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   private final EntityClient asking;
   private final FleetTokens file;
   private final SecureRandom random;
+  private final VersionGate gate;
   private final ReentrantLock refreshing = new ReentrantLock();
   private volatile Set<String> revoked = Set.of();
   private volatile TokenReply.Current last = new TokenReply.Current(List.of(), NO_REVISION);
 
   /** Orders of a node whose machine has this copy. */
   public TokenOrders(
-      Entities entities, JournalReader journal, FleetTokens file, SecureRandom random) {
+      Entities entities,
+      JournalReader journal,
+      FleetTokens file,
+      VersionGate gate,
+      SecureRandom random) {
+    this.gate = gate;
     this.asking = new EntityClient(entities, journal);
     this.file = file;
     this.random = random;
@@ -93,9 +105,10 @@ public final class TokenOrders implements RemoteApi.TokenControl {
       return copy.valid();
     }
     last = current;
+    Set<ApiToken> valid = Set.copyOf(tokens(current));
     revoked =
         copy.valid().stream()
-            .filter(each -> !tokens(current).contains(each))
+            .filter(each -> !valid.contains(each))
             .map(ApiToken::sha256)
             .collect(Collectors.toSet());
     file.replace(copy, tokens(current));
@@ -120,26 +133,52 @@ public final class TokenOrders implements RemoteApi.TokenControl {
       boolean taken = before.stream().anyMatch(is -> is.principal().name().equals(owner.name()));
       return refused(taken ? Outcome.Reason.CONFLICT : Outcome.Reason.INVALID, e);
     }
+    return issue(
+        owner,
+        Cause.of(who.name(), "token-create"),
+        "another token was created at the same time; try again");
+  }
+
+  /** Creates the token of a person whom the provider has vouched for. */
+  public Outcome logIn(Principal person) {
+    return issue(
+        person,
+        Cause.of(person.name(), "login"),
+        "the fleet has its limit of %d logins; wait until one ends, or lower mycelium.oidc.login-ttl"
+            .formatted(TokenState.MAX_LOGINS));
+  }
+
+  private Outcome issue(Principal owner, Cause cause, String whyNot) {
+    // An older node would take the token for one without limits.
+    Optional<Outcome.Refused> tooNew =
+        owner.equals(new Principal(owner.name(), owner.role()))
+            ? Optional.empty()
+            : gate.refusal("a token with limits", Version.parse("0.2.0"));
+    if (tooNew.isPresent()) {
+      return tooNew.get();
+    }
     String text = FleetTokens.newText(random);
     ApiToken token = new ApiToken(owner, ApiToken.hash(text));
-    return order(List.of(hash(token)), List.of(), Cause.of(who.name(), "token-create"))
-            .contains(token)
+    return order(List.of(hash(token)), List.of(), cause).contains(token)
         ? Outcome.done(owner.name(), new TokenFacts.Created(text))
-        : new Outcome.Refused(
-            Outcome.Reason.CONFLICT, "another token was created at the same time; try again");
+        : new Outcome.Refused(Outcome.Reason.CONFLICT, whyNot);
   }
 
   @Override
   public Outcome revoke(String name, Principal who) {
     List<ApiToken> before = current();
-    ApiToken token;
+    List<ApiToken> named;
     try {
-      token = FleetTokens.revocable(before, name);
+      named = FleetTokens.revocable(before, name);
     } catch (WardenException e) {
       boolean known = before.stream().anyMatch(is -> is.principal().name().equals(name));
       return refused(known ? Outcome.Reason.CONFLICT : Outcome.Reason.NOT_FOUND, e);
     }
-    var _ = order(List.of(), List.of(token.sha256()), Cause.of(who.name(), "token-revoke"));
+    var _ =
+        order(
+            List.of(),
+            named.stream().map(ApiToken::sha256).toList(),
+            Cause.of(who.name(), "token-revoke"));
     return Outcome.done(name, new TokenFacts.Revoked(true));
   }
 
@@ -160,14 +199,26 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   }
 
   private static TokenHash hash(ApiToken token) {
-    return new TokenHash(token.principal().name(), token.principal().role().name(), token.sha256());
+    Principal owner = token.principal();
+    return new TokenHash(
+        owner.name(),
+        owner.role().name(),
+        token.sha256(),
+        owner.components(),
+        owner.expires().isEmpty() ? null : Instant.parse(owner.expires()));
   }
 
   private static List<ApiToken> tokens(TokenReply.Current list) {
     return list.tokens().stream()
         .map(
             each ->
-                new ApiToken(new Principal(each.name(), Role.valueOf(each.role())), each.sha256()))
+                new ApiToken(
+                    new Principal(
+                        each.name(),
+                        Role.valueOf(each.role()),
+                        each.components(),
+                        Objects.toString(each.expires(), "")),
+                    each.sha256()))
         .toList();
   }
 }

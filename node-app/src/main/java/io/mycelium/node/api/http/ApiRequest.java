@@ -6,7 +6,12 @@ import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Times;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -64,6 +69,28 @@ public record ApiRequest(
       throw new ApiException(
           ApiError.INVALID, "query parameter %s='%s' is not a number".formatted(name, text));
     }
+  }
+
+  /** A query parameter as a time, to the millisecond; a local time is in the node's time zone. */
+  public Optional<Instant> time(String name) {
+    String text = query(name, "");
+    // A query decodes a plus that was not escaped to a space.
+    return text.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Times.parse(
+                text.replaceFirst("(?i)^(now)? (?=\\d+[a-z])", "+"),
+                now(),
+                ZoneId.systemDefault()));
+  }
+
+  /** The same, by default now. */
+  Instant timeOrNow(String name) {
+    return time(name).orElseGet(ApiRequest::now);
+  }
+
+  private static Instant now() {
+    return Instant.ofEpochMilli(InstantSource.system().millis());
   }
 
   ComponentId component() {

@@ -8,15 +8,12 @@ import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.AuditException;
-import io.mycelium.fleet.api.Times;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,56 +44,65 @@ final class AuditRoutes {
         query(
             AuditApi.EXPLAIN_SETTING,
             audit,
-            request -> new AuditQuery.WhySetting(request.query("key", ""), time(request, "at"))),
+            request ->
+                new AuditQuery.WhySetting(request.query("key", ""), request.timeOrNow("at"))),
+        query(AuditApi.LIST_LIBRARIES, audit, _ -> new AuditQuery.Libraries()),
+        query(
+            AuditApi.GET_EXPOSURE,
+            audit,
+            request ->
+                new AuditQuery.Exposure(
+                    List.of(request.query("purls", "").split(" ")), request.timeOrNow("at"))),
         query(AuditApi.REPLAY_WHAT_IF, audit, AuditRoutes::whatIf));
   }
 
   private static AuditQuery at(ApiRequest request) {
     return new AuditQuery.At(
-        time(request, "time"),
+        request.timeOrNow("time"),
         AuditQuery.kinds(request.query("kind", "")),
-        request.query("name", ""));
+        request.query("name", ""),
+        request.query("open", "false").equalsIgnoreCase("true"));
   }
 
   private static AuditQuery diff(ApiRequest request) {
-    return new AuditQuery.Diff(time(request, "from"), time(request, "to"));
+    return new AuditQuery.Diff(request.timeOrNow("from"), request.timeOrNow("to"));
   }
 
   private static AuditQuery whyTask(ApiRequest request) {
-    return new AuditQuery.WhyTask(request.task(), time(request, "at"));
+    return new AuditQuery.WhyTask(request.task(), request.timeOrNow("at"));
   }
 
   private static AuditQuery whyNode(ApiRequest request) {
-    return new AuditQuery.WhyNode(request.path("node"), time(request, "at"));
+    return new AuditQuery.WhyNode(request.path("node"), request.timeOrNow("at"));
   }
 
   private static AuditQuery whyInstance(ApiRequest request) {
     return new AuditQuery.WhyInstance(
-        request.path("node"), request.component(), time(request, "at"));
+        request.path("node"), request.component(), request.timeOrNow("at"));
   }
 
   private static AuditQuery whyResident(ApiRequest request) {
-    Instant time = time(request, "at");
+    Instant time = request.timeOrNow("at");
     return new AuditQuery.WhyResident(new ResidentName(request.path("resident")), time);
   }
 
   private static AuditQuery whyService(ApiRequest request) {
-    Instant time = time(request, "at");
+    Instant time = request.timeOrNow("at");
     return new AuditQuery.WhyService(new ServiceName(request.path("service")), time);
   }
 
   private static AuditQuery whyJob(ApiRequest request) {
-    Instant time = time(request, "at");
+    Instant time = request.timeOrNow("at");
     return new AuditQuery.WhyJob(new JobName(request.path("job")), time);
   }
 
   private static AuditQuery whySchedule(ApiRequest request) {
-    Instant time = time(request, "at");
+    Instant time = request.timeOrNow("at");
     return new AuditQuery.WhySchedule(new ScheduleName(request.path("schedule")), time);
   }
 
   private static AuditQuery whyFile(ApiRequest request) {
-    return new AuditQuery.WhyFile(request.path("digest"), time(request, "at"));
+    return new AuditQuery.WhyFile(request.path("digest"), request.timeOrNow("at"));
   }
 
   private static AuditQuery whatIf(ApiRequest request) {
@@ -104,16 +110,7 @@ final class AuditRoutes {
         request.query("retention", ""),
         request.query("memory-limit", ""),
         request.query("idle-grace", ""),
-        time(request, "at"));
-  }
-
-  /** A query parameter as a time, by default now; a local time is in the node's time zone. */
-  static Instant time(ApiRequest request, String name) {
-    // A query decodes the plus of an offset that was not escaped to a space.
-    String text =
-        request.query(name, "now").replaceFirst("(:\\d[\\d.]*) (\\d\\d:\\d\\d)$", "$1+$2");
-    Instant now = Instant.ofEpochMilli(InstantSource.system().millis());
-    return Times.parse(text, now, ZoneId.systemDefault());
+        request.timeOrNow("at"));
   }
 
   private static Route query(

@@ -13,9 +13,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.node.api.EventFeed;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Events and task logs: as one page of JSON, or followed as server-sent events. */
 final class FeedRoutes {
@@ -53,7 +51,7 @@ final class FeedRoutes {
             request.number("attempt", 0),
             request.number("after", 0),
             request.query().get("tail") != null ? Long.valueOf(request.number("tail", 0)) : null,
-            since(request));
+            request.time("since").orElse(null));
     FeedPage first = page(task, query, Duration.ZERO);
     if (!request.streaming()) {
       return ApiResponse.ok(first);
@@ -71,15 +69,11 @@ final class FeedRoutes {
             "",
             component.isEmpty() ? "" : new ComponentId(component).value(),
             "",
-            since(request),
+            request.time("since").orElse(null),
             null,
             false,
             0,
             request.query("cursor", "")));
-  }
-
-  private static @Nullable Instant since(ApiRequest request) {
-    return request.query().get("since") != null ? AuditRoutes.time(request, "since") : null;
   }
 
   private FeedPage page(TaskId task, LogQuery query, Duration wait) {

@@ -187,8 +187,21 @@ final class Gatekeeper extends Handler.Abstract {
                   matched.values(), query(request), body, streaming(request), who, trace, valid));
     } catch (ApiException e) {
       // A public route is authorized by its body, and its message may quote that.
+      if (!who.components().isEmpty() && e.error() == ApiError.FORBIDDEN) {
+        report(
+            matched.route(),
+            request,
+            who.name(),
+            "the request is outside of the token's components");
+      }
       if (matched.route().access() == Access.PUBLIC && e.error() == ApiError.FORBIDDEN) {
-        report(matched.route(), request, "", "the join token or signature was refused");
+        report(
+            matched.route(),
+            request,
+            "",
+            matched.route().template().startsWith("/v1/login")
+                ? String.valueOf(e.getMessage())
+                : "the join token or signature was refused");
       }
       throw e;
     }
@@ -239,7 +252,9 @@ final class Gatekeeper extends Handler.Abstract {
                         .orElseThrow(
                             () ->
                                 unauthenticated(
-                                    route, request, "the token is not valid for this fleet")))
+                                    route,
+                                    request,
+                                    "the token is not valid for this fleet: it is unknown, revoked or has expired")))
             .orElseGet(() -> loggedIn(route, request));
     if (!who.role().includes(needed.get())) {
       String reason =

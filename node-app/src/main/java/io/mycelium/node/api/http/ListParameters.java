@@ -1,12 +1,7 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.fleet.api.ListQuery;
-import io.mycelium.fleet.api.Times;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneId;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the query parameters of the list routes. */
 final class ListParameters {
@@ -22,20 +17,17 @@ final class ListParameters {
       throw new IllegalArgumentException(
           "limit %d is not within 1 to %d".formatted(limit, ListQuery.MAX_LIMIT));
     }
-    Instant now = InstantSource.system().instant();
+
     return new ListQuery(
         request.query("state", "").toLowerCase(Locale.ROOT),
         request.query("component", ""),
         request.query("node", ""),
-        time(request.query("since", ""), now),
-        time(request.query("until", ""), now),
+        request.time("since").orElse(null),
+        request.time("until").orElse(null),
         order.equals("newest"),
         (int) limit,
         request.query("cursor", ""),
-        request.query("search", ""));
-  }
-
-  private static @Nullable Instant time(String text, Instant now) {
-    return text.isEmpty() ? null : Times.parse(text, now, ZoneId.systemDefault());
+        request.query("search", ""),
+        request.who().components());
   }
 }

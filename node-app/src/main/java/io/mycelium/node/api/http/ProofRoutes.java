@@ -3,9 +3,8 @@ package io.mycelium.node.api.http;
 import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.routes.AuditApi;
-import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** The routes that verify and export the event log, and show its checkpoints. */
 final class ProofRoutes {
@@ -28,17 +27,17 @@ final class ProofRoutes {
     ExportOrder order =
         new ExportOrder(
             ExportOrder.Format.named(request.query("format", "native")),
-            time(request, "from"),
-            time(request, "to"),
-            skipsArchives(request));
+            request.time("from").orElse(null),
+            request.time("to").orElse(null),
+            skipsArchives(request),
+            Stream.of(request.query("sizes", "").split(","))
+                .filter(size -> !size.isEmpty())
+                .map(size -> RemoteRoutes.number("a size", size))
+                .toList());
     return new ApiResponse.Download(order.format().contentType(), proof.export(order));
   }
 
   private static boolean skipsArchives(ApiRequest request) {
     return request.query("skip-archives", "false").equalsIgnoreCase("true");
-  }
-
-  private static @Nullable Instant time(ApiRequest request, String name) {
-    return request.query(name, "").isEmpty() ? null : AuditRoutes.time(request, name);
   }
 }

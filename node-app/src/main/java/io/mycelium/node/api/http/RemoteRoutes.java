@@ -4,15 +4,21 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ComponentPatterns;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.api.Times;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.node.api.RemoteApi;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The routes for tokens, bundles and last copies. */
@@ -60,7 +66,26 @@ public final class RemoteRoutes {
                 () ->
                     new IllegalArgumentException(
                         "role is '%s'; use viewer, operator or admin".formatted(typed)));
-    return api.tokens().create(new Principal(name, role), request.who());
+    List<String> components =
+        Optional.ofNullable(request.query().get("components"))
+            .map(ComponentPatterns::parse)
+            .orElse(List.of());
+    if (role == Role.ADMIN && !components.isEmpty()) {
+      throw new IllegalArgumentException(
+          "an admin could create other tokens, and so can't be limited to components; use the role operator");
+    }
+    String expires =
+        Optional.ofNullable(request.query().get("ttl")).map(RemoteRoutes::end).orElse("");
+    return api.tokens().create(new Principal(name, role, components, expires), request.who());
+  }
+
+  private static String end(String ttl) {
+    Duration length = Times.duration(ttl);
+    if (length.toSeconds() < 1) {
+      throw new IllegalArgumentException(
+          "ttl is '%s'; give 1s or more, or leave it out".formatted(ttl));
+    }
+    return Instant.ofEpochMilli(InstantSource.system().millis() + length.toMillis()).toString();
   }
 
   private Outcome upload(ApiRequest request, byte[] part) {

@@ -39,8 +39,7 @@ public final class ViewRoutes {
         Route.responding(
             ViewsApi.GET_TIMELINE,
             request ->
-                ApiResponse.ok(
-                    views.at(AuditRoutes.time(request, "time"), ListParameters.of(request)))),
+                ApiResponse.ok(views.at(request.timeOrNow("time"), ListParameters.of(request)))),
         Route.of(ViewsApi.LIST_VOLUMES, _ -> ListPage.of(views.volumes(nodes.get()))),
         Route.responding(ViewsApi.GET_LAST_VERIFICATION, _ -> ApiResponse.ok(views.verification())),
         Route.of(

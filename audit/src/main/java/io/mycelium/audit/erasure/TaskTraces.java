@@ -1,0 +1,108 @@
+package io.mycelium.audit.erasure;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * What a task has left in the fleet, by its events.
+ *
+ * @param erasable whether it was submitted with a key
+ * @param attempts the number of its last attempt
+ */
+public record TaskTraces(
+    boolean erasable, boolean ended, long attempts, Set<NodeId> nodes, Set<Digest> files) {
+  private static final String PREFIX = TaskActor.KEY.name() + "|";
+  private static final int PAGE = 500;
+
+  /** Reads the events of a task; empty if the journal has none. Blocks. */
+  public static Optional<TaskTraces> of(JournalReader journal, TaskId task) {
+    List<TaskEvent> events = new ArrayList<>();
+    journal.forEach(
+        PREFIX + task, 1, row -> events.add(TaskActor.EVENTS.decode(row.envelope().payload())));
+    TaskState state = new TaskState.Absent();
+    Set<NodeId> nodes = new TreeSet<>();
+    Set<Digest> files = new LinkedHashSet<>();
+    for (TaskEvent event : events) {
+      state = state.after(event);
+      files(event).forEach(files::add);
+      if (event instanceof TaskEvent.Placed placed) {
+        nodes.add(placed.node());
+      }
+    }
+    return state instanceof TaskState.Known known
+            && events.getFirst() instanceof TaskEvent.Submitted submitted
+        ? Optional.of(
+            new TaskTraces(
+                submitted.encryption() != null,
+                known instanceof TaskState.Ended,
+                known.attempt(),
+                nodes,
+                files))
+        : Optional.empty();
+  }
+
+  private static Stream<Digest> files(TaskEvent event) {
+    Stream<TaskFile> files =
+        switch (event) {
+          case TaskEvent.Submitted submitted -> submitted.body().work().files().stream();
+          case TaskEvent.PredecessorSucceeded done -> done.inputs().stream();
+          case TaskEvent.LogKept kept -> Stream.of(kept.log());
+          case TaskEvent.Outcome end ->
+              Stream.ofNullable(end.files())
+                  .flatMap(
+                      left ->
+                          Stream.concat(left.outputs().stream(), Stream.ofNullable(left.log())));
+          default -> Stream.empty();
+        };
+    return files.filter(file -> file.sizeBytes() > 0).map(TaskFile::digest);
+  }
+
+  /**
+   * For each of these files that another task has and that is not erased, one such task. Blocks.
+   */
+  public Map<Digest, TaskId> sharedWith(JournalReader journal, TaskId own, LongConsumer progress) {
+    Set<TaskId> erased = new HashSet<>(Set.of(own));
+    journal.forEach(
+        Erasure.ENTITY,
+        1,
+        row ->
+            Erasure.of(row.envelope())
+                .filter(Erasure::done)
+                .ifPresent(each -> erased.add(each.task())));
+    Map<Digest, TaskId> shared = new HashMap<>();
+    long read = 0;
+    for (List<StoredRow> page = files.isEmpty() ? List.of() : journal.eventsAfter(0, PREFIX, PAGE);
+        !page.isEmpty();
+        page = journal.eventsAfter(page.getLast().ordering(), PREFIX, PAGE)) {
+      for (StoredRow row : page) {
+        TaskId task = new TaskId(row.persistenceId().substring(PREFIX.length()));
+        if (!erased.contains(task)) {
+          files(TaskActor.EVENTS.decode(row.envelope().payload()))
+              .filter(files::contains)
+              .forEach(file -> shared.put(file, task));
+        }
+      }
+      read += page.size();
+      progress.accept(read);
+    }
+    return shared;
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The log of erasures. It is apart from the tasks' own events, because an archived task takes no
+ * more, and because nodes that were down must find what to delete.
+ */
+@NullMarked
+package io.mycelium.audit.erasure;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+package io.mycelium.audit.proof;
+
+import io.mycelium.api.NodeId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a reader knows from elsewhere, and holds against a log.
+ *
+ * @param revoked when each node was revoked; the epoch if that is not known
+ * @param witnessed the checkpoints that the log must extend
+ */
+public record Demands(Map<NodeId, Instant> revoked, List<Countersignature> witnessed) {
+  /** The reader knows nothing else. */
+  public static final Demands NONE = new Demands(Map.of(), List.of());
+
+  /** Copies the collections. */
+  public Demands {
+    revoked = Map.copyOf(revoked);
+    witnessed = List.copyOf(witnessed);
+  }
+}

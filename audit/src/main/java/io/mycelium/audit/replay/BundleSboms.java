@@ -1,0 +1,93 @@
+package io.mycelium.audit.replay;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.bundle.Entry;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.source.DirectorySource;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.SourceSession;
+import io.mycelium.fleet.api.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads SBOMs from the chunks of bundles, which it checks against the signed manifests. */
+public record BundleSboms(Chunks chunks) implements Sboms {
+  private static final int MAX_BYTES = 16 << 20;
+
+  /** The chunks that are at hand. */
+  @FunctionalInterface
+  public interface Chunks {
+    /** One chunk, unverified; empty if it is missing. */
+    Optional<byte[]> read(ContentLayout bundle, int index);
+  }
+
+  /** The SBOMs of the bundle files in a folder. */
+  public static BundleSboms inFolder(Path folder) {
+    return new BundleSboms((bundle, index) -> chunkIn(folder, bundle, index));
+  }
+
+  /** A chunk of a bundle file in a folder. */
+  public static Optional<byte[]> chunkIn(Path folder, ContentLayout bundle, int index) {
+    ByteBuffer bytes = ByteBuffer.allocate(bundle.span(index).lengthBytes());
+    try (SourceSession session = new DirectorySource(folder).session(bundle)) {
+      session.fetch(index, bytes);
+      return Optional.of(bytes.array());
+    } catch (SourceException missing) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public Optional<List<String>> libraries(Manifest bundle) {
+    long start = 0;
+    for (Entry entry : Sboms.isOpenIn(bundle) ? bundle.entries() : List.<Entry>of()) {
+      if (entry.path().equals(FILE) && entry.lengthBytes() <= MAX_BYTES) {
+        return read(ContentLayout.of(bundle), start, start + entry.lengthBytes())
+            .flatMap(BundleSboms::purls);
+      }
+      start += entry.lengthBytes();
+    }
+    return Optional.empty();
+  }
+
+  private Optional<byte[]> read(ContentLayout bundle, long start, long end) {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    for (int index = 0; index < bundle.chunkCount(); index++) {
+      ContentLayout.Span span = bundle.span(index);
+      long from = Math.max(start, span.offset());
+      long to = Math.min(end, span.offset() + span.lengthBytes());
+      if (from < to) {
+        byte[] chunk = chunks.read(bundle, index).orElse(new byte[0]);
+        if (!Digest.of(chunk).equals(span.digest())) {
+          return Optional.empty();
+        }
+        file.write(chunk, (int) (from - span.offset()), (int) (to - from));
+      }
+    }
+    return Optional.of(file.toByteArray());
+  }
+
+  /** The package URLs of a CycloneDX document, also those of nested components. */
+  static Optional<List<String>> purls(byte[] document) {
+    try {
+      JsonNode sbom = Json.MAPPER.readTree(document);
+      return sbom.path("bomFormat").asText().equals("CycloneDX")
+          ? Optional.of(
+              Stream.of(sbom.at("/metadata/component"), sbom.path("components"))
+                  .flatMap(part -> part.findValuesAsText("purl").stream())
+                  .filter(purl -> purl.matches("pkg:\\S+"))
+                  .distinct()
+                  .toList())
+          : Optional.empty();
+    } catch (IOException notJson) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.mycelium.cli.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.TextFile;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows where libraries were on disk and in memory. */
+@Command(
+    name = "exposure",
+    description =
+        "Shows on which nodes, for which tasks and for how long a library was on disk and in memory.",
+    mixinStandardHelpOptions = true)
+final class AuditExposureCommand implements Callable<Integer> {
+  /** The package URLs of one request; they are in its URL. */
+  private static final int BATCH = 25;
+
+  private static final int SHOWN_TASKS = 3;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final AuditSource source = new AuditSource();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "PURL[@RANGE]",
+      description =
+          "A package URL, with a version or bounds: 'pkg:maven/org.example/library@>=2.0,<2.17.1'.")
+  private List<String> typed = new ArrayList<>();
+
+  @Option(
+      names = "--osv",
+      paramLabel = "FILE",
+      description = "Advisories in the JSON format of OSV; can be repeated.")
+  private List<Path> files = new ArrayList<>();
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      defaultValue = "now",
+      description = "Ends the replay at this time (default: now). " + TimeConverter.HELP,
+      converter = TimeConverter.class)
+  private Instant time = Instant.EPOCH;
+
+  @Override
+  public Integer call() {
+    List<Advisory> advisories = advisories();
+    Instant at = source.covered(time);
+    ObjectNode answer = (ObjectNode) source.ask(new AuditQuery.Libraries());
+    Map<String, List<String>> found = new TreeMap<>();
+    for (JsonNode purl : answer.remove("purls")) {
+      PackageUrl.parse(purl.asText())
+          .ifPresent(
+              library ->
+                  advisories.stream()
+                      .filter(each -> each.affects().test(library))
+                      .forEach(
+                          each ->
+                              found
+                                  .computeIfAbsent(purl.asText(), _ -> new ArrayList<>())
+                                  .add(each.id())));
+    }
+    answer.put("time", at.toString()).set("libraries", Json.MAPPER.valueToTree(found.keySet()));
+    answer.putArray("bundles");
+    answer.putArray("items");
+    found.keySet().stream()
+        .gather(Gatherers.windowFixed(BATCH))
+        .forEach(batch -> merge(answer, source.ask(new AuditQuery.Exposure(batch, at))));
+    for (JsonNode row : answer.path("items")) {
+      ArrayNode ids = row.withObjectProperty("facts").putArray("advisories");
+      row.at("/facts/libraries")
+          .valueStream()
+          .flatMap(purl -> found.getOrDefault(purl.asText(), List.of()).stream())
+          .filter(id -> !id.isEmpty())
+          .distinct()
+          .forEach(ids::add);
+    }
+    source.print(output, answer, () -> text(answer));
+    return ExitCodes.DONE;
+  }
+
+  private List<Advisory> advisories() {
+    if (typed.isEmpty() && files.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "name a library by its package URL, or advisories with --osv FILE");
+    }
+    List<Advisory> all =
+        new ArrayList<>(source.checked(() -> typed.stream().map(Advisory::typed).toList()));
+    for (Path file : files) {
+      try {
+        all.addAll(Advisory.ofOsv(TextFile.lenient(Files.readAllBytes(file))));
+      } catch (JsonProcessingException e) {
+        throw new RefusedException("%s is not JSON: %s".formatted(file, e.getOriginalMessage()), e);
+      } catch (IOException e) {
+        throw new RefusedException(
+            "%s can't be read as OSV: %s".formatted(file, RefusedException.reason(e)), e);
+      }
+    }
+    return all;
+  }
+
+  private static void merge(ObjectNode answer, JsonNode part) {
+    for (String list : List.of("bundles", "items", "notes")) {
+      Set<JsonNode> all = new LinkedHashSet<>();
+      Stream.of(answer, part).forEach(each -> each.path(list).forEach(all::add));
+      answer.putArray(list).addAll(all);
+    }
+  }
+
+  private String text(JsonNode answer) {
+    ArrayNode rows = answer.withArrayProperty("items").deepCopy();
+    for (JsonNode row : rows) {
+      ObjectNode facts = row.withObjectProperty("facts");
+      List<String> tasks = texts(facts.path("tasks"));
+      facts.put(
+          "tasks",
+          String.join(", ", tasks.subList(0, Math.min(SHOWN_TASKS, tasks.size())))
+              + (tasks.size() > SHOWN_TASKS ? " and more; see -o json" : ""));
+    }
+    List<String> columns =
+        new ArrayList<>(
+            List.of("node", "bundle", "place", "from", "to", "end", "attempts", "tasks"));
+    if (!files.isEmpty()) {
+      columns.add(2, "advisories");
+    }
+    List<String> parts = new ArrayList<>();
+    parts.add(
+        answer.path("libraries").isEmpty()
+            ? "No SBOM lists such a library."
+            : TerminalText.block(
+                "Libraries: %s\nBundles: %s"
+                    .formatted(
+                        String.join(", ", texts(answer.path("libraries"))),
+                        String.join(", ", texts(answer.path("bundles")))),
+                0));
+    if (!answer.path("libraries").isEmpty()) {
+      parts.add(rows.isEmpty() ? "No node has had these bundles." : output.list(rows, columns));
+    }
+    if (!answer.path("unknown").isEmpty()) {
+      parts.add(
+          "These bundles may have it too:\n"
+              + output.list(answer.path("unknown"), List.of("bundle", "reason")));
+    }
+    return String.join("\n\n", parts);
+  }
+
+  private static List<String> texts(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).toList();
+  }
+}

@@ -1,0 +1,252 @@
+package io.mycelium.node.api.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.ExtensionsApi;
+import io.mycelium.fleet.routes.FilesApi;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.SchedulesApi;
+import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.ServicesApi;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.ViewsApi;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a token that is limited to components within them. Each route needs a rule here that names
+ * the components which a request concerns; a route without one is closed to such a token.
+ */
+public final class ComponentScope {
+  /**
+   * The routes that show nothing of any work, filter their lists, or are authorized by a signature.
+   */
+  private static final Set<Operation<?, ?>> OPEN =
+      Set.of(
+          SecurityApi.GET_PRINCIPAL,
+          SecurityApi.GET_IDENTITY,
+          ResourcesApi.LIST_RESOURCES,
+          ResourcesApi.LIST_STATEMENTS,
+          ExtensionsApi.LIST_EXTENSIONS,
+          ReleasesApi.LIST_WITNESSES,
+          ReleasesApi.APPEND_STATEMENT,
+          ReleasesApi.UPLOAD_PART,
+          ReleasesApi.DISCARD_UPLOAD,
+          FilesApi.STORE_FILE,
+          FilesApi.UPLOAD_FILE_PART,
+          JobsApi.STORE_ITEMS,
+          ViewsApi.COUNT_TASKS,
+          ViewsApi.GET_CLOCK,
+          ViewsApi.GET_TASK_ACTIVITY,
+          ViewsApi.GET_MEMORY_OF_EACH_NODE);
+
+  /** The kinds of work that are added by name, by the route that adds them. */
+  private static final Map<Operation<?, ?>, ResourceKind> ADDING =
+      Map.of(
+          TasksApi.ADD_RESIDENT,
+          ResourceKind.RESIDENTS,
+          ServicesApi.ADD_SERVICE,
+          ResourceKind.SERVICES,
+          JobsApi.SUBMIT_JOB,
+          ResourceKind.JOBS,
+          SchedulesApi.ADD_SCHEDULE,
+          ResourceKind.SCHEDULES);
+
+  /** The placeholders that name work. */
+  private static final Map<String, ResourceKind> NAMING =
+      Map.of(
+          "task",
+          ResourceKind.TASKS,
+          "resident",
+          ResourceKind.RESIDENTS,
+          "service",
+          ResourceKind.SERVICES,
+          "job",
+          ResourceKind.JOBS,
+          "schedule",
+          ResourceKind.SCHEDULES);
+
+  private static final Map<String, String> COMPONENT_OF_KIND =
+      Map.of(
+          "network-coordination",
+          "network-services",
+          "manage-storage",
+          "storage-management",
+          "host-virtual-machine",
+          "vm-manager");
+
+  private final BiFunction<ResourceKind, String, Optional<Resource>> describe;
+
+  /** A scope that looks up whose work a name means; {@code describe} may block. */
+  public ComponentScope(BiFunction<ResourceKind, String, Optional<Resource>> describe) {
+    this.describe = describe;
+  }
+
+  /** The same routes behind the check. */
+  public List<Route> over(List<Route> routes) {
+    return routes.stream()
+        .map(
+            route ->
+                route.with(
+                    request -> {
+                      if (!request.who().components().isEmpty()) {
+                        check(route, request);
+                      }
+                      return route.handler().handle(request);
+                    }))
+        .toList();
+  }
+
+  private void check(Route route, ApiRequest request) {
+    Operation<?, ?> operation = route.operation();
+    if (operation == null
+        ? route.template().equals(Protocol.DASHBOARD_CODES)
+        : OPEN.contains(operation)) {
+      return;
+    }
+    List<String> concerned =
+        concerned(operation, request)
+            .orElseThrow(() -> refusal(request, "this route concerns the whole fleet"));
+    if (!concerned.stream().allMatch(request.who()::mayUse)) {
+      throw refusal(request, "this request concerns another");
+    }
+  }
+
+  private Optional<List<String>> concerned(
+      @Nullable Operation<?, ?> operation, ApiRequest request) {
+    if (request.path().containsKey("component")) {
+      return Optional.of(List.of(request.path("component")));
+    }
+    if (operation == null || operation.equals(TasksApi.MOVE_TASK)) {
+      return Optional.empty();
+    }
+    if (operation.equals(TasksApi.SUBMIT_TASK) || operation.equals(TasksApi.SUBMIT_TASKS)) {
+      return Optional.of(ofTasks(operation, body(request)));
+    }
+    if (ADDING.containsKey(operation)) {
+      JsonNode body = body(request);
+      // The name may be that of another component's work, which the request would replace.
+      return Optional.of(
+          Stream.concat(
+                  ofWork(body.has("task") ? body.path("task") : body),
+                  existing(ADDING.get(operation), body.path("name").asText()))
+              .toList());
+    }
+    if (operation.equals(TasksApi.SEARCH_LOGS)) {
+      return Optional.of(List.of(required(request, "component")));
+    }
+    if (operation.equals(FilesApi.GET_FILE) || operation.equals(FilesApi.GET_FILE_CONTENT)) {
+      return Optional.of(List.of(ofFile(request)));
+    }
+    if (operation.equals(ResourcesApi.GET_RESOURCE)) {
+      if (ResourceKind.named(request.path("kind")).equals(Optional.of(ResourceKind.INSTANCES))) {
+        return Optional.of(List.of(request.path("name").replaceFirst(".*/", "")));
+      }
+      return Optional.of(
+          ResourceKind.named(request.path("kind")).filter(NAMING::containsValue).stream()
+              .map(kind -> componentOf(found(kind, request.path("name"))))
+              .toList());
+    }
+    return NAMING.entrySet().stream()
+        .filter(each -> request.path().containsKey(each.getKey()))
+        .findFirst()
+        .map(each -> List.of(componentOf(found(each.getValue(), request.path(each.getKey())))));
+  }
+
+  private List<String> ofTasks(Operation<?, ?> operation, JsonNode body) {
+    Stream<JsonNode> tasks =
+        operation.equals(TasksApi.SUBMIT_TASK) ? Stream.of(body) : body.path("tasks").valueStream();
+    Set<String> ids =
+        body.path("tasks")
+            .valueStream()
+            .map(task -> task.path("id").asText())
+            .collect(Collectors.toSet());
+    return tasks
+        .flatMap(
+            task ->
+                Stream.concat(
+                    ofWork(task, ids), existing(ResourceKind.TASKS, task.path("id").asText())))
+        .toList();
+  }
+
+  private Stream<String> ofWork(JsonNode work) {
+    return ofWork(work, Set.of());
+  }
+
+  /** Its own component, and those of its predecessors, whose outputs it would get. */
+  private Stream<String> ofWork(JsonNode work, Set<String> submittedWith) {
+    Stream<String> predecessors =
+        Stream.of(work.path("after"), work.at("/options/after"))
+            .flatMap(after -> after.isArray() ? after.valueStream() : Stream.of(after))
+            .flatMap(after -> Stream.of(after.asText().split(",")))
+            .map(String::strip)
+            .filter(id -> !id.isEmpty() && !submittedWith.contains(id))
+            .map(id -> componentOf(found(ResourceKind.TASKS, id)));
+    return Stream.concat(
+        Stream.of(
+            COMPONENT_OF_KIND.getOrDefault(
+                work.path("kind").asText(), work.path("component").asText())),
+        predecessors);
+  }
+
+  private String ofFile(ApiRequest request) {
+    Resource task = found(ResourceKind.TASKS, required(request, "task"));
+    JsonNode facts = Json.MAPPER.valueToTree(task.facts());
+    if (Stream.of("inputs", "outputs", "logs")
+        .noneMatch(
+            list -> facts.path(list).findValuesAsText("digest").contains(request.path("digest")))) {
+      throw refusal(request, "task %s does not list this file".formatted(task.name()));
+    }
+    return componentOf(task);
+  }
+
+  private Stream<String> existing(ResourceKind kind, String name) {
+    return describe.apply(kind, name).map(ComponentScope::componentOf).stream();
+  }
+
+  private Resource found(ResourceKind kind, String name) {
+    return describe
+        .apply(kind, name)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ApiError.NOT_FOUND, "there is no '%s' in %s".formatted(name, kind.path())));
+  }
+
+  private static String componentOf(Resource work) {
+    return work.facts().get("loads") instanceof List<?> loads
+        ? String.valueOf(loads.getFirst()).replaceFirst(" .*", "")
+        : work.text("component");
+  }
+
+  private static JsonNode body(ApiRequest request) {
+    return Json.readObject(request.body(), "the body");
+  }
+
+  private static String required(ApiRequest request, String parameter) {
+    return Optional.of(request.query(parameter, ""))
+        .filter(value -> !value.isEmpty())
+        .orElseThrow(() -> refusal(request, "this request names no " + parameter));
+  }
+
+  private static ApiException refusal(ApiRequest request, String why) {
+    return new ApiException(
+        ApiError.FORBIDDEN,
+        "token '%s' is limited to the components %s, and %s"
+            .formatted(request.who().name(), String.join(", ", request.who().components()), why));
+  }
+}

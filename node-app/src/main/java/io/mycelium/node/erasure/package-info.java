@@ -1,0 +1,9 @@
+/**
+ * Erases tasks. {@code TaskEraser} records the request, has the task destroy its key, and records
+ * which files go. Each node deletes its copies when it is told, or when {@code ErasureFollower}
+ * finds the entry in the log.
+ */
+@NullMarked
+package io.mycelium.node.erasure;
+
+import org.jspecify.annotations.NullMarked;
