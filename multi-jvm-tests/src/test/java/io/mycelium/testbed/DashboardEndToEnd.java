@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -54,10 +55,25 @@ final class DashboardEndToEnd {
       }
       """;
 
+  private static final String NGINX =
+      """
+      daemon off; master_process off; pid nginx.pid; events {}
+      http {
+        access_log off;
+        server {
+          listen 127.0.0.1:%d;
+          location /fleet/ { proxy_pass %s; proxy_set_header Host 127.0.0.1; proxy_buffering off; }
+        }
+      }
+      """;
+
+  @AutoClose private static final LoginProvider PROVIDER = new LoginProvider();
+
   @RegisterExtension
   static final FleetExtension FLEET =
       FleetExtension.of(
-          FleetPlan.aFleet()
+          PROVIDER
+              .trustedBy(FleetPlan.aFleet())
               .withNodes(4)
               .withSetting("mycelium.zone", "north")
               .withSetting("mycelium.nodes.node-4.zone", "south")
@@ -362,6 +378,45 @@ final class DashboardEndToEnd {
 
   @Test
   @Order(9)
+  void person_behindAProxyWithAPrefix_logsInWithTheProvider_andWorksOnASelection()
+      throws IOException {
+    int port = IdleService.freePort();
+    Path config =
+        Files.writeString(
+            fleet.work().resolve("nginx.conf"),
+            NGINX.formatted(port, fleet.node("node-2").api().base().resolve("/")));
+    proxies.add(
+        new ProcessBuilder(
+                "nginx", "-e", "stderr", "-p", fleet.work().toString(), "-c", config.toString())
+            .start());
+    verbs.done(
+        "resident add keeper --component greeter --versions ^1.0.0 --operation serve --on node=node-2"
+            .split(" "));
+    browser.open("http://127.0.0.1:%d/fleet/#/residents".formatted(port));
+    browser.click("//button[starts-with(., 'Log in with')]");
+    browser.type("//input[@name='claims']", LoginProvider.claims("ada@example.org", "ops"));
+    browser.type("//input[@name='username']", "ada\n");
+    browser.await("aside", "ada@example.org");
+
+    assertThat(
+            browser.script("return location.pathname + location.search + location.hash").asText())
+        .isEqualTo("/fleet/dashboard/#/residents");
+    look("residents", "keeper", "1 of 1");
+    look("residents/keeper", "node-2", "resident.keeper.1");
+    show("tasks?state=failed&search=broken&since=-1h", "tbody", "broken", "fail");
+    browser.click("//input[@aria-label='Select all']");
+    confirm("Retry 1 task");
+    browser.await(".toast", "1 task retried");
+    look("tasks/broken", "Submitted by", "operator", "Stack trace");
+    look("events?search=Task|broken", "task.submitted", "oidc:ada@example.org");
+    show("tasks", "main", "Duration");
+    assertThat(browser.script("return document.querySelectorAll('main .bars').length").asInt())
+        .isEqualTo(3);
+    verbs.done("resident", "remove", "keeper");
+  }
+
+  @Test
+  @Order(10)
   void page_reconnectsAfterAnOutage_andSaysThatARestartHasEndedItsLogin() {
     logIn("node-3");
     setOffline(true);
@@ -422,7 +477,7 @@ final class DashboardEndToEnd {
   }
 
   private void awaitRows(String ids) {
-    Waiting.awaitTrue("only " + ids, Waiting.LIMIT, () -> browser.text("td.id").equals(ids));
+    Waiting.awaitTrue("only " + ids, Waiting.LIMIT, () -> browser.text("td.id a").equals(ids));
   }
 
   /** The status of a request that a script of the page makes with its login. */

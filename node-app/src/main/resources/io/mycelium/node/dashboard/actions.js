@@ -42,20 +42,31 @@ export async function act(path, done, body) {
   }
 }
 
-/** A button for operators; with a `question` it asks first. */
-export function action({ label, path, done, question, effect, danger }) {
+/** Sends one change after the other, and names the first that is refused. */
+async function actOnEach(paths, done) {
+  const failures = [];
+  for (const path of paths) {
+    await request(path, { method: 'POST' }).catch((error) => failures.push(error.message));
+  }
+  tell(...(failures.length ? ['bad', `${failures.length} of ${paths.length} have failed. ${capital(named(failures[0]))}.`] : ['good', done]));
+  refresh();
+}
+
+/** A button for operators, for one `path` or several `paths`; with a `question` it asks first. */
+export function action({ label, path, paths, done, question, effect, danger, after }) {
+  const run = () => (paths ? actOnEach(paths, done) : act(path, done)).then(after);
   const onClick = () => {
     if (question) {
-      asked = { label, path, done, question, effect, danger };
+      asked = { label, run, question, effect, danger };
       redraw();
     } else {
-      act(path, done);
+      run();
     }
   };
   return mayAct() && el('button', { onClick, class: danger && 'danger' }, label);
 }
 
-function dialog({ label, path, done, question, effect, danger }) {
+function dialog({ label, run, question, effect, danger }) {
   const close = (event) => event.target.closest('dialog').close();
   return el('dialog', {
     'aria-labelledby': 'question',
@@ -73,7 +84,7 @@ function dialog({ label, path, done, question, effect, danger }) {
       class: danger && 'danger',
       onClick: (event) => {
         close(event);
-        act(path, done);
+        run();
       },
     }, label)));
 }

@@ -1,6 +1,9 @@
 // Requests to the node, with the half of the login that the page holds.
 
-const KEY = 'mycelium-key';
+/** The path below which a proxy serves the node; empty without one. */
+const PREFIX = new URL('..', location).pathname.slice(0, -1);
+const KEY = `mycelium-key${PREFIX}`;
+const STARTED = `mycelium-login${PREFIX}`;
 
 /** A refusal of the node, or status 0 if it did not answer. */
 export class ApiError extends Error {
@@ -24,7 +27,7 @@ async function send(path, { signal, binary, ...options }, limitMs = 30_000) {
   const signals = [signal, AbortSignal.timeout(limitMs)].filter(Boolean);
   let response, text;
   try {
-    response = await fetch(path, { ...options, signal: AbortSignal.any(signals) });
+    response = await fetch(path.startsWith('/') ? PREFIX + path : path, { ...options, signal: AbortSignal.any(signals) });
     if (binary && response.ok) {
       return await response.blob();
     }
@@ -59,7 +62,7 @@ export async function request(path, { method = 'GET', body, limitMs, signal, bin
 }
 
 export async function logInWithCode(code) {
-  const headers = { 'Mycelium-Code': code };
+  const headers = { 'Mycelium-Code': code, 'X-Forwarded-Prefix': PREFIX };
   localStorage.setItem(KEY, (await send('login', { method: 'POST', headers })).key);
   endedBecause = undefined;
 }
@@ -73,9 +76,40 @@ export async function logInWithToken(token) {
   await logInWithCode((await send('codes', { method: 'POST', headers })).code);
 }
 
+/** The provider by which people log in; empty if there is none. */
+export const provider = () => send('/v1/login', {}).then((offer) => offer.issuer, () => '');
+
+const post = (path, fields) =>
+  send(path, { method: 'POST', body: JSON.stringify({ ...fields, 'redirect-uri': location.origin + location.pathname }) });
+
+/** Sends the browser to the provider. */
+export async function goToProvider() {
+  const { url, state, verifier } = await post('/v1/login/start');
+  sessionStorage.setItem(STARTED, JSON.stringify({ state, verifier, hash: location.hash }));
+  location.assign(url);
+}
+
+/** Finishes the login if the provider has sent the browser back. Only this tab's own start counts. */
+export async function returnFromProvider() {
+  const answer = new URLSearchParams(location.search);
+  if (!answer.has('state')) {
+    return;
+  }
+  const { state, verifier, hash = '' } = JSON.parse(sessionStorage.getItem(STARTED)) ?? {};
+  sessionStorage.removeItem(STARTED);
+  history.replaceState(null, '', location.pathname + hash);
+  if (state !== answer.get('state')) {
+    throw new ApiError(400, 'this login was not started here; log in again');
+  }
+  if (!answer.has('code')) {
+    throw new ApiError(403, `the provider has not logged you in (${answer.get('error_description') ?? answer.get('error')})`);
+  }
+  await logInWithToken((await post('/v1/login/finish', { code: answer.get('code'), verifier })).facts.token);
+}
+
 /** Without the key the cookie is useless, so this holds even if the node does not answer. */
 export async function logOut() {
-  const headers = { 'Mycelium-Key': localStorage.getItem(KEY) };
+  const headers = { 'Mycelium-Key': localStorage.getItem(KEY), 'X-Forwarded-Prefix': PREFIX };
   localStorage.removeItem(KEY);
   await send('logout', { method: 'POST', headers }, 5000);
 }

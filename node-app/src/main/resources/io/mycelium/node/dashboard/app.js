@@ -1,13 +1,15 @@
 // The frame around the views: navigation, the state of the connection, and the login.
 import { overlays, tell, whoami } from './actions.js';
-import { isLoggedIn, logInWithCode, logOut, request } from './api.js';
+import { isLoggedIn, logInWithCode, logOut, request, returnFromProvider } from './api.js';
 import { auditView } from './audit.js';
 import { componentView, componentsView } from './components.js';
+import { eventsView } from './events.js';
 import { fleetView, nodeView } from './fleet.js';
-import { capital, learnNames, localTime, named, nodeName } from './format.js';
+import { capital, learnClock, learnNames, localTime, named, nodeName, now } from './format.js';
 import { jobView, jobsView } from './jobs.js';
 import { loginView } from './login.js';
 import { render } from './preact.js';
+import { residentView, residentsView } from './residents.js';
 import { readRoute, route } from './route.js';
 import { serviceView, servicesView } from './services.js';
 import { Pending, factsOf, forget, onRedraw, redraw, trouble, watch } from './store.js';
@@ -27,7 +29,9 @@ const NAVIGATION = [
   ['tasks', 'Tasks', 'M11 6h9M11 12h9M11 18h9M3.5 6l1.5 1.5L7.5 5M3.5 12l1.5 1.5L7.5 11M4 18h3'],
   ['jobs', 'Jobs', 'M4 6h16v14H4zM4 10h16M8 3v5M16 3v5'],
   ['services', 'Services', 'M3 12h7M10 12l6-7h5M10 12h11M10 12l6 7h5'],
+  ['residents', 'Residents', 'M4 11l8-7 8 7v9H4zM10 20v-5h4v5'],
   ['settings', 'Settings', 'M4 7h16M4 17h16M9 4v6M15 14v6'],
+  ['events', 'Events', 'M3 12h4l3-7 4 14 3-7h4'],
   ['audit', 'Audit', 'M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 4v4.5h4.5M12 8v4l3 2'],
 ];
 
@@ -41,6 +45,8 @@ const VIEWS = new Map(Object.entries({
   submit: ['tasks', submitView],
   jobs: ['jobs', jobsView, jobView],
   services: ['services', servicesView, serviceView],
+  residents: ['residents', residentsView, residentView],
+  events: ['events', eventsView],
   settings: ['settings', settingsView],
   audit: ['audit', auditView],
   why: ['audit', auditView, whyView],
@@ -48,7 +54,7 @@ const VIEWS = new Map(Object.entries({
 
 const TABLE_ICON = 'M4 5h16v14H4zM4 10h16M10 10v9';
 const THEMES = ['system', 'light', 'dark'];
-let answeredAt = Date.now();
+let answeredAt = now();
 let focusWanted = false;
 
 function content([, list, single] = []) {
@@ -71,7 +77,7 @@ function banner(error) {
       `This is the fleet as of ${localTime(answeredAt)}. The page keeps trying, but can't change to another node; `,
       el('code', 'mycelium dashboard --proxy'), ' can.');
   }
-  answeredAt = Date.now();
+  answeredAt = now();
   const other = trouble();
   return other && notice('warn', el('strong', 'Not up to date: '), `${named(other.message)}.`);
 }
@@ -105,6 +111,7 @@ function sidebar(current, { data: who, error }, tables) {
 
 function shell() {
   const who = whoami();
+  learnClock(watch('/v1/clock', { every: 30_000 }));
   // A view that shows the nodes asks for them more often.
   learnNames(factsOf(watch('/v1/nodes', { every: 15_000 }).data));
   const tables = declaredTables(extensions().data);
@@ -176,4 +183,4 @@ addEventListener('keydown', (event) => {
     search.focus();
   }
 });
-navigate();
+returnFromProvider().catch((error) => tell('bad', `${capital(error.message)}.`)).then(() => navigate());

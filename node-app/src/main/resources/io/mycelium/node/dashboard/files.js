@@ -1,6 +1,6 @@
 // Downloads. A link can't carry the login's key, so the page fetches the content and saves it.
 import { tell } from './actions.js';
-import { path, request } from './api.js';
+import { path, request, withQuery } from './api.js';
 import { bytes, capital, named, shortId } from './format.js';
 import { redraw } from './store.js';
 import { el, table } from './ui.js';
@@ -31,13 +31,13 @@ export const downloadButton = (name, content, key = name) =>
   el('button', { disabled: saving.has(key), 'aria-label': `Download ${name}`, onClick: () => save(name, key, content) },
     saving.has(key) ? 'Downloading…' : 'Download');
 
-function download(file) {
-  const content = async () => [await request(path`/v1/files/${file.digest}/content`, { binary: true, limitMs: LIMIT_MS })];
+function download(file, task) {
+  const content = async () => [await request(withQuery(path`/v1/files/${file.digest}/content`, { task }), { binary: true, limitMs: LIMIT_MS })];
   return file['size-bytes'] > MAX_BYTES
     ? el('span.muted', 'Above 1 GiB: use the command line')
     : downloadButton(file.name, content, file.digest + file.name);
 }
 
-export const fileTable = (files) => table(files, (file) => file.name, [
+export const fileTable = (files, task) => table(files, (file) => file.name, [
   ['Name', (file) => file.name], ['Size', (file) => bytes(file['size-bytes']), 'nowrap'],
-  ['SHA-256', (file) => el('code', { title: file.digest }, shortId(file.digest))], ['', download, 'right']]);
+  ['SHA-256', (file) => el('code', { title: file.digest }, shortId(file.digest))], ['', (file) => download(file, task), 'right']]);

@@ -2,11 +2,11 @@
 import { action } from './actions.js';
 import { path, withQuery } from './api.js';
 import { bytes, capital, count, named, nodeName, plural, sum, words } from './format.js';
-import { instanceTable, isLoaded, reservation, zones } from './nodes.js';
+import { answers, instanceTable, isLoaded, reservation, zones } from './nodes.js';
 import { route } from './route.js';
 import { factsOf, need, watch } from './store.js';
 import { taskTable } from './tasks.js';
-import { badge, el, empty, facts, filter, header, link, loading, searchBox, section, tile, when, whyLink } from './ui.js';
+import { badge, el, empty, facts, filter, header, link, loading, notice, searchBox, section, tile, when, whyLink } from './ui.js';
 
 const options = (nodes, fact) => [...new Set(nodes.map((node) => node[fact]))].sort().map((is) => [is, words(is)]);
 
@@ -77,14 +77,15 @@ export function nodeView(id) {
   const own = factsOf(instances.data);
   return [
     header([nodeName(node.node), badge(node.state)], `${capital(words(node.kind))} in zone ${node.zone}`, nodeActions(node)),
-    el('.tiles',
+    !answers(node) && notice('warn', `This node is ${node.state}, so it has no current figures.`),
+    answers(node) && el('.tiles',
       tile('Memory reserved', bytes(reservation(releases)(own)), 'declared by what is loaded'),
       tile('Memory used', memory ? bytes(memory['used-bytes']) : '–', memory && `of ${bytes(memory['hard-limit-bytes'])}`),
       tile('Processor load', 'cpu-idle' in node ? `${Math.round(100 * (1 - node['cpu-idle']))} %` : '–', node.processors && plural(node.processors, 'processor')),
       tile('Disk free', 'disk-free-bytes' in node ? bytes(node['disk-free-bytes']) : '–', 'for bundles')),
     facts(['Address', node.address], ['Version', node.version], ['Incarnation', node.incarnation],
-      ['First seen', when(node.created)], ['Witness', role && (role.witness ? 'yes' : 'no')],
-      ['Change of role', role?.change], ['Not ready for promotion', node.kind === 'rhizomorph' && role && named(role.reason)],
+      ['First seen', when(node.created)], ['Witness', answers(node) && role && (role.witness ? 'yes' : 'no')],
+      ['Change of role', role?.change], ['Not ready for promotion', answers(node) && node.kind === 'rhizomorph' && role && named(role.reason)],
       ['Id', el('code', node.node)]),
     section('Components', instances.data ? instanceTable(own, 'Component') : loading(instances.error?.message)),
     section(['Latest tasks', link(withQuery('#/tasks', { node: node.node }), 'All')],

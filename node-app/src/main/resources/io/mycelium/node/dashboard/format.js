@@ -1,6 +1,20 @@
 // Numbers, times and ids as text.
 
 const nodeNames = new Map();
+const zoneName = new Intl.DateTimeFormat('en-GB', { timeZoneName: 'short' });
+let clockOffsetMs = 0;
+let clockReading;
+
+/** Takes an entry of the store with the node's time. The browser's clock may be wrong. */
+export function learnClock({ data, endedAt, tookMs }) {
+  if (data && data !== clockReading) {
+    clockReading = data;
+    clockOffsetMs = Date.parse(data.time) - (endedAt || Date.now()) + Math.min(tookMs, 1000) / 2;
+  }
+}
+
+/** The time by the node's clock. */
+export const now = () => Date.now() + clockOffsetMs;
 
 export const count = (number) => number.toLocaleString('en-US');
 
@@ -39,7 +53,7 @@ export function duration(ms) {
 }
 
 export function ago(time) {
-  const ms = Date.now() - Date.parse(time);
+  const ms = now() - Date.parse(time);
   return ms < 10_000 ? 'just now' : `${duration(ms)} ago`;
 }
 
@@ -49,7 +63,9 @@ export function localIso(time) {
   return new Date(date - date.getTimezoneOffset() * 60_000).toISOString().slice(0, -1);
 }
 
-export const localTime = (time) => localIso(time).slice(0, 19).replace('T', ' ');
+export const zone = (time) => zoneName.formatToParts(new Date(time)).find((part) => part.type === 'timeZoneName').value;
+
+export const localTime = (time) => `${localIso(time).slice(0, 19).replace('T', ' ')} ${zone(time)}`;
 
 export const shortId = (id) => id.slice(0, 12);
 

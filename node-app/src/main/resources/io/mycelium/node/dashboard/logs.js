@@ -1,7 +1,7 @@
 // The logs of a task's attempts.
 import { path, request } from './api.js';
 import { downloadButton } from './files.js';
-import { localTime, plural } from './format.js';
+import { localTime, plural, zone } from './format.js';
 import { route, setQuery } from './route.js';
 import { watch } from './store.js';
 import { el, empty, loading, notice } from './ui.js';
@@ -26,6 +26,7 @@ function attemptLog(task, { attempt, ended }) {
   const lines = data?.items ?? [];
   return el('.attempt-log', { key: attempt },
     el('header', el('strong', `Attempt ${attempt}`),
+      lines[0]?.facts.time && el('span.muted', `Times in ${zone(lines[0].facts.time)}`),
       (lines.length >= SHOWN_LINES || data?.more) && el('span.muted', `From the last ${plural(SHOWN_LINES, 'line')}`),
       lines.length > 0 && downloadButton(`${task}-${attempt}.log`, () => wholeLog(base))),
     !data && (error ? notice('bad', error.message) : loading()),
@@ -33,7 +34,7 @@ function attemptLog(task, { attempt, ended }) {
     // The reversed column keeps the view at the end until the reader scrolls.
     lines.length > 0 && el('.card.log', { tabIndex: 0, role: 'log', 'aria-label': `Log of attempt ${attempt}` },
       el('', lines.map(({ facts }) => el('', { class: facts.notice && 'muted' },
-        facts.time && el('time.muted', { dateTime: facts.time, title: localTime(facts.time) }, `${localTime(facts.time).slice(11)} `),
+        facts.time && el('time.muted', { dateTime: facts.time, title: localTime(facts.time) }, `${localTime(facts.time).slice(11, 19)} `),
         facts.line)))));
 }
 

@@ -1,6 +1,7 @@
 // Nodes and their instances, as the present and the past both show them.
 import { path } from './api.js';
 import { bytes, byText, capital, groups, nodeName, plural, sum, words } from './format.js';
+import { explained } from './terms.js';
 import { badge, commas, componentLink, el, empty, meter, nodeLink, none, table, taskLink, tone, whyLink } from './ui.js';
 
 const KINDS = ['dedicated-sclerotium', 'dynamic-sclerotium', 'rhizomorph'];
@@ -9,6 +10,9 @@ const KINDS = ['dedicated-sclerotium', 'dynamic-sclerotium', 'rhizomorph'];
 export const liveSlots = (instance) => instance.slots.filter((slot) => slot.state !== 'unloaded');
 
 export const isLoaded = (instance) => liveSlots(instance).length > 0;
+
+/** Whether the figures of a node are current. */
+export const answers = (node) => !['lost', 'unreachable'].includes(node.state);
 
 export const isCached = (instance) => instance.bundles.some((bundle) => bundle.state === 'cached');
 
@@ -41,9 +45,9 @@ function card(node, instances, { at, reserved, measured }) {
   const limit = own?.['hard-limit-bytes'] ?? node['memory-total-bytes'];
   const href = at ? whyLink('nodes', node.node, at).props.href : path`#/nodes/${node.node}`;
   return el('article.card.node', { key: node.node, class: node.state, 'data-node': nodeName(node.node) },
-    el('header', el('', el('h3', el('a', { href }, nodeName(node.node))), el('span.muted', capital(words(node.kind)))),
+    el('header', el('', el('h3', el('a', { href }, nodeName(node.node))), el('span.muted', explained(capital(words(node.kind))))),
       badge(node.state)),
-    measured && node.state !== 'lost' && el('',
+    measured && answers(node) && el('',
       memory('Reserved', reserved(loaded), limit), memory('Used', own?.['used-bytes'], limit)),
     el('.chips', loaded.map((instance) => chip(instance, at)),
       loaded.length === 0 && el('span.muted', 'Nothing loaded'),
@@ -59,7 +63,7 @@ export function zones(nodes, instances, options) {
     members.sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind) || byName(a, b));
     return el('section', { key: zone },
       el('h2', zone ? `Zone ${zone}` : 'Zone unknown', el('span.muted',
-        `${sclerotia} ${sclerotia === 1 ? 'sclerotium' : 'sclerotia'}, ${plural(members.length - sclerotia, 'rhizomorph')}`)),
+        explained(`${sclerotia} ${sclerotia === 1 ? 'sclerotium' : 'sclerotia'}, ${plural(members.length - sclerotia, 'rhizomorph')}`))),
       el('.nodes', members.map((node) => card(node, onNode.get(node.node) ?? [], options))));
   });
 }

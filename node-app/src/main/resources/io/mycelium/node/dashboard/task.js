@@ -2,26 +2,26 @@
 import { action } from './actions.js';
 import { path } from './api.js';
 import { fileTable } from './files.js';
-import { byText, capital, duration, localTime, named, nodeName } from './format.js';
+import { byText, capital, duration, localTime, named, nodeName, now } from './format.js';
 import { logs } from './logs.js';
 import { factsOf, need, watch } from './store.js';
+import { hasEnded } from './tasks.js';
+import { textBlock } from './text.js';
 import { badge, commas, componentLink, el, facts, header, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
 
-const ENDED = ['succeeded', 'failed', 'cancelled'];
-
-function taskActions({ task, state }) {
-  if (!ENDED.includes(state)) {
+function taskActions({ task, state, content }) {
+  if (!hasEnded({ state })) {
     return action({
       label: 'Cancel task', danger: true, path: path`/v1/tasks/${task}/cancel`, done: `Task ${task} is told to stop.`,
       question: `Cancel task ${task}?`, effect: 'Its attempt is stopped, and no other one follows.',
     });
   }
-  return state !== 'succeeded' && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
+  return state !== 'succeeded' && content !== 'erased' && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
 }
 
 function timeline(attempts) {
   const from = Date.parse(attempts[0].waiting);
-  const endOf = (attempt) => (attempt.ended ? Date.parse(attempt.ended) : Math.max(Date.now(), Date.parse(attempt.running ?? attempt.placed)));
+  const endOf = (attempt) => (attempt.ended ? Date.parse(attempt.ended) : Math.max(now(), Date.parse(attempt.running ?? attempt.placed)));
   const span = Math.max(1, endOf(attempts.at(-1)) - from);
   const bar = (kind, label, start, end) => el('span', {
     class: kind, title: `${label} for ${duration(end - start)}`,
@@ -61,23 +61,27 @@ export function taskView(id) {
   const attempts = factsOf(watch(path`/v1/tasks/${id}/attempts`).data);
   const task = need(watch(path`/v1/tasks/${id}`, { every: 1000 }))[0].facts;
   const waits = ['submitted', 'placed', 'preparing'].includes(task.state);
+  const erased = task.content === 'erased';
+  const message = task.message ?? task.reason;
   const loads = task.loads.map((load) => load.split(' ')[0]);
   return [
     header([id, badge(task.state)], [`Operation ${task.operation} of `, commas(loads.map(componentLink))],
       whyLink('tasks', id), taskActions(task)),
     waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
-    facts(['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
+    erased && notice('warn', 'This task was erased. Its input, result, files and logs are gone.'),
+    hasEnded(task) && message && notice(task.state === 'failed' ? 'bad' : 'plain', el('pre.reason', named(message, String))),
+    facts(['Submitted by', task.principal], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
       ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
       ['CPUs', task.cpus], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
       ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
       ['Progress', task.state === 'running' && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
-    ENDED.includes(task.state) && task.reason && section('Reason', el('pre.card', named(task.reason, String))),
-    'result' in task && section('Result', el('pre.card.result', result(task) || '(empty)')),
-    task.outputs?.length > 0 && section('Output files', fileTable(task.outputs)),
+    'result' in task && section('Result', textBlock(result(task), 'result')),
+    !erased && task.outputs?.length > 0 && section('Output files', fileTable(task.outputs, id)),
     attempts.length > 0 && section('Attempts', timeline(attempts)),
-    section('Log', logs(id, attempts)),
-    task.inputs?.length > 0 && section('Input files', fileTable(task.inputs)),
-    task.input && section('Input', el('pre.card', task.input)),
+    !erased && section('Log', logs(id, attempts)),
+    /\n {2}at /.test(task.reason) && el('details', el('summary', 'Stack trace'), textBlock(named(task.reason, String), 'trace')),
+    !erased && task.inputs?.length > 0 && section('Input files', fileTable(task.inputs, id)),
+    task.input && section('Input', textBlock(task.input, 'input')),
   ];
 }

@@ -1,20 +1,25 @@
 // The list of tasks. The node filters and pages it, so its length does not matter here.
-import { mayAct } from './actions.js';
-import { withQuery } from './api.js';
-import { byText, capital, count, headline, localTime, nodeName, sum } from './format.js';
+import { action, mayAct } from './actions.js';
+import { path, withQuery } from './api.js';
+import { charts } from './charts.js';
+import { byText, capital, count, duration, headline, localTime, nodeName, now, plural, sum } from './format.js';
 import { changed, route, setQuery } from './route.js';
-import { factsOf, need, watch } from './store.js';
+import { factsOf, need, redraw, watch } from './store.js';
 import { badge, componentLink, el, empty, filter, header, link, meter, nodeLink, searchBox, table, taskLink, when, whyLink } from './ui.js';
 
 const STATES = ['submitted', 'placed', 'running', 'cancelling', 'succeeded', 'failed', 'cancelled'];
+const PERIODS = [['-15m', 'Last 15 minutes'], ['-1h', 'Last hour'], ['-24h', 'Last 24 hours'], ['-7d', 'Last 7 days']];
+const selected = new Set();
+
+export const hasEnded = (task) => ['succeeded', 'failed', 'cancelled'].includes(task.state);
 
 /** The parameters of a page of tasks, from the address. */
 export function taskQuery(limit) {
-  const { search, state, component, node, cursor } = route.query;
-  return { search, state, component, node, cursor, order: 'newest', limit };
+  const { search, state, component, node, since, cursor } = route.query;
+  return { search, state, component, node, since, cursor, order: 'newest', limit };
 }
 
-export function taskFilters(counts) {
+export function taskFilters(counts, ...more) {
   const nodes = factsOf(watch('/v1/nodes', { every: 15_000 }).data);
   const components = factsOf(watch('/v1/components', { every: 15_000 }).data);
   const tab = (state, number) =>
@@ -25,27 +30,57 @@ export function taskFilters(counts) {
       tab('', sum(STATES, (state) => counts?.[state] ?? 0)), STATES.map((state) => tab(state, counts?.[state] ?? 0))),
     el('.filters', searchBox('Search task ids'),
       filter('component', components.map((is) => [is.component, is.component])),
-      filter('node', nodes.map((is) => [is.node, nodeName(is.node)]).sort(byText(([, name]) => name)))),
+      filter('node', nodes.map((is) => [is.node, nodeName(is.node)]).sort(byText(([, name]) => name))), more),
   ];
 }
 
+/** From the submission to the end, or to now. */
+function took(task, at) {
+  const end = task.ended ?? (hasEnded(task) ? undefined : at ?? now());
+  return end && duration(new Date(end) - Date.parse(task.submitted));
+}
+
+const checkbox = (label, tasks) => el('input', {
+  type: 'checkbox', 'aria-label': label, checked: tasks.every(({ task }) => selected.has(task)),
+  onChange: ({ target }) => {
+    tasks.forEach(({ task }) => (target.checked ? selected.add(task) : selected.delete(task)));
+    redraw();
+  },
+});
+
+/** The actions for the selected tasks of this page. */
+function selection(tasks) {
+  const chosen = tasks.filter(({ task }) => selected.has(task));
+  const button = (verb, done, among, more) => among.length > 0 && action({
+    label: `${capital(verb)} ${plural(among.length, 'task')}`, paths: among.map(({ task }) => path`/v1/tasks/${task}/${verb}`),
+    done: `${plural(among.length, 'task')} ${done}.`, question: `${capital(verb)} ${plural(among.length, 'task')}?`,
+    after: () => among.forEach(({ task }) => selected.delete(task)), ...more,
+  });
+  return chosen.length > 0 && el('.actions.selection', el('span.muted', `${count(chosen.length)} selected`),
+    button('retry', 'retried', chosen.filter((task) => hasEnded(task) && task.state !== 'succeeded'), { effect: 'Those that have failed or were cancelled run again.' }),
+    button('cancel', 'told to stop', chosen.filter((task) => !hasEnded(task)), { effect: 'Their attempts are stopped, and no others follow.', danger: true }));
+}
+
 /** With `at`, the tasks are those of a past time. */
-export const taskTable = (tasks, whenEmpty, at) => table(tasks, (task) => task.task, [
+export const taskTable = (tasks, whenEmpty, at, selectable) => table(tasks, (task) => task.task, [
+  ...(selectable ? [[checkbox('Select all', tasks), (task) => checkbox(`Select ${task.task}`, [task]), 'check']] : []),
   ['Task', (task) => taskLink(task.task), 'id'],
   ['State', (task) => [badge(task.state), task.state === 'running' && task.progress > 0 && meter(task.progress, 'busy')]],
   ['Component', (task) => componentLink(task.component), 'nowrap'],
+  ['Operation', (task) => task.operation, 'id'],
   ['Node', (task) => [nodeLink(task.node), task.attempt > 1 && el('.note', `attempt ${task.attempt}`)], 'nowrap'],
   ['Submitted', (task) => (at ? localTime(task.submitted) : when(task.submitted)), 'nowrap'],
+  ['Duration', (task) => took(task, at), 'nowrap'],
   ['Detail', (task) => headline(task.reason), 'detail'],
   ['', (task) => whyLink('tasks', task.task, at), 'right'],
 ], whenEmpty);
 
 export function taskPage(page, at) {
-  const { search, state, component, node, cursor } = route.query;
-  const cleared = changed({ search: '', state: '', component: '', node: '', cursor: '' });
+  const { search, state, component, node, since, cursor } = route.query;
+  const cleared = changed({ search: '', state: '', component: '', node: '', since: '', cursor: '' });
   return [
-    taskTable(factsOf(page), search || state || component || node || cursor
-      ? empty('No task matches', link(cleared, 'Clear the filters')) : empty('No tasks yet'), at),
+    taskTable(factsOf(page), search || state || component || node || since || cursor
+      ? empty('No task matches', link(cleared, 'Clear the filters')) : empty('No tasks yet'), at, !at && mayAct()),
     el('.actions.pager',
       cursor && el('a.button', { href: changed({ cursor: '' }) }, 'Newest'),
       page.next && el('a.button', { href: changed({ cursor: page.next }) }, 'Older')),
@@ -54,10 +89,12 @@ export function taskPage(page, at) {
 
 export function tasksView() {
   const page = watch(withQuery('/v1/tasks', taskQuery(50)), { slot: 'tasks' });
-  const filters = taskFilters(watch('/v1/task-counts').data);
+  const filters = taskFilters(watch('/v1/task-counts').data, filter('since', PERIODS, 'time'), selection(factsOf(page.data)));
+  const activity = charts(route.query);
   need(page);
   return [
     header('Tasks', 'The newest first', mayAct() && el('a.button.primary', { href: '#/submit' }, 'Submit a task')),
+    activity,
     filters,
     el('', { 'aria-busy': page.outdated }, taskPage(page.data)),
   ];

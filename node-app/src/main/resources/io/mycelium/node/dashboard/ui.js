@@ -3,6 +3,7 @@ import { path, withQuery } from './api.js';
 import { ago, capital, localTime, nodeName, words } from './format.js';
 import { h } from './preact.js';
 import { route, setQuery } from './route.js';
+import { explained } from './terms.js';
 
 /** An element from `tag.class.class`, optional attributes, and children. */
 export function el(selector, ...children) {
@@ -48,7 +49,7 @@ export const when = (time) =>
 
 export const header = (title, subtitle, ...actions) =>
   el('header.page',
-    el('', el('h1', { tabIndex: -1 }, title), subtitle && el('p.muted', subtitle)),
+    el('', el('h1', { tabIndex: -1 }, title), subtitle && el('p.muted', explained(subtitle))),
     el('.actions', actions));
 
 export const section = (title, ...content) => el('section', el('h2', title), ...content);
@@ -64,14 +65,14 @@ export const notes = (lines) => lines.map((line) => el('p.note', line));
 
 export function tile(label, value, detail, href) {
   return el(href ? 'a.tile' : '.tile', { href },
-    el('span.muted', label), el('strong', value ?? '…'), el('span.muted', detail));
+    el('span.muted', explained(label)), el('strong', value ?? '…'), el('span.muted', explained(detail)));
 }
 
 /** Rows of `[label, value]`; those without a value are left out. */
 export const facts = (...rows) =>
   el('dl.card.facts', rows
     .filter(([, value]) => value !== undefined && value !== '' && value !== false)
-    .map(([label, value]) => el('', el('dt', label), el('dd', value))));
+    .map(([label, value]) => el('', el('dt', explained(label)), el('dd', value))));
 
 export function meter(fraction, kind = 'good') {
   const width = `${Math.min(100, 100 * (fraction || 0))}%`;
@@ -85,9 +86,9 @@ export function table(rows, key, columns, whenEmpty) {
     return whenEmpty;
   }
   return el('.card.scroll', el('table',
-    el('thead', el('tr', columns.map(([title, , kind]) => el('th', { class: kind }, title)))),
+    el('thead', el('tr', columns.map(([title, , kind]) => el('th', { class: kind }, explained(title))))),
     el('tbody', rows.map((row) => el('tr', { key: key(row) },
-      columns.map(([title, cell, kind]) => el('td', { class: kind, 'data-title': title }, cell(row))))))));
+      columns.map(([title, cell, kind]) => el('td', { class: kind, 'data-title': typeof title === 'string' ? title : '' }, cell(row))))))));
 }
 
 export function searchBox(label) {
@@ -99,12 +100,12 @@ export function searchBox(label) {
 }
 
 /** A filter in the address; options are `[value, text]`. */
-export function filter(name, options) {
+export function filter(name, options, label = name) {
   const value = route.query[name] ?? '';
   const known = !value || options.some(([each]) => each === value);
   return el('select', {
-    name, value, 'aria-label': capital(name),
+    name, value, 'aria-label': capital(label),
     onChange: (event) => setQuery({ [name]: event.target.value }),
-  }, [['', `Any ${name}`], ...options, ...(known ? [] : [[value, value]])]
+  }, [['', `Any ${label}`], ...options, ...(known ? [] : [[value, value]])]
     .map(([each, text]) => el('option', { key: each, value: each }, text)));
 }

@@ -18,6 +18,7 @@ function subject(kind, name) {
     case 'jobs': return [path`jobs/${name}`, `Job ${name}`, path`#/jobs/${name}`];
     case 'schedules': return [path`schedules/${name}`, `Schedule ${name}`, '#/jobs'];
     case 'services': return [path`services/${name}`, `Service ${name}`, path`#/services/${name}`];
+    case 'residents': return [path`residents/${name}`, `Resident ${name}`, path`#/residents/${name}`];
     case 'nodes': return [path`nodes/${name}`, nodeName(name), path`#/nodes/${name}`];
     case 'instances': return [path`instances/${node}/${component}`, `${component} on ${nodeName(node)}`, path`#/components/${component}`];
     default: return [];
