@@ -152,7 +152,7 @@ final class AccessEndToEnd {
             "events",
             "audit at now",
             "audit export " + path("no"),
-            "audit why task foreign",
+            "audit why task foreign", "audit why task plain",
             "describe job theirs",
             "schedule trigger nightly",
             "node drain node-1",

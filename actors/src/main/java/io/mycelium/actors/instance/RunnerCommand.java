@@ -23,6 +23,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param milliCpus the thousandths of processors to reserve before it starts
    * @param priority its priority among the attempts that wait on the node
    * @param offlineMs how long a worker without a link runs and restarts it
+   * @param erasable whether it may leave no content but what its task records
    */
   record Start(
       Lease lease,
@@ -34,8 +35,7 @@ public sealed interface RunnerCommand extends WireMessage {
       List<TaskFile> files,
       int milliCpus,
       int priority,
-      long offlineMs)
-      implements RunnerCommand {
+      long offlineMs, boolean erasable) implements RunnerCommand {
     /** Copies the lists, and supplies the files that a node of an earlier build omits. */
     public Start {
       beside = List.copyOf(beside);
@@ -53,7 +53,7 @@ public sealed interface RunnerCommand extends WireMessage {
         List<TaskFile> files,
         int milliCpus,
         int priority) {
-      this(lease, beside, operation, input, replyTo, continueMs, files, milliCpus, priority, 0);
+      this(lease, beside, operation, input, replyTo, continueMs, files, milliCpus, priority, 0, false);
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -63,7 +63,7 @@ public sealed interface RunnerCommand extends WireMessage {
         String operation,
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
-      this(lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0);
+      this(lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false);
     }
   }
 

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** What a task says to the runner of its attempt, once the lease on it is granted. */
 final class RunnerClient {
   private final TaskId task;
-  private final UnaryOperator<byte[]> input;
+  private final TaskContent content;
   private final ActorRef<RunnerReport> reports;
 
   /** The attempt that this entity has started and has had no report of; 0 for none. */
@@ -21,10 +21,9 @@ final class RunnerClient {
    * The talk of one task.
    *
    * @param reports hears what runners answer
-   * @param input decrypts the stored input
+   * @param content decrypts the stored input
    */
-  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, UnaryOperator<byte[]> input) {
-    this.input = input;
+  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, TaskContent content) { this.content = content;
     this.task = task;
     this.reports = reports;
   }
@@ -47,13 +46,13 @@ final class RunnerClient {
             all.getFirst(),
             all.subList(1, all.size()),
             work.operation(),
-            input.apply(work.input()),
+            content.input(work.input()),
             reports,
             CutOffDecisions.continuation(running.order().body()).toMillis(),
             work.files(),
             work.options().milliCpus(),
             work.options().priority(),
-            work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0));
+            work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0, content.isErasable()));
   }
 
   /** The runner has reported on the current attempt. */

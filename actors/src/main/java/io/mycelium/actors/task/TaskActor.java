@@ -82,7 +82,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     ActorRef<RunnerReport> reports =
         context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new);
     this.content = new TaskContent(task, ports.keys(), context);
-    this.runner = new RunnerClient(task, reports, content::input);
+    this.runner = new RunnerClient(task, reports, content);
     this.earlier = new EarlierAttempts(lease -> leases.stop(lease, reports), ports.nanos());
     this.alarms = new TaskAlarms(context, timers, ports);
     ActorRef<TaskCommand> self = context.getSelf();

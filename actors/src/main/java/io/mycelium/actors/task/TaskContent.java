@@ -111,7 +111,9 @@ final class TaskContent {
         : List.of();
   }
 
-  boolean isErased() {
+  boolean isErasable() { return header != null; }
+
+boolean isErased() {
     return header != null && cipher().isEmpty();
   }
 

@@ -62,12 +62,10 @@ final class ExportAudit {
     this.end = to == null || to.isAfter(written) ? written : to;
     notes.addAll(header.notes());
     verdict.notes().stream()
-        .filter(note -> note.contains("revoked") || note.startsWith("alarm "))
+        .filter(note -> note.contains("revoked") || note.matches("(?s)(alarm|witness) .*"))
         .map(Verdict::printable)
         .forEach(notes::add);
-    if (verdict.omitted() > 0 && header.scope().equals(ExportHeader.Scope.ALL)) {
-      notes.add(
-          "this file leaves out %d events, as --skip-archives does".formatted(verdict.omitted()));
+    if (verdict.omitted() > 0) { notes.add("this file leaves out %d events, as --from, --to and --skip-archives do".formatted(verdict.omitted()));
     }
   }
 

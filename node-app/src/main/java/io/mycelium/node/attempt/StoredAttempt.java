@@ -185,8 +185,9 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     List<TaskFile> outputs = new ArrayList<>();
     TaskOutcome result = how;
     try {
-      if (!(how instanceof TaskOutcome.Cancelled)) {
-        boolean wait = how instanceof TaskOutcome.Succeeded;
+      boolean wait = how instanceof TaskOutcome.Succeeded;
+// No event names the outputs of an attempt that is retried, so an erasure would miss them.
+if (wait || (how instanceof TaskOutcome.Failed && !call.erasable())) {
         interruptibly(
             () ->
                 outputs.addAll(store.collect(new AttemptFolders(folder), wait, runner::progress)));

@@ -127,12 +127,14 @@ public final class TaskEraser {
       throw open(task);
     }
     // Without its key the task takes no more events, so these are all.
-    TaskTraces traces = traces(task);
+return deleteFiles(task, traces(task), log, read);
+}
+
+private TasksApi.ErasureFacts deleteFiles(TaskId task, TaskTraces traces, KeyValueStore log, AtomicLong read) {
     long untilMs = lastKeptMs(traces.files());
     Map<String, String> kept = new TreeMap<>();
-    traces
-        .sharedWith(ports.journal(), task, read::set)
-        .forEach((file, other) -> kept.put(file.hex(), "task " + other));
+    TaskTraces.Shared shared = traces.sharedWith(ports.journal(), task, read::set);
+shared.users().forEach((file, other) -> kept.put(file.hex(), "task " + other));
     Set<Digest> planned =
         ports
             .needed()
@@ -144,7 +146,7 @@ public final class TaskEraser {
     List<Digest> files =
         traces.files().stream().filter(file -> !kept.containsKey(file.hex())).toList();
     Set<NodeId> behind = new TreeSet<>();
-    for (List<NodeId> nodes : parts(List.copyOf(traces.nodes()))) {
+    for (List<NodeId> nodes : parts(List.copyOf(shared.nodes()))) {
       for (List<Digest> part : parts(files)) {
         Erasure erasure = new Erasure(task, true, traces.attempts(), nodes, part, untilMs);
         append(log, erasure);
@@ -154,8 +156,9 @@ public final class TaskEraser {
             .forEach(behind::add);
       }
     }
-    return new TasksApi.ErasureFacts(
-        true, read.get(), files.size(), kept, behind.stream().map(NodeId::value).toList());
+    // Two erasures at the same time must not both leave a file to the other task.
+if (shared.users().values().stream().anyMatch(TaskTraces.erased(ports.journal())::containsKey)) { return deleteFiles(task, traces, log, read); }
+return new TasksApi.ErasureFacts(true, read.get(), files.size(), kept, behind.stream().map(NodeId::value).toList());
   }
 
   /** A holder's clock may be ahead of this node's. */

@@ -55,7 +55,9 @@ class StoredAttemptTest {
                 InstantSource.system()));
   }
 
-  private StoredAttempt start(List<TaskFile> inputs, Runnable gate) {
+  private boolean erasable;
+
+private StoredAttempt start(List<TaskFile> inputs, Runnable gate) {
     LogFolder logs =
         new LogFolder(
             root.resolve("logs"),
@@ -63,7 +65,7 @@ class StoredAttemptTest {
             InstantSource.system());
     StoredAttempt attempt =
         new StoredAttempt(
-            new SlotTasks.Call(ATTEMPT, "op", new byte[0], inputs, null, 0),
+            new SlotTasks.Call(ATTEMPT, "op", new byte[0], inputs, null, 0, erasable),
             runner,
             new AttemptStore(
                 root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), gate),
@@ -98,8 +100,15 @@ class StoredAttemptTest {
     assertThat(root.toFile().list()).containsExactly("files");
   }
 
-  @Test
-  void success_waitsForTheSecondCopy() throws IOException {
+  @Test void failure_ofAnErasableTask_storesNoOutputs() throws IOException {
+erasable = true;
+startWithOutput(() -> {}).failed("no");
+
+assertThat(end()).contains("no");
+assertThat(runner.stored).isEmpty();
+}
+
+@Test void success_waitsForTheSecondCopy() throws IOException {
     files.alone = true;
     startWithOutput(() -> {}).succeeded(new byte[0]);
     awaitWait();

@@ -55,9 +55,7 @@ class StandingOrdersTest {
             0,
             List.of(),
             0,
-            0,
-            offlineMs),
-        false);
+            0, offlineMs, false), false);
   }
 
   @BeforeEach

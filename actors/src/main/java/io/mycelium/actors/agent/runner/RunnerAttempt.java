@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerReport;
@@ -16,6 +17,7 @@ final class RunnerAttempt {
   private static final int MAX_LINES_PER_REPORT = 100;
 
   private final Lease lease;
+private final boolean erasable;
   private List<Lease> beside;
   private final List<String> lines = new ArrayList<>();
   private ActorRef<RunnerReport> watcher;
@@ -30,11 +32,9 @@ final class RunnerAttempt {
   private Duration stopping = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
-  RunnerAttempt(Lease lease, List<Lease> beside, ActorRef<RunnerReport> watcher) {
-    this.lease = lease;
-    this.beside = beside;
-    this.watcher = watcher;
-  }
+  RunnerAttempt(RunnerCommand.Start start) { this.lease = start.lease(); this.beside = start.beside(); this.watcher = start.replyTo(); this.erasable = start.erasable(); }
+
+boolean isErasable() { return erasable; }
 
   Lease lease() {
     return lease;

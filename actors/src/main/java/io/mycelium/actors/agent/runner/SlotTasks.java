@@ -23,6 +23,7 @@ public interface SlotTasks {
    * @param files its input files
    * @param folder its private folder, in which those files are; null until it has one
    * @param priority its priority if it has to wait on the node
+   * @param erasable whether its task can be erased
    */
   record Call(
       LeaseHolder holder,
@@ -30,15 +31,15 @@ public interface SlotTasks {
       byte[] input,
       List<TaskFile> files,
       @Nullable Path folder,
-      int priority) {
+      int priority, boolean erasable) {
     /** An attempt without files. */
     public Call(TaskId task, long attempt, String operation, byte[] input) {
-      this(new LeaseHolder(task, attempt), operation, input, List.of(), null, 0);
+      this(new LeaseHolder(task, attempt), operation, input, List.of(), null, 0, false);
     }
 
     /** The same in a folder. */
     public Call in(Path root) {
-      return new Call(holder, operation, input, files, root, priority);
+      return new Call(holder, operation, input, files, root, priority, erasable);
     }
   }
 

@@ -208,7 +208,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
         .filter(other -> other.task().equals(holder.task()) && other.attempt() < holder.attempt())
         .toList()
         .forEach(this::cancel);
-    RunnerAttempt attempt = new RunnerAttempt(start.lease(), start.beside(), start.replyTo());
+    RunnerAttempt attempt = new RunnerAttempt(start);
     live.put(holder, attempt);
     begun(holder);
     if (start.milliCpus() == 0) {
@@ -251,8 +251,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
                     start.operation(),
                     start.input(),
                     start.files(),
-                    null,
-                    start.priority()),
+                    null, start.priority(), start.erasable()),
                 new Relay(getContext().getSelf(), holder)));
   }
 
@@ -322,7 +321,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
-          settings.failed().accept(new FailedAttempt(holder, attempt.beside(), failed.reason()));
+          // A rollout stores the reason in its own events.
+String reason = attempt.isErasable() ? "its message is encrypted" : failed.reason();
+settings.failed().accept(new FailedAttempt(holder, attempt.beside(), reason));
         }
         continuing.remove(attempt.lease());
         cpus.release(attempt);

@@ -119,8 +119,8 @@ public final class ComponentScope {
       return;
     }
     List<String> concerned =
-        concerned(operation, request)
-            .orElseThrow(() -> refusal(request, "this route concerns the whole fleet"));
+        // An explanation of the audit also names the work of others.
+(route.template().startsWith("/v1/audit/") ? Optional.<List<String>>empty() : concerned(operation, request)).orElseThrow(() -> refusal(request, "this route concerns the whole fleet"));
     if (!concerned.stream().allMatch(request.who()::mayUse)) {
       throw refusal(request, "this request concerns another");
     }
@@ -128,7 +128,8 @@ public final class ComponentScope {
 
   private Optional<List<String>> concerned(
       @Nullable Operation<?, ?> operation, ApiRequest request) {
-    if (request.path().containsKey("component")) {
+    
+if (request.path().containsKey("component")) {
       return Optional.of(List.of(request.path("component")));
     }
     if (operation == null || operation.equals(TasksApi.MOVE_TASK)) {

@@ -72,8 +72,7 @@ final class FeedRoutes {
             request.time("since").orElse(null),
             null,
             false,
-            0,
-            request.query("cursor", "")));
+            0, request.query("cursor", ""), "", request.who().components()));
   }
 
   private FeedPage page(TaskId task, LogQuery query, Duration wait) {
