@@ -10,7 +10,7 @@ ARG VERSION=0.2.0
 
 LABEL org.opencontainers.image.title="Mycelium" org.opencontainers.image.version="${VERSION}"
 
-ADD build/mycelium-${VERSION}.tar.gz build/cassandra-driver-${VERSION}.tar.gz /opt/
+ADD build/mycelium-${VERSION}.tar.gz build/cassandra-driver-${VERSION}.tar.gz build/components-${VERSION}.tar.gz /opt/
 COPY docker/mycelium-node docker/mycelium-share /usr/local/bin/
 
 # A new volume takes over the owner of its mount point.

@@ -32,6 +32,8 @@ storage:
   size: 12Gi
   # Empty for the cluster's default.
   className: ""
+  # Has an init container of root give the volume to user 7480. hostPath volumes need that.
+  chown: false
 
 # Needs the Prometheus operator.
 serviceMonitor:

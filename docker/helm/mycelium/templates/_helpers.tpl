@@ -41,6 +41,22 @@ securityContext:
   seccompProfile:
     type: RuntimeDefault
 imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+{{- if .Values.storage.chown }}
+initContainers:
+  - name: chown
+    image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+    imagePullPolicy: {{ .Values.image.pullPolicy }}
+    command: [chown, "7480:7480", /var/lib/mycelium]
+    workingDir: /
+    securityContext:
+      runAsNonRoot: false
+      runAsUser: 0
+      readOnlyRootFilesystem: true
+      allowPrivilegeEscalation: false
+      capabilities: {drop: [ALL], add: [CHOWN]}
+    volumeMounts:
+      - {name: data, mountPath: /var/lib/mycelium}
+{{- end }}
 {{- end }}
 
 {{- define "mycelium.container" -}}

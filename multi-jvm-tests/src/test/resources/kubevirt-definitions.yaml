@@ -30,6 +30,8 @@ spec:
                       type: object
                       required: [domain]
                       properties:
+                        evictionStrategy: *text
+                        terminationGracePeriodSeconds: {type: integer}
                         domain:
                           type: object
                           required: [devices]

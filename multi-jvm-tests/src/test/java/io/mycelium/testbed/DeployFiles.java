@@ -1,5 +1,7 @@
 package io.mycelium.testbed;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,4 +23,9 @@ final class DeployFiles {
     config.environment().putAll(variables);
     return Json.parse(Programs.done(config));
   }
+
+
+/** The tag of the image that the chart uses by default. */
+static String chartVersion() throws IOException {
+return Files.readString(DOCKER.resolve("helm/mycelium/Chart.yaml")).replaceFirst("(?s).*appVersion: \"?([\\w.-]+).*", "$1"); }
 }

@@ -173,7 +173,7 @@ public final class DoctorCommand implements Callable<Integer> {
         return new Check("fleet", true, "none in %s yet".formatted(fleet.data()));
       }
       FleetDirectory here = found.get();
-      String says = "%s, %d nodes".formatted(here.fleet(), here.nodeIds().size());
+      String says = "%s; nodes on this machine: %d".formatted(here.fleet(), here.nodeIds().size());
       return Stream.concat(Stream.of(here.root()), here.nodeNames().stream().map(here::node))
           .flatMap(folder -> WriteProbe.of(folder).stream())
           .findFirst()
@@ -401,7 +401,7 @@ public final class DoctorCommand implements Callable<Integer> {
     int all = warden.get().state().nodes().size();
     String says =
         notReady.isEmpty()
-            ? "all %d nodes are ready (the limit is %d)".formatted(all, FleetDirectory.MAX_NODES)
+            ? "all %d nodes are ready on this machine (the limit is %d)".formatted(all, FleetDirectory.MAX_NODES)
             : String.join(", ", notReady);
     return new Check("nodes", notReady.isEmpty(), says);
   }

@@ -274,7 +274,11 @@ final class FleetVolumes implements NodeVolumes {
     volume.claim().requireFree(volume.name());
   }
 
-  /** Whether the node that has attached a volume has left the fleet. */
+  @Override public void releaseIfAbandoned(String name) {
+if (storage.volumes().load(name).filter(it -> isAbandoned(it.claim())).isPresent()) {
+var _ = storage.volumes().change(name, stored -> stored.map(it -> isAbandoned(it.claim()) ? it.with(Claim.NONE) : it)); } }
+
+/** Whether the node that has attached a volume has left the fleet. */
   private boolean isAbandoned(Claim claim) {
     return !claim.node().isEmpty() && !storage.isMember(new NodeId(claim.node()));
   }

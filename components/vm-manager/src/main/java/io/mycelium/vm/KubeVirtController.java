@@ -206,7 +206,7 @@ final class KubeVirtController {
     GenericKubernetesResource applied =
         wanted.fieldManager(MANAGER).forceConflicts().serverSideApply();
     String state = status(applied, "printableStatus").orElse("pending").toLowerCase(Locale.ROOT);
-    new MachineStatus(state, "KubeVirt, namespace " + namespace + complaint(applied)).publish(task);
+    new MachineStatus(state, "KubeVirt, namespace " + namespace + KubeVirtObjects.complaint(applied.get("status"))).publish(task);
     return state;
   }
 
@@ -217,18 +217,6 @@ final class KubeVirtController {
 
   private static Optional<String> status(GenericKubernetesResource object, String field) {
     return Optional.ofNullable(object.<Object>get("status", field)).map(Object::toString);
-  }
-
-  private static String complaint(GenericKubernetesResource object) {
-    if (object.<Object>get("status", "conditions") instanceof List<?> conditions) {
-      for (Object each : conditions) {
-        if (each instanceof Map<?, ?> condition
-            && condition.get("message") instanceof String message) {
-          return ": " + message;
-        }
-      }
-    }
-    return "";
   }
 
   private Map<String, Object> handle(Request request) throws InterruptedException {
@@ -284,7 +272,7 @@ final class KubeVirtController {
   private static boolean hasSucceeded(GenericKubernetesResource migration) {
     String phase = status(migration, "phase").orElse("");
     if (phase.equals("Failed")) {
-      throw new MachineException("KubeVirt's migration has failed" + complaint(migration));
+      throw new MachineException("KubeVirt's migration has failed" + KubeVirtObjects.complaint(migration.get("status")));
     }
     return phase.equals("Succeeded");
   }

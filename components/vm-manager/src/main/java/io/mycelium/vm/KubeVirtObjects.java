@@ -1,5 +1,10 @@
 package io.mycelium.vm;
 
+import io.mycelium.support.Fields;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,7 +13,9 @@ import java.util.Map;
 
 /** A specification as the {@code spec} of objects of {@code kubevirt.io/v1}. */
 final class KubeVirtObjects {
-  private KubeVirtObjects() {}
+  private static final Duration SHUTDOWN_LIMIT = Duration.ofHours(1);
+
+private KubeVirtObjects() {}
 
   /** The spec of a VirtualMachine. */
   static Map<String, Object> machine(MachineSpec spec, boolean halted) {
@@ -33,8 +40,10 @@ final class KubeVirtObjects {
     domain.put("devices", devices);
     spec.kernel().ifPresent(kernel -> domain.put("firmware", Map.of("kernelBoot", boot(kernel))));
     Map<String, Object> instance = new HashMap<>(Map.of("domain", domain, "volumes", volumes));
-    if (spec.network().isPresent()) {
-      List<?> ports =
+    // By default an eviction shuts the guest down, and a stop cuts its power after 30 s.
+instance.put("evictionStrategy", "LiveMigrateIfPossible");
+instance.put("terminationGracePeriodSeconds", SHUTDOWN_LIMIT.toSeconds());
+if (spec.network().isPresent()) { List<?> ports =
           spec.ports().stream()
               .map(
                   it ->
@@ -46,7 +55,7 @@ final class KubeVirtObjects {
       instance.put("networks", List.of(Map.of("name", "net", "pod", Map.of())));
     }
     return Map.of(
-        "runStrategy", halted ? "Halted" : "RerunOnFailure", "template", Map.of("spec", instance));
+        "runStrategy", halted ? "Halted" : "Always", "template", Map.of("spec", instance));
   }
 
   /** The spec of a VirtualMachineInstanceMigration to a node of Kubernetes. */
@@ -82,4 +91,14 @@ final class KubeVirtObjects {
     }
     return Map.of("container", container, "kernelArgs", kernel.arguments());
   }
+
+
+/** The most telling message in the status of an object, after a colon; empty for none. */
+static String complaint(@Nullable Object status) {
+if (!(status instanceof Map<?, ?> map)) { return ""; }
+Fields fields = new Fields.Rules(true, IllegalArgumentException::new).read(map);
+// The message of Ready says only that the guest does not run.
+Stream<String> conditions = fields.objects("conditions").stream().sorted(Comparator.comparing(it -> !it.text("type").matches("Failure|PodScheduled"))).map(it -> it.text("message"));
+return Stream.concat(Stream.of(fields.object("migrationState").text("failureReason")), conditions).filter(text -> !text.isEmpty()).findFirst().map(text -> ": " + text).orElse("");
+}
 }

@@ -29,15 +29,20 @@ record MachineRecord(
    * What must be the same on every node that resumes the machine.
    *
    * @param boot the fence of the owner that has booted it
+   * @param vendor of the processor, which a guest sees under KVM; otherwise empty
    */
-  record Hardware(String machineType, String accelerator, String images, long boot) {
+  record Hardware(String machineType, String accelerator, String images, long boot, String vendor) {
     Hardware(String machineType, String accelerator, String images) {
-      this(machineType, accelerator, images, 0);
-    }
+      this(machineType, accelerator, images, 0, ""); }
 
     Hardware bootedAs(String type, long fence) {
-      return new Hardware(type, accelerator, images, fence);
-    }
+      return new Hardware(type, accelerator, images, fence, vendor); }
+
+/** Refuses a node on which a guest that has booted with this hardware can't go on. */
+void requireAlike(Hardware here) {
+if (!here.images().equals(images)) { throw new MachineException("its kernel or disks differ from those that the machine booted with; copy the same files to every node"); }
+if (!vendor.isEmpty() && !here.vendor().equals(vendor)) { throw new MachineException("its processor is of %s, and under KVM the guest has booted on %s; keep the machine on nodes of one vendor".formatted(here.vendor(), vendor)); }
+}
   }
 
   /**
@@ -200,7 +205,7 @@ record MachineRecord(
             Map.entry("machineType", hardware.machineType()),
             Map.entry("accelerator", hardware.accelerator()),
             Map.entry("images", hardware.images()),
-            Map.entry("boot", hardware.boot()),
+            Map.entry("boot", hardware.boot()), Map.entry("vendor", hardware.vendor()),
             Map.entry("node", owner.node().value()),
             Map.entry("id", owner.id()),
             Map.entry("fence", owner.fence()),
@@ -223,7 +228,7 @@ record MachineRecord(
             text(fields, "machineType"),
             text(fields, "accelerator"),
             text(fields, "images"),
-            fields.get("boot") instanceof Long boot ? boot : 0),
+            fields.get("boot") instanceof Long boot ? boot : 0, fields.get("vendor") instanceof String vendor ? vendor : ""),
         new Owner(
             new NodeId(text(fields, "node")),
             text(fields, "id"),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * are links with fixed names.
  */
 final class QemuCommand {
-  /** The features of x86-64-v2, so that a guest can move between different processors. */
+  /** The features of x86-64-v2, so that a guest can move between the processors of one vendor. */
   private static final String CPU = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt";
 
   private QemuCommand() {}

@@ -2,6 +2,10 @@ package io.mycelium.vm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
@@ -31,7 +35,8 @@ final class QemuIntegration {
   private static final long PROCESSOR_BYTES = 16L << 20;
 
   private final ComponentContext context;
-  private @Nullable Boolean kvmBoots;
+  private final Set<String> knownTypes = ConcurrentHashMap.newKeySet();
+private @Nullable Boolean kvmBoots;
 
   QemuIntegration(ComponentContext context) {
     this.context = context;
@@ -54,8 +59,22 @@ final class QemuIntegration {
       throw new MachineException(
           "no guest boots with KVM on this node; give the node's user a working /dev/kvm, or set 'accelerator: tcg'");
     }
-    return new Hardware("q35", kvm ? "kvm" : "tcg", images.fingerprint());
-  }
+    return new Hardware("q35", kvm ? "kvm" : "tcg", images.fingerprint(), 0, kvm ? vendor() : ""); }
+
+private static String vendor() throws IOException {
+return Files.readAllLines(Path.of("/proc/cpuinfo")).stream().filter(line -> line.startsWith("vendor_id")).map(line -> line.replaceFirst(".*:", "").strip()).findFirst().orElse(""); }
+
+/** Refuses a machine type that this node's QEMU lacks, as it does those of later releases. */
+void requireType(String type, TaskId task) throws IOException, InterruptedException {
+if (!knownTypes.contains(type) && exitOf(task, List.of("-machine", type + ",help")).orElse(0) != 0) {
+throw new MachineException("its QEMU lacks the machine type %s, with which the guest has booted; install the same release of QEMU on every node".formatted(type)); }
+knownTypes.add(type); }
+
+/** Empty if QEMU does not end in time. */
+private Optional<Integer> exitOf(TaskId task, List<String> arguments) throws IOException, InterruptedException {
+List<String> command = Stream.concat(Stream.of(program()), arguments.stream()).toList();
+Processes.Child probe = context.processes().start(new Processes.Spec(task, command, Map.of(), context.scratch().path(), BASE_BYTES));
+try { return Executables.exit(probe, PROBE_LIMIT); } catch (IOException e) { return Optional.empty(); } finally { probe.stop(Duration.ZERO); } }
 
   /** The path is the one that {@code storage-management} chooses. */
   private Path volumeSocket() {
@@ -115,23 +134,11 @@ final class QemuIntegration {
     if (!Files.isWritable(Path.of("/dev/kvm"))) {
       return false;
     }
-    List<String> command = new ArrayList<>(List.of(program()));
-    command.addAll(QemuCommand.bare("kvm"));
+    List<String> command = new ArrayList<>(QemuCommand.bare("kvm"));
     command.addAll(
         List.of("-machine", "q35,smm=off", "-m", "16", "-no-reboot", "-boot", "reboot-timeout=0"));
-    Processes.Child probe =
-        context
-            .processes()
-            .start(
-                new Processes.Spec(task, command, Map.of(), context.scratch().path(), BASE_BYTES));
-    try {
-      kvmBoots = Executables.exit(probe, PROBE_LIMIT).orElse(-1) == 0;
-    } catch (IOException e) {
-      kvmBoots = false;
-    } finally {
-      probe.stop(Duration.ZERO);
-    }
-    return kvmBoots;
+kvmBoots = exitOf(task, command).orElse(-1) == 0;
+return kvmBoots;
   }
 
   /**

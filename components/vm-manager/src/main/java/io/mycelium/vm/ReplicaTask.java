@@ -81,11 +81,9 @@ final class ReplicaTask {
       throws IOException, InterruptedException {
     MachineSpec spec = machine.spec();
     var here = facilities.qemu().hardware(spec, machine.hardware().accelerator(), machine.task());
-    if (!here.images().equals(machine.hardware().images())) {
-      throw new MachineException(
-          "its kernel or disks differ from those that the machine booted with; copy the same files to every node");
-    }
-    facilities.folders().create(id, spec.memoryBytes());
+    machine.hardware().requireAlike(here);
+facilities.qemu().requireType(machine.hardware().machineType(), machine.task());
+facilities.folders().create(id, spec.memoryBytes());
     keepOpen(region);
     var _ =
         facilities

@@ -2,6 +2,7 @@ package io.mycelium.vm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -94,4 +95,14 @@ class RecoveryTest {
     assertThat(MachineRecord.of(stored.getBytes(UTF_8))).isEqualTo(machine(true));
     assertThat(MachineRecord.of(changed.bytes())).isEqualTo(changed);
   }
+
+
+@Test void replica_onAProcessorOfAnotherVendor_isRefused_unlessNoneWasRecorded() {
+var intel = new MachineRecord.Hardware("q35", "kvm", "f", 0, "GenuineIntel");
+var amd = new MachineRecord.Hardware("q35", "kvm", "f", 0, "AuthenticAMD");
+
+new MachineRecord.Hardware("q35", "kvm", "f").requireAlike(amd);
+assertThatThrownBy(() -> intel.requireAlike(amd)).hasMessageContaining("of AuthenticAMD");
+assertThat(MachineRecord.of(machine(true).with(intel).bytes()).hardware()).isEqualTo(intel);
+}
 }

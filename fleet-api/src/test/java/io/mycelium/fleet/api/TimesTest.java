@@ -33,11 +33,11 @@ final class TimesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "yesterday", "2h", "-2", "-2y", "25:00", "2026-02-30", "now+1h"})
+  @ValueSource(strings = {"", "yesterday", "2", "-2", "-2y", "25:00", "2026-02-30", "now1"})
   void parse_otherText_namesItAndTheForms(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Times.parse(text, NOW, BERLIN))
-        .withMessageContainingAll("'" + text + "' is not a time", "RFC 3339", "-2h");
+        .withMessageContainingAll("'" + text + "' is not a time", "RFC 3339", "-1d12h");
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import org.slf4j.event.Level;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -348,8 +349,7 @@ public final class Warden implements AutoCloseable {
     Long since = readySince.remove(name);
     startedAt.remove(name);
     boolean steady = since != null && nanos.getAsLong() - since > STEADY_NANOS;
-    LOG.warn("{} (process {}) has ended with {}", name, process.mark().pid(), how);
-    toldToStop.remove(name);
+    LOG.atLevel(toldToStop.contains(name) ? Level.INFO : Level.WARN).log("{} (process {}) has ended with {}", name, process.mark().pid(), how); toldToStop.remove(name);
     change(before.ended(nanos.getAsLong(), steady));
     seeded.remove(name);
     if (!stopping) {

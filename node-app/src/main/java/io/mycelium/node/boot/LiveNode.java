@@ -129,7 +129,7 @@ final class LiveNode implements AutoCloseable {
                     FleetSboms.ROUTE,
                     sboms::serve,
                     LocalErasure.ROUTE,
-                    erasure::serve)),
+                    erasure::serve, KubernetesWiring.EVICT, _ -> features.ports().kubernetes().evict())),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));

@@ -1,5 +1,7 @@
 package io.mycelium.node.kubernetes;
 
+import java.util.List;
+import java.util.Map;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.Json;
@@ -46,10 +48,24 @@ final class ApiServer implements AutoCloseable {
     var _ = send(request(DISCOVERY));
   }
 
-  JsonNode node(String name) {
-    try {
-      return Json.MAPPER.readTree(send(request(NODES + name)));
-    } catch (JsonProcessingException e) {
+  JsonNode node(String name) { return json(send(request(NODES + name))); }
+
+JsonNode podsOn(String node) {
+return json(ofPods(request("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node), 200).body()).path("items"); }
+
+/** Returns false if a disruption budget forbids it now. */
+boolean evict(String namespace, String pod) {
+Map<String, Object> eviction = Map.of("apiVersion", "policy/v1", "kind", "Eviction", "metadata", Map.of("name", pod, "namespace", namespace));
+HttpRequest.Builder request = request("/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, pod)).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(Json.write(eviction)));
+return ofPods(request, 200, 201, 404, 429).statusCode() != 429; }
+
+private HttpResponse<String> ofPods(HttpRequest.Builder request, Integer... expected) {
+HttpResponse<String> response = answer(request.build());
+if (!List.of(expected).contains(response.statusCode())) {
+throw failure("answers %s with %d (%s); the user must be allowed to list pods and create pods/eviction".formatted(response.uri().getPath(), response.statusCode(), KubernetesException.quoted(response.body()))); }
+return response; }
+
+private JsonNode json(String body) { try { return Json.MAPPER.readTree(body); } catch (JsonProcessingException e) {
       throw failure("does not answer with JSON; check the kubeconfig's server");
     }
   }

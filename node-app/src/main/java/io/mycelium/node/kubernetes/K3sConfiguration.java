@@ -49,14 +49,14 @@ public record K3sConfiguration(
    * The content of {@link #file}.
    *
    * @param join the server to join through; empty to start the cluster
+   * @param device the network interface that has the advertised address; empty for none
    */
-  Map<String, Object> flags(boolean server, String join, boolean hasToken) {
+  Map<String, Object> flags(boolean server, String join, boolean hasToken, String device) {
     Map<String, Object> flags = new TreeMap<>();
     // A kubelet refuses a loopback address, and one that no interface has.
-    if (address.bind().equals(address.ip())
-        && !InetAddress.ofLiteral(address.ip()).isLoopbackAddress()) {
-      flags.put("node-ip", address.ip());
-    }
+    if (!device.isEmpty() && !InetAddress.ofLiteral(address.ip()).isLoopbackAddress()) { flags.put("node-ip", address.ip());
+// Flannel would follow the default route.
+flags.put("flannel-iface", device); }
     flags.putAll(settings.k3s().options());
     flags.put("data-dir", settings.k3s().dataDir().toString());
     flags.put("node-name", settings.nodeName());

@@ -2,6 +2,7 @@ package io.mycelium.node.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.NetworkInterface;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.PrivateFiles;
@@ -23,6 +24,7 @@ final class K3sSupervisor {
   private final K3sProcess process;
   private final SharedState shared;
   private boolean server;
+private boolean startedRemoved;
 
   K3sSupervisor(K3sConfiguration configuration, K3sProcess process, SharedState shared) {
     this.configuration = configuration;
@@ -32,13 +34,13 @@ final class K3sSupervisor {
 
   /** Returns whether k3s runs as a server; throws while it does not run. */
   boolean supervise(boolean dedicated) throws IOException {
-    // k3s leaves the tombstone when the member is removed; as a server it would join again.
-    boolean hasEtcd =
-        Files.isDirectory(configuration.etcd())
-            && Files.notExists(configuration.etcd().resolve("tombstone"));
+    // k3s leaves the tombstone when the member is removed, and runs on without serving.
+boolean removed = Files.exists(configuration.etcd().resolve("tombstone"));
+// The folder alone is there before a join, which may fail.
+boolean hasEtcd = !removed && Files.isDirectory(configuration.etcd().resolve("member/wal"));
     boolean running = process.poll();
     // A member of etcd stays one, since turning it into an agent could cost the quorum.
-    if (running && (server || !dedicated)) {
+    if (running && (server ? !isNew(removed) : !dedicated)) {
       return server;
     }
     if (running) {
@@ -48,11 +50,15 @@ final class K3sSupervisor {
       throw new KubernetesException("k3s will be started again");
     }
     server = dedicated || hasEtcd;
+startedRemoved = removed;
     start(hasEtcd);
     throw new KubernetesException("k3s is starting");
   }
 
-  private void start(boolean hasEtcd) throws IOException {
+  /** A server that starts with a tombstone takes a moment to delete it. */
+private boolean isNew(boolean removed) { startedRemoved &= removed; return removed && !startedRemoved; }
+
+private void start(boolean hasEtcd) throws IOException {
     // Before the claim: a node that can't run k3s must not become the founder.
     Path program = program();
     requireRoot();
@@ -79,8 +85,7 @@ final class K3sSupervisor {
         configuration.file(),
         Json.MAPPER
             .writerWithDefaultPrettyPrinter()
-            .writeValueAsBytes(configuration.flags(server, join, token.isPresent())),
-        DurableFile.OWNER_ONLY);
+            .writeValueAsBytes(configuration.flags(server, join, token.isPresent(), device())), DurableFile.OWNER_ONLY);
     process.start(
         List.of(
             program.toString(),
@@ -101,7 +106,11 @@ final class K3sSupervisor {
     }
   }
 
-  private Path program() {
+  private String device() throws IOException {
+NetworkInterface found = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(configuration.address().ip()));
+return found == null ? "" : found.getName(); }
+
+private Path program() {
     String name = configuration.settings().k3s().program();
     return Pattern.compile(":")
         .splitAsStream(System.getenv().getOrDefault("PATH", ""))

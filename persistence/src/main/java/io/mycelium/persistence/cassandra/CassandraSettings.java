@@ -66,14 +66,17 @@ public record CassandraSettings(
         config.getString("datacenter"),
         config.getInt("replication"),
         address.user().isEmpty() ? config.getString("user") : address.user(),
-        file.isEmpty() ? password : password(base.resolve(file)),
+        file.isEmpty() ? firstLine(password) : password(base.resolve(file)),
         config.getBoolean("tls.enabled"),
         authorities.isEmpty() ? "" : base.resolve(authorities).toAbsolutePath().toString());
   }
 
-  private static String password(Path file) {
+  /** A variable often holds the content of a file, as when Kubernetes fills it from a Secret. */
+private static String firstLine(String text) { return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse(""); }
+
+private static String password(Path file) {
     try {
-      return Files.readString(file).replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+      return firstLine(Files.readString(file));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "%s.password-file can't be read: %s".formatted(PATH, e), e);

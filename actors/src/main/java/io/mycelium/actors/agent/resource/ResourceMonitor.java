@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.resource;
 
+import java.util.concurrent.RejectedExecutionException;
 import io.mycelium.actors.spore.CardCapacity;
 import java.time.Duration;
 import java.util.List;
@@ -99,10 +100,8 @@ public final class ResourceMonitor {
       return;
     }
     reading = true;
-    context.pipeToSelf(
-        CompletableFuture.supplyAsync(ports.resources()::sample, ports.blocking()),
-        (sample, failure) ->
-            sample == null ? new ReadFailed(String.valueOf(failure)) : new Read(sample));
+    try { context.pipeToSelf( CompletableFuture.supplyAsync(ports.resources()::sample, ports.blocking()), (sample, failure) -> sample == null ? new ReadFailed(String.valueOf(failure)) : new Read(sample));
+} catch (RejectedExecutionException e) { context.getLog().debug("no reading, since the node is stopping"); }
   }
 
   private void tell(CardCapacity now) {

@@ -97,7 +97,9 @@ final class ControllerService {
   private MessageLite.Builder delete(DeleteVolumeRequest request) throws InterruptedException {
     String id = Requests.required("volume_id", request.getVolumeId());
     try (Registration _ = pendingVolumes.begin(id)) {
-      var _ = volumes.delete(id);
+      // Kubernetes asks only when no pod has the volume, and a lost machine never unstages it.
+volumes.releaseIfAbandoned(id);
+var _ = volumes.delete(id);
       return DeleteVolumeResponse.newBuilder();
     }
   }

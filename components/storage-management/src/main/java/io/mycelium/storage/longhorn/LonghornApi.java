@@ -125,7 +125,7 @@ final class LonghornApi implements AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       throw new VolumeException(
           Reason.UNAVAILABLE,
-          "Longhorn at %s did not answer within %d s and %d MiB; check the setting longhorn-url, and repeat the command: %s"
+          "Longhorn at %s did not answer within %d s and %d MiB; check the setting longhorn-url and that a NetworkPolicy admits this node, and repeat the command: %s"
               .formatted(
                   base,
                   LIMIT.toSeconds(),

@@ -27,7 +27,9 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
   private final TaskContext task;
   private final Duration limit;
 
-  private interface Check<T> {
+  private interface Step<T> { T run() throws InterruptedException; }
+
+private interface Check<T> {
     Optional<T> result() throws InterruptedException;
   }
 
@@ -144,8 +146,7 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
 
   @Override
   public Volume expand(String name, long sizeBytes) throws InterruptedException {
-    long size = checked(sizeBytes);
-    if (existing(name).sizeBytes() < size) {
+    long size = checked(sizeBytes); awaitSettled(name); if (existing(name).sizeBytes() < size) {
       api.act(name, "expand", Map.of("size", Long.toString(size)));
     }
     return await("expand " + name, () -> find(name).filter(it -> it.sizeBytes() >= size));
@@ -154,10 +155,8 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
   /** Longhorn itself would delete a volume that is in use, and its snapshots with it. */
   @Override
   public boolean delete(String name) throws InterruptedException {
-    Volume volume = find(name).orElse(null);
-    if (volume == null) {
-      return false;
-    }
+    awaitSettled(name);
+Volume volume = find(name).orElse(null); if (volume == null) { return false; }
     if (!volume.user().isEmpty()) {
       throw new VolumeException(
           Reason.IN_USE,
@@ -177,8 +176,9 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
 
   @Override
   public Snapshot snapshot(String volume, String name) throws InterruptedException {
-    var _ = existing(volume);
-    Optional<Fields> taken = resource(volume, name);
+    var _ = existing(volume); return leavingIdle(volume, () -> take(volume, name)); }
+
+private Snapshot take(String volume, String name) throws InterruptedException { Optional<Fields> taken = resource(volume, name);
     if (taken.isEmpty()) {
       api.act(volume, "snapshotCRCreate", Map.of("name", name));
     } else if (taken.get().flag("markRemoved")) {
@@ -231,10 +231,7 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
   public boolean deleteSnapshot(String name) throws InterruptedException {
     for (Volume volume : list()) {
       if (isKept(volume.name(), name)) {
-        api.act(volume.name(), "snapshotCRDelete", Map.of("name", name));
-        return await(
-            "delete snapshot " + name,
-            () -> isKept(volume.name(), name) ? Optional.empty() : Optional.of(true));
+        return leavingIdle(volume.name(), () -> { api.act(volume.name(), "snapshotCRDelete", Map.of("name", name)); return await( "delete snapshot " + name, () -> isKept(volume.name(), name) ? Optional.empty() : Optional.of(true)); });
       }
     }
     return false;
@@ -244,7 +241,20 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
     return resource(volume, snapshot).filter(it -> !it.flag("markRemoved")).isPresent();
   }
 
-  private <T> T await(String action, Check<T> check) throws InterruptedException {
+  /** Longhorn attaches an idle volume to work on its snapshots. This waits until it is idle again. */
+private <T> T leavingIdle(String volume, Step<T> step) throws InterruptedException {
+awaitSettled(volume);
+boolean idle = isIn(volume, "detached");
+T result = step.run();
+return await("detach " + volume, () -> !idle || !isIn(volume, "attaching|attached|detaching") ? Optional.of(result) : Optional.empty()); }
+
+private void awaitSettled(String volume) throws InterruptedException {
+var _ = await("attach or detach " + volume, () -> isIn(volume, "attaching|detaching") ? Optional.empty() : Optional.of(true)); }
+
+private boolean isIn(String volume, String states) throws InterruptedException {
+return api.volume(volume).filter(it -> it.text("state").matches(states)).isPresent(); }
+
+private <T> T await(String action, Check<T> check) throws InterruptedException {
     for (long polls = 0; polls <= limit.dividedBy(POLL); polls++) {
       Optional<T> result = check.result();
       if (result.isPresent()) {

@@ -1,5 +1,7 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.node.api.drain.DrainedFleet;
+import io.mycelium.api.NodeId;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
@@ -71,6 +73,7 @@ public final class LiveFleet {
    * @param logs where the logs of attempts are read
    * @param files the fleet's stored files
    * @param erasable whether new tasks are erasable
+   * @param eviction has a node evict its pods
    * @param nanos a monotonic clock
    */
   public record Parts(
@@ -98,7 +101,7 @@ public final class LiveFleet {
       PolicyFacts facts,
       LogSources logs,
       FileStore files,
-      BooleanSupplier erasable,
+      BooleanSupplier erasable, Function<NodeId, DrainedFleet.Pods> eviction,
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
@@ -149,7 +152,7 @@ public final class LiveFleet {
             parts.pace(),
             new InputFiles(parts.files(), gate),
             parts.erasable(),
-            new MoveOrders(asking, parts.registry(), readings)),
+            new MoveOrders(asking, parts.registry(), readings, parts.eviction())),
         new JournalEventFeed(parts.journal(), new TaskLogs(parts, asking), parts.nanos()),
         parts.cache(),
         parts.memory(),

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import java.util.function.Function;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.node.NodeActor;
@@ -39,8 +40,7 @@ import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Marks nodes as drained, and moves tasks off them. */
-record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries queries)
-    implements DrainedFleet.Nodes {
+record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries queries, Function<NodeId, DrainedFleet.Pods> eviction) implements DrainedFleet.Nodes {
   /** How long to wait for the first status of a task that has just started. */
   private static final Duration STATUS_PATIENCE = Duration.ofSeconds(3);
 
@@ -195,4 +195,6 @@ record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries 
       return commands.cancel(task, who);
     }
   }
+
+@Override public DrainedFleet.Pods evictPods(NodeId node) { return eviction.apply(node); }
 }

@@ -51,8 +51,16 @@ final class NodeDrainsTest {
     assertThat(work.notes()).singleElement().asString().endsWith("last copy of volume a");
   }
 
-  @Test
-  void move_runsDeclaredMovesFirst_andRestartsTheOthers() {
+  @Test void move_withPodsThatStay_failsAndNamesThem() {
+fleet.pods = new DrainedFleet.Pods(List.of("pod a/held"), List.of("pod a/bare has no controller"));
+
+DrainWork work = finish(drains, new DrainOrder(NODE, true, "1", true, Duration.ofSeconds(2), false));
+
+assertThat(work.state()).isEqualTo("failed");
+assertThat(work.notes()).containsExactly("pod a/bare has no controller", "the time is over for evicting pod a/held");
+}
+
+@Test void move_runsDeclaredMovesFirst_andRestartsTheOthers() {
     fleet.run("row", "plain", "resident.store.1");
 
     assertThat(finish(drains, MOVE).state()).isEqualTo("done");
@@ -144,6 +152,7 @@ final class NodeDrainsTest {
     final Map<String, Resource> tasks = new ConcurrentHashMap<>();
     volatile String migration = "succeeded";
     volatile String last = "";
+volatile DrainedFleet.Pods pods = DrainedFleet.Pods.NONE;
     volatile Duration skipped = Duration.ZERO;
     private volatile boolean drained;
 
@@ -172,8 +181,9 @@ final class NodeDrainsTest {
       return DONE;
     }
 
-    @Override
-    public List<String> keepersOfData() {
+    @Override public DrainedFleet.Pods evictPods(NodeId node) { return pods; }
+
+@Override public List<String> keepersOfData() {
       return List.of("store");
     }
 
