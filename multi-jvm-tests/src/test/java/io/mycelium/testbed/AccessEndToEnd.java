@@ -110,7 +110,7 @@ final class AccessEndToEnd {
     submit("foreign", "other", "two");
 
     assertThat(done("task logs plain")).isEqualTo("log-one\n");
-    assertThat(done("describe task plain")).containsPattern("result +result-one\n");
+    assertThat(done("describe task plain")).containsPattern("result: +result-one\n");
     assertThat(done("audit at now tasks"))
         .containsPattern("plain +acme.echo +0\\.\\S+ +\\w+ +operator +succeeded");
     assertThat(done("audit at now tasks --open")).doesNotContain("plain");
@@ -152,7 +152,8 @@ final class AccessEndToEnd {
             "events",
             "audit at now",
             "audit export " + path("no"),
-            "audit why task foreign", "audit why task plain",
+            "audit why task foreign",
+            "audit why task plain",
             "describe job theirs",
             "schedule trigger nightly",
             "node drain node-1",

@@ -2,11 +2,11 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +19,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class ChartEndToEnd {
   @AutoClose private static final KubernetesNode NODE = new KubernetesNode();
 
-  private static final String HELM = "helm upgrade --install mycelium $CHECKOUT/docker/helm/mycelium --set image.repository=localhost/mycelium"
-      + " --set journal.address=cassandra://cassandra@cassandra/mycelium --set journal.existingSecret=cassandra-login";
+  private static final String HELM =
+      "helm upgrade --install mycelium $CHECKOUT/docker/helm/mycelium --set image.repository=localhost/mycelium"
+          + " --set journal.address=cassandra://cassandra@cassandra/mycelium --set journal.existingSecret=cassandra-login";
 
   private static final String FOUNDER = "kubectl exec mycelium-0 -- mycelium ";
 
@@ -30,9 +31,14 @@ final class ChartEndToEnd {
     try (Podman podman = new Podman(Files.createDirectory(NODE.folder().resolve("podman")))) {
       podman.buildImage();
       podman.done("tag", Podman.IMAGE, Podman.IMAGE + ":" + DeployFiles.chartVersion());
-      podman.done("save", "--output", NODE.folder() + "/image.tar", Podman.IMAGE + ":" + DeployFiles.chartVersion());
+      podman.done(
+          "save",
+          "--output",
+          NODE.folder() + "/image.tar",
+          Podman.IMAGE + ":" + DeployFiles.chartVersion());
     }
-    NODE.done("""
+    NODE.done(
+        """
         mkdir cassandra
         echo 'authenticator: PasswordAuthenticator' >cassandra/extra.yaml
         $CHECKOUT/scripts/cassandra cassandra &>cassandra.log &
@@ -76,20 +82,29 @@ final class ChartEndToEnd {
   }
 
   private static void awaitReady() {
-    NODE.await("for set in $(kubectl get statefulsets -o name); do kubectl rollout status $set --timeout=5s; done");
+    NODE.await(
+        "for set in $(kubectl get statefulsets -o name); do kubectl rollout status $set --timeout=5s; done");
   }
 
   private static void awaitPage(String pod) {
-    assertThat(NODE.await("curl -fsS --max-time 5 http://$(kubectl get pod %s -o jsonpath={.status.podIP}):8080/".formatted(pod))).contains("a page");
+    assertThat(
+            NODE.await(
+                "curl -fsS --max-time 5 http://$(kubectl get pod %s -o jsonpath={.status.podIP}):8080/"
+                    .formatted(pod)))
+        .contains("a page");
   }
 
   @Test
   @Order(1)
   void install_withAPasswordThatEndsItsLine_runsProgramsAndAService() {
-    NODE.done("echo cassandra >password; kubectl create secret generic cassandra-login --from-file=password; " + HELM + " --set workers.replicas=1");
+    NODE.done(
+        "echo cassandra >password; kubectl create secret generic cassandra-login --from-file=password; "
+            + HELM
+            + " --set workers.replicas=1");
     awaitReady();
 
-    NODE.done("""
+    NODE.done(
+        """
         kubectl exec mycelium-0 -- cat fleet/root.key >root.key
         chmod 600 root.key
         kubectl exec -i mycelium-0 -- sh -c 'mkdir /tmp/site; cd /tmp/site; cat >busybox; chmod +x busybox; echo a page >index.html' <$(command -v busybox)
@@ -100,18 +115,24 @@ final class ChartEndToEnd {
           show: {command: [cat, index.html]}
           serve: {command: [./busybox, httpd, -f, -p, "127.0.0.1:$PORT"], health: {http: /}}
         END
-        """ + FOUNDER + "publish /tmp/site\n" + FOUNDER + "service add web --component site --operation serve --replicas 2 --port 8080");
+        """
+            + FOUNDER
+            + "publish /tmp/site\n"
+            + FOUNDER
+            + "service add web --component site --operation serve --replicas 2 --port 8080");
 
     assertThat(NODE.done(FOUNDER + "run site show --on mycelium-worker-0")).contains("a page");
     awaitPage("mycelium-2");
-    assertThat(NODE.done(FOUNDER + "release install-bundled network-services")).contains("network-services");
+    assertThat(NODE.done(FOUNDER + "release install-bundled network-services"))
+        .contains("network-services");
     assertThat(NODE.done(FOUNDER + "doctor")).contains("on this machine");
   }
 
   @Test
   @Order(2)
   void eviction_takesOneMemberAtATime_andItsPodReturnsAsTheSameNode() {
-    String evict = """
+    String evict =
+        """
         kubectl create --raw /api/v1/namespaces/default/pods/%1$s/eviction -f - <<END
         {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%1$s"}}
         END
@@ -126,8 +147,12 @@ final class ChartEndToEnd {
     NODE.done("kubectl delete pod mycelium-worker-0");
     awaitReady();
     awaitPage("mycelium-1");
-    assertThat(Json.parse(NODE.done(id)).findValuesAsText("node").toString()).isEqualTo(before).hasSizeGreaterThan(64);
-    assertThat(NODE.done("cat stopped.log")).contains("has ended with").doesNotContainPattern("ERROR|WARN.*has ended with");
+    assertThat(Json.parse(NODE.done(id)).findValuesAsText("node").toString())
+        .isEqualTo(before)
+        .hasSizeGreaterThan(64);
+    assertThat(NODE.done("cat stopped.log"))
+        .contains("has ended with")
+        .doesNotContainPattern("ERROR|WARN.*has ended with");
   }
 
   @Test
@@ -143,17 +168,22 @@ final class ChartEndToEnd {
     NODE.done("kubectl delete pvc data-mycelium-3");
 
     assertThat(NODE.await(FOUNDER + "status")).contains("3 of 3 up");
-    assertThat(NODE.done(FOUNDER + "get nodes")).containsPattern("mycelium-3 .* removed").doesNotContain("lost");
+    assertThat(NODE.done(FOUNDER + "get nodes"))
+        .containsPattern("mycelium-3 .* removed")
+        .doesNotContain("lost");
     assertThat(NODE.done(FOUNDER + "run site show --where disk=ssd")).contains("a page");
   }
 
   @Test
   @Order(4)
   void reinstall_withoutTheFoundersVolume_isTheSameFleet_andTheFounderJoinsIt() {
-    NODE.done(FOUNDER + "token create outside --role admin >token; kubectl exec mycelium-0 -- cat fleet/authority/authority.crt >ca.crt");
+    NODE.done(
+        FOUNDER
+            + "token create outside --role admin >token; kubectl exec mycelium-0 -- cat fleet/authority/authority.crt >ca.crt");
     NODE.done("helm uninstall mycelium --wait; kubectl delete pvc data-mycelium-0; " + HELM);
 
-    NODE.await("mycelium login https://$(kubectl get pod mycelium-1 -o jsonpath={.status.podIP}):7480 --token-file token --ca-file ca.crt");
+    NODE.await(
+        "mycelium login https://$(kubectl get pod mycelium-1 -o jsonpath={.status.podIP}):7480 --token-file token --ca-file ca.crt");
     NODE.await("unset MYCELIUM_DATA; mycelium node remove mycelium-0 --key root.key --force");
 
     awaitReady();

@@ -55,18 +55,6 @@ final class DashboardEndToEnd {
       }
       """;
 
-  private static final String NGINX =
-      """
-      daemon off; master_process off; pid nginx.pid; events {}
-      http {
-        access_log off;
-        server {
-          listen 127.0.0.1:%d;
-          location /fleet/ { proxy_pass %s; proxy_set_header Host 127.0.0.1; proxy_buffering off; }
-        }
-      }
-      """;
-
   @AutoClose private static final LoginProvider PROVIDER = new LoginProvider();
 
   @RegisterExtension
@@ -381,14 +369,7 @@ final class DashboardEndToEnd {
   void person_behindAProxyWithAPrefix_logsInWithTheProvider_andWorksOnASelection()
       throws IOException {
     int port = IdleService.freePort();
-    Path config =
-        Files.writeString(
-            fleet.work().resolve("nginx.conf"),
-            NGINX.formatted(port, fleet.node("node-2").api().base().resolve("/")));
-    proxies.add(
-        new ProcessBuilder(
-                "nginx", "-e", "stderr", "-p", fleet.work().toString(), "-c", config.toString())
-            .start());
+    proxies.add(PrefixProxy.start(fleet.work(), port, fleet.node("node-2").api().base()));
     verbs.done(
         "resident add keeper --component greeter --versions ^1.0.0 --operation serve --on node=node-2"
             .split(" "));

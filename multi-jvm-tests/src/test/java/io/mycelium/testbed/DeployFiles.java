@@ -1,8 +1,8 @@
 package io.mycelium.testbed;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +24,9 @@ final class DeployFiles {
     return Json.parse(Programs.done(config));
   }
 
-
-/** The tag of the image that the chart uses by default. */
-static String chartVersion() throws IOException {
-return Files.readString(DOCKER.resolve("helm/mycelium/Chart.yaml")).replaceFirst("(?s).*appVersion: \"?([\\w.-]+).*", "$1"); }
+  /** The tag of the image that the chart uses by default. */
+  static String chartVersion() throws IOException {
+    return Files.readString(DOCKER.resolve("helm/mycelium/Chart.yaml"))
+        .replaceFirst("(?s).*appVersion: \"?([\\w.-]+).*", "$1");
+  }
 }

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class KubeletEndToEnd {
   @AutoClose private static final KubernetesNode NODE = new KubernetesNode();
 
-  private static final String CSI = """
+  private static final String CSI =
+      """
       csi() {
         grpcurl -plaintext -import-path $CHECKOUT/components/storage-management/src/main/proto -proto csi.proto \\
           -d "$2" unix:///var/lib/kubelet/plugins/csi.mycelium.io/csi.sock "csi.v1.$1"
@@ -25,17 +26,21 @@ final class KubeletEndToEnd {
 
   @BeforeAll
   static void startFleet() {
-    NODE.done("""
+    NODE.done(
+        """
         mkdir -m 700 fleet
         echo "mycelium.nodes.node-1.kubernetes { mode = attach, node-name = machine, kubeconfig = \\"$KUBECONFIG\\" }" >fleet/mycelium.conf
         mycelium up --nodes 2 --detach
         """);
   }
 
-  private static void apply(String objects) { NODE.done("kubectl apply --filename - <<'END'\n%sEND".formatted(objects)); }
+  private static void apply(String objects) {
+    NODE.done("kubectl apply --filename - <<'END'\n%sEND".formatted(objects));
+  }
 
   private static String runWithVolume(String pod, String command) {
-    apply("""
+    apply(
+        """
         apiVersion: v1
         kind: Pod
         metadata: {name: %s}
@@ -44,16 +49,21 @@ final class KubeletEndToEnd {
           volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
           containers:
             - {name: main, image: "localhost/busybox:1", command: [sh, -c, "%s"], volumeMounts: [{name: data, mountPath: /data}]}
-        """.formatted(pod, command));
+        """
+            .formatted(pod, command));
     NODE.await("kubectl get pod %s | grep Completed".formatted(pod));
     return NODE.done("kubectl logs %1$s; kubectl delete pod %1$s".formatted(pod));
   }
 
-  /** No sidecar can be installed here, so this test does the calls of the registrar and the provisioner. */
+  /**
+   * No sidecar can be installed here, so this test does the calls of the registrar and the
+   * provisioner.
+   */
   @Test
   @Order(1)
   void replicatedVolume_isMountedByTheKubelet_andOutlivesItsPod() {
-    NODE.done("""
+    NODE.done(
+        """
         mycelium release install-bundled storage-management
         mycelium resident add storage --component storage-management --operation serve --on all --requires qemu-storage-daemon
         mycelium resident add csi --component storage-management --operation csi.serve --on node=node-1 --requires loop-devices,mount,ext4
@@ -62,16 +72,21 @@ final class KubeletEndToEnd {
         kubectl apply --filename $CHECKOUT/docker/csi/driver.yaml
         """);
     NODE.await("test -S /var/lib/kubelet/plugins/csi.mycelium.io/csi.sock");
-    NODE.done("""
+    NODE.done(
+        """
         jars=$(find $CHECKOUT/components/storage-management/target/bundle -name '*.jar' | paste -sd:)
         %s/bin/java -cp $jars $CHECKOUT/multi-jvm-tests/src/test/resources/Registrar.java &>registrar.log &
-        """.formatted(System.getProperty("java.home")));
+        """
+            .formatted(System.getProperty("java.home")));
     NODE.await("kubectl get csinode machine -o yaml | grep csi.mycelium.io");
-    NODE.done(CSI + """
+    NODE.done(
+        CSI
+            + """
         csi Controller/CreateVolume '{"name": "data", "capacity_range": {"required_bytes": 67108864}, "parameters": {"replicas": "2"},
           "volume_capabilities": [{"mount": {}, "access_mode": {"mode": "SINGLE_NODE_WRITER"}}]}'
         """);
-    apply("""
+    apply(
+        """
         apiVersion: v1
         kind: PersistentVolume
         metadata: {name: data}
@@ -98,7 +113,8 @@ final class KubeletEndToEnd {
   @Test
   @Order(2)
   void drain_evictsPods_waitsForTheirBudget_andLeavesOneWithoutAController() {
-    NODE.done("""
+    NODE.done(
+        """
         kubectl create deployment web --image=localhost/busybox:1
         kubectl patch deployment web --patch '{"spec": {"template": {"spec": {"terminationGracePeriodSeconds": 3}}}}'
         kubectl create poddisruptionbudget web --selector=app=web --min-available=1
@@ -109,10 +125,14 @@ final class KubeletEndToEnd {
     Verbs.Ended held = NODE.run("mycelium node drain node-1 --move --timeout 8s");
 
     assertThat(held.code()).isEqualTo(1);
-    assertThat(held.output()).contains("disruption budget holds it back", "pod default/bare has no controller");
-    assertThat(NODE.done("kubectl get nodes; kubectl get pods -l app=web")).contains("SchedulingDisabled", "Running");
-    NODE.done("kubectl delete poddisruptionbudget web; kubectl delete pod bare --now; mycelium node drain node-1 --move");
-    assertThat(NODE.done("kubectl get pods --field-selector spec.nodeName=machine")).contains("No resources found");
+    assertThat(held.output())
+        .contains("disruption budget holds it back", "pod default/bare has no controller");
+    assertThat(NODE.done("kubectl get nodes; kubectl get pods -l app=web"))
+        .contains("SchedulingDisabled", "Running");
+    NODE.done(
+        "kubectl delete poddisruptionbudget web; kubectl delete pod bare --now; mycelium node drain node-1 --move");
+    assertThat(NODE.done("kubectl get pods --field-selector spec.nodeName=machine"))
+        .contains("No resources found");
     NODE.done("mycelium node resume node-1; kubectl rollout status deployment web");
   }
 }

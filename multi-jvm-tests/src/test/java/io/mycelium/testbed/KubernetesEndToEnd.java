@@ -325,23 +325,31 @@ final class KubernetesEndToEnd {
     done("./mycelium node resume node-1");
   }
 
-  @Test @Order(7)
-void server_thatIsDemotedAndRemovedFromEtcd_returnsAsAnAgent_alsoAfterAFailedJoin() throws IOException {
-Path etcd = folder("node-2").resolve("data/server/db/etcd");
-Path config = folder("node-2").resolve("config.yaml");
-done("./mycelium node demote node-2");
+  @Test
+  @Order(7)
+  void server_thatIsDemotedAndRemovedFromEtcd_returnsAsAnAgent_alsoAfterAFailedJoin()
+      throws IOException {
+    Path etcd = folder("node-2").resolve("data/server/db/etcd");
+    Path config = folder("node-2").resolve("config.yaml");
+    done("./mycelium node demote node-2");
 
-Files.createFile(etcd.resolve("tombstone"));
+    Files.createFile(etcd.resolve("tombstone"));
 
-await(() -> Programs.done(Programs.builder(List.of("cat", config.toString()))), it -> !it.contains("https-listen-port"));
-awaitCapable("node-2");
-for (String name : List.of("tombstone", "member/wal", "member")) { Files.delete(etcd.resolve(name)); }
-restart(fleet.node("node-2"), FleetNode::kill);
-awaitCapable("node-2");
-assertThat(flags("node-2").has("https-listen-port")).isFalse();
-}
+    await(
+        () -> Programs.done(Programs.builder(List.of("cat", config.toString()))),
+        it -> !it.contains("https-listen-port"));
+    awaitCapable("node-2");
+    for (String name : List.of("tombstone", "member/wal", "member")) {
+      Files.delete(etcd.resolve(name));
+    }
+    restart(fleet.node("node-2"), FleetNode::kill);
+    awaitCapable("node-2");
+    assertThat(flags("node-2").has("https-listen-port")).isFalse();
+  }
 
-@Test @Order(8) void attachedNode_namesWhatIsWrong_andCordonsItsNode() throws IOException {
+  @Test
+  @Order(8)
+  void attachedNode_namesWhatIsWrong_andCordonsItsNode() throws IOException {
     try (KubernetesApi api = KubernetesApi.start(fleet.work().resolve("kubernetes"))) {
       String admin = api.done("kubectl", "config", "view", "--minify", "--flatten");
       Path file = fleet.work().resolve("kubeconfig");
@@ -375,7 +383,8 @@ assertThat(flags("node-2").has("https-listen-port")).isFalse();
   }
 
   @Test
-  @Order(9) void node_withoutK3s_runsAndDoctorSaysWhatIsMissing() throws IOException {
+  @Order(9)
+  void node_withoutK3s_runsAndDoctorSaysWhatIsMissing() throws IOException {
     restartWith("node-1", "mycelium.nodes.node-1.kubernetes.program = no-such-k3s");
     restartWith("node-3", "mycelium.nodes.node-3.kubernetes.mode = off");
 

@@ -29,12 +29,13 @@ final class LoginProvider implements AutoCloseable {
   private static final String PAGE =
       "<form method=post><input name=claims><input name=username><button>Go</button></form>";
 
-  private final int port = IdleService.freePort();
+  private final int port;
   private final Process process;
 
   /** Starts it, and waits until it answers. */
   LoginProvider() {
     try {
+      port = IdleService.freePort();
       Path folder = Files.createDirectories(Path.of("target", "login-provider")).toAbsolutePath();
       Path pom = Files.writeString(folder.resolve("pom.xml"), POM);
       Programs.done(

@@ -72,7 +72,9 @@ final class LonghornServer implements AutoCloseable {
       exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
       exchange.getResponseBody().write(body);
       if (call.equals("GET") || call.endsWith("List")) {
-        List<Runnable> now = List.copyOf(due); due.clear(); now.forEach(Runnable::run);
+        List<Runnable> now = List.copyOf(due);
+        due.clear();
+        now.forEach(Runnable::run);
       }
     }
   }
@@ -92,16 +94,23 @@ final class LonghornServer implements AutoCloseable {
         due.add(() -> volumes.remove(name));
         return new Answer(200, Map.of());
       }
-      case "POST expand" -> { if (!String.valueOf(volume.get("state")).matches("attached|detached")) { return error(500, "invalid volume state to expand: " + volume.get("state")); }
-due.add(() -> volume.put("size", input.path("size").textValue())); }
-      case "POST snapshotCRCreate" -> { attachForAWhile(volume);
+      case "POST expand" -> {
+        if (!String.valueOf(volume.get("state")).matches("attached|detached")) {
+          return error(500, "invalid volume state to expand: " + volume.get("state"));
+        }
+        due.add(() -> volume.put("size", input.path("size").textValue()));
+      }
+      case "POST snapshotCRCreate" -> {
+        attachForAWhile(volume);
         return createSnapshot(name, snapshot);
       }
       case "POST snapshotCRList" -> {
         return collection(snapshots.values().stream().filter(it -> name.equals(it.get("volume"))));
       }
-      case "POST snapshotCRDelete" ->
-          { attachForAWhile(volume); due.add(() -> Objects.requireNonNull(snapshots.get(snapshot)).put("markRemoved", true)); }
+      case "POST snapshotCRDelete" -> {
+        attachForAWhile(volume);
+        due.add(() -> Objects.requireNonNull(snapshots.get(snapshot)).put("markRemoved", true));
+      }
       default -> {
         return error(405, call);
       }
@@ -110,11 +119,29 @@ due.add(() -> volume.put("size", input.path("size").textValue())); }
   }
 
   /** The manager attaches an idle volume to work on a snapshot, and detaches it some time after. */
-private void attachForAWhile(Map<String, Object> volume) { if ("detached".equals(volume.get("state"))) { pass(volume, List.of("attaching", "attached", "attached", "attached", "detaching", "detaching", "detached")); } }
+  private void attachForAWhile(Map<String, Object> volume) {
+    if ("detached".equals(volume.get("state"))) {
+      pass(
+          volume,
+          List.of(
+              "attaching",
+              "attached",
+              "attached",
+              "attached",
+              "detaching",
+              "detaching",
+              "detached"));
+    }
+  }
 
-private void pass(Map<String, Object> volume, List<String> states) { volume.put("state", states.getFirst()); if (states.size() > 1) { due.add(() -> pass(volume, states.subList(1, states.size()))); } }
+  private void pass(Map<String, Object> volume, List<String> states) {
+    volume.put("state", states.getFirst());
+    if (states.size() > 1) {
+      due.add(() -> pass(volume, states.subList(1, states.size())));
+    }
+  }
 
-private Answer create(JsonNode input) {
+  private Answer create(JsonNode input) {
     String name = input.path("name").asText();
     if (volumes.containsKey(name) || !input.path("size").isTextual()) {
       return error(500, "the name is taken, or the size is not text");

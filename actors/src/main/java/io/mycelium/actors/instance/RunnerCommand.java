@@ -35,7 +35,9 @@ public sealed interface RunnerCommand extends WireMessage {
       List<TaskFile> files,
       int milliCpus,
       int priority,
-      long offlineMs, boolean erasable) implements RunnerCommand {
+      long offlineMs,
+      boolean erasable)
+      implements RunnerCommand {
     /** Copies the lists, and supplies the files that a node of an earlier build omits. */
     public Start {
       beside = List.copyOf(beside);
@@ -53,7 +55,18 @@ public sealed interface RunnerCommand extends WireMessage {
         List<TaskFile> files,
         int milliCpus,
         int priority) {
-      this(lease, beside, operation, input, replyTo, continueMs, files, milliCpus, priority, 0, false);
+      this(
+          lease,
+          beside,
+          operation,
+          input,
+          replyTo,
+          continueMs,
+          files,
+          milliCpus,
+          priority,
+          0,
+          false);
     }
 
     /** An attempt that stops when its node is cut off. */

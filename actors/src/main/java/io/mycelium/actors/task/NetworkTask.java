@@ -5,9 +5,20 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import java.util.List;
+import java.util.Map;
 
 /** What is to be done. Each kind states what it loads; the first of these runs the operation. */
 public sealed interface NetworkTask {
+  /** The component that runs each kind of task, except the kind that names it. */
+  Map<String, String> COMPONENT_OF_KIND =
+      Map.of(
+          "network-coordination",
+          "network-services",
+          "manage-storage",
+          "storage-management",
+          "host-virtual-machine",
+          "vm-manager");
+
   /** The operation, its input and what it demands of a node. */
   Work work();
 

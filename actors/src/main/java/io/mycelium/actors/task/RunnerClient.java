@@ -5,7 +5,6 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.TaskId;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a task says to the runner of its attempt, once the lease on it is granted. */
@@ -23,7 +22,8 @@ final class RunnerClient {
    * @param reports hears what runners answer
    * @param content decrypts the stored input
    */
-  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, TaskContent content) { this.content = content;
+  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, TaskContent content) {
+    this.content = content;
     this.task = task;
     this.reports = reports;
   }
@@ -52,7 +52,8 @@ final class RunnerClient {
             work.files(),
             work.options().milliCpus(),
             work.options().priority(),
-            work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0, content.isErasable()));
+            work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0,
+            content.isErasable()));
   }
 
   /** The runner has reported on the current attempt. */

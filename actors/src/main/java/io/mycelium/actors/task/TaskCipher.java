@@ -77,8 +77,10 @@ public final class TaskCipher {
               .orElseGet(
                   () ->
                       new TaskEvent.Failed(attempt, "[key-missing] the task's key is gone", files));
-      case TaskEvent.AttemptLost lost -> new TaskEvent.AttemptLost(lost.attempt(), "its worker lacks a module of the JDK", lost.orderly());
-case TaskEvent.StaleRefused stale ->
+      case TaskEvent.AttemptLost lost ->
+          new TaskEvent.AttemptLost(
+              lost.attempt(), "its worker lacks a module of the JDK", lost.orderly());
+      case TaskEvent.StaleRefused stale ->
           new TaskEvent.StaleRefused(
               stale.attempt(), stale.known(), stale.what().replaceFirst("(?s):.*", ""));
       default ->

@@ -111,9 +111,11 @@ final class TaskContent {
         : List.of();
   }
 
-  boolean isErasable() { return header != null; }
+  boolean isErasable() {
+    return header != null;
+  }
 
-boolean isErased() {
+  boolean isErased() {
     return header != null && cipher().isEmpty();
   }
 

@@ -112,7 +112,9 @@ class TaskMessagesTest {
                 0,
                 List.of(Tasks.BOOK),
                 500,
-                1, 30_000, true),
+                1,
+                30_000,
+                true),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

@@ -76,38 +76,56 @@ public record TaskTraces(
   }
 
   /**
- * The other tasks that have some of a task's files.
- *
- * @param users for each file that a task has which is not erased, one such task
- * @param nodes where the erased ones ran, which may still have copies
- */
-public record Shared(Map<Digest, TaskId> users, Set<NodeId> nodes) {}
+   * The other tasks that have some of a task's files.
+   *
+   * @param users for each file that a task has which is not erased, one such task
+   * @param nodes where the erased ones ran, which may still have copies
+   */
+  public record Shared(Map<Digest, TaskId> users, Set<NodeId> nodes) {}
 
-/** The erased tasks, each with the nodes on which it ran. Blocks. */
-public static Map<TaskId, Set<NodeId>> erased(JournalReader journal) {
-  Map<TaskId, Set<NodeId>> erased = new HashMap<>();
-  journal.forEach(Erasure.ENTITY, 1, row -> Erasure.of(row.envelope()).filter(Erasure::done)
-      .ifPresent(each -> erased.computeIfAbsent(each.task(), _ -> new HashSet<>()).addAll(each.nodes())));
-  return erased;
-}
-
-/** Searches the events of all other tasks for these files. Blocks. */
-public Shared sharedWith(JournalReader journal, TaskId own, LongConsumer progress) {
-  Map<TaskId, Set<NodeId>> erased = erased(journal);
-  erased.put(own, nodes);
-  Shared shared = new Shared(new HashMap<>(), new TreeSet<>(nodes));
-  long read = 0;
-  for (List<StoredRow> page = files.isEmpty() ? List.of() : journal.eventsAfter(0, PREFIX, PAGE); !page.isEmpty(); page = journal.eventsAfter(page.getLast().ordering(), PREFIX, PAGE)) {
-    for (StoredRow row : page) {
-      TaskId task = new TaskId(row.persistenceId().substring(PREFIX.length()));
-      Set<NodeId> ranOn = erased.get(task);
-      for (Digest file : files(TaskActor.EVENTS.decode(row.envelope().payload())).filter(files::contains).toList()) {
-        if (ranOn == null) { shared.users().put(file, task); } else { shared.nodes().addAll(ranOn); }
-      }
-    }
-    read += page.size();
-    progress.accept(read);
+  /** The erased tasks, each with the nodes on which it ran. Blocks. */
+  public static Map<TaskId, Set<NodeId>> erased(JournalReader journal) {
+    Map<TaskId, Set<NodeId>> erased = new HashMap<>();
+    journal.forEach(
+        Erasure.ENTITY,
+        1,
+        row ->
+            Erasure.of(row.envelope())
+                .filter(Erasure::done)
+                .ifPresent(
+                    each ->
+                        erased
+                            .computeIfAbsent(each.task(), _ -> new HashSet<>())
+                            .addAll(each.nodes())));
+    return erased;
   }
-  return shared;
-}
+
+  /** Searches the events of all other tasks for these files. Blocks. */
+  public Shared sharedWith(JournalReader journal, TaskId own, LongConsumer progress) {
+    Map<TaskId, Set<NodeId>> erased = erased(journal);
+    erased.put(own, nodes);
+    Shared shared = new Shared(new HashMap<>(), new TreeSet<>(nodes));
+    long read = 0;
+    for (List<StoredRow> page = files.isEmpty() ? List.of() : journal.eventsAfter(0, PREFIX, PAGE);
+        !page.isEmpty();
+        page = journal.eventsAfter(page.getLast().ordering(), PREFIX, PAGE)) {
+      for (StoredRow row : page) {
+        TaskId task = new TaskId(row.persistenceId().substring(PREFIX.length()));
+        Set<NodeId> ranOn = erased.get(task);
+        for (Digest file :
+            files(TaskActor.EVENTS.decode(row.envelope().payload()))
+                .filter(files::contains)
+                .toList()) {
+          if (ranOn == null) {
+            shared.users().put(file, task);
+          } else {
+            shared.nodes().addAll(ranOn);
+          }
+        }
+      }
+      read += page.size();
+      progress.accept(read);
+    }
+    return shared;
+  }
 }

@@ -188,7 +188,8 @@ public final class Verifier {
         wrong = "and this log has other ones: it was rewritten, or restored from a backup";
       } else {
         notes.add(
-            "%s, and this log extends them by %d that it has not seen".formatted(seen, roots.size() - seen.size()));
+            "%s, and this log extends them by %d that it has not seen"
+                .formatted(seen, roots.size() - seen.size()));
         continue;
       }
       return Optional.of(new Fault(null, seen + ", " + wrong));

@@ -98,7 +98,7 @@ final class Exposure {
   }
 
   /** The stays of the bundles that have one of these libraries, up to a time. */
-  AuditApi.Exposure of(List<String> purls, Instant time) {
+  AuditApi.ExposureList of(List<String> purls, Instant time) {
     Map<ComponentId, List<Manifest>> affected =
         bundles()
             .filter(bundle -> !among(bundle, purls).isEmpty())
@@ -119,7 +119,7 @@ final class Exposure {
     }
     notes.add(
         "Sources of bundles, backups and the runs of a worker without a link are not covered.");
-    return new AuditApi.Exposure(
+    return new AuditApi.ExposureList(
         time,
         affected.values().stream().flatMap(List::stream).map(Exposure::name).toList(),
         rows,

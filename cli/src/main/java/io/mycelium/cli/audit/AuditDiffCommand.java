@@ -2,6 +2,7 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package io.mycelium.cli.audit;
 
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;

@@ -9,6 +9,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;

@@ -65,7 +65,10 @@ final class ExportAudit {
         .filter(note -> note.contains("revoked") || note.matches("(?s)(alarm|witness) .*"))
         .map(Verdict::printable)
         .forEach(notes::add);
-    if (verdict.omitted() > 0) { notes.add("this file leaves out %d events, as --from, --to and --skip-archives do".formatted(verdict.omitted()));
+    if (verdict.omitted() > 0) {
+      notes.add(
+          "this file leaves out %d events, as --from, --to and --skip-archives do"
+              .formatted(verdict.omitted()));
     }
   }
 

@@ -1,8 +1,8 @@
 package io.mycelium.cli.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.audit.TimeConverter;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Records;

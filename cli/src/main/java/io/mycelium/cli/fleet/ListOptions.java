@@ -2,7 +2,7 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.mycelium.cli.audit.TimeConverter;
+import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;

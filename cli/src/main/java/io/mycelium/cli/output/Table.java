@@ -1,6 +1,7 @@
 package io.mycelium.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Instant;
@@ -83,7 +84,7 @@ public final class Table {
   }
 
   private static String fact(String key, JsonNode facts, Display display) {
-    JsonNode value = facts.path(key);
+    JsonNode value = valueOf(key, facts);
     if (isOwnId(key, facts)) {
       return value.asText();
     }
@@ -139,8 +140,17 @@ public final class Table {
     return out.toString().stripTrailing();
   }
 
+  /** The API keeps the state "lost" for a removed node, which older clients know. */
+  private static JsonNode valueOf(String key, JsonNode facts) {
+    boolean removed =
+        key.equals("state")
+            && facts.path("removed").asBoolean()
+            && facts.path(key).asText().equals("lost");
+    return removed ? TextNode.valueOf("removed") : facts.path(key);
+  }
+
   private static String cell(String column, JsonNode facts, Display display) {
-    JsonNode value = facts.path(column);
+    JsonNode value = valueOf(column, facts);
     if (column.equals("age") && value.isMissingNode()) {
       return ORIGINS.stream()
           .flatMap(origin -> Display.instant(facts.path(origin)).stream())

@@ -1,8 +1,8 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.audit.TimeConverter;
 import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.TimeConverter;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;

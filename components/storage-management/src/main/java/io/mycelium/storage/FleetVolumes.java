@@ -274,11 +274,19 @@ final class FleetVolumes implements NodeVolumes {
     volume.claim().requireFree(volume.name());
   }
 
-  @Override public void releaseIfAbandoned(String name) {
-if (storage.volumes().load(name).filter(it -> isAbandoned(it.claim())).isPresent()) {
-var _ = storage.volumes().change(name, stored -> stored.map(it -> isAbandoned(it.claim()) ? it.with(Claim.NONE) : it)); } }
+  @Override
+  public void releaseIfAbandoned(String name) {
+    if (storage.volumes().load(name).filter(it -> isAbandoned(it.claim())).isPresent()) {
+      var _ =
+          storage
+              .volumes()
+              .change(
+                  name,
+                  stored -> stored.map(it -> isAbandoned(it.claim()) ? it.with(Claim.NONE) : it));
+    }
+  }
 
-/** Whether the node that has attached a volume has left the fleet. */
+  /** Whether the node that has attached a volume has left the fleet. */
   private boolean isAbandoned(Claim claim) {
     return !claim.node().isEmpty() && !storage.isMember(new NodeId(claim.node()));
   }

@@ -206,7 +206,10 @@ final class KubeVirtController {
     GenericKubernetesResource applied =
         wanted.fieldManager(MANAGER).forceConflicts().serverSideApply();
     String state = status(applied, "printableStatus").orElse("pending").toLowerCase(Locale.ROOT);
-    new MachineStatus(state, "KubeVirt, namespace " + namespace + KubeVirtObjects.complaint(applied.get("status"))).publish(task);
+    new MachineStatus(
+            state,
+            "KubeVirt, namespace " + namespace + KubeVirtObjects.complaint(applied.get("status")))
+        .publish(task);
     return state;
   }
 
@@ -272,7 +275,8 @@ final class KubeVirtController {
   private static boolean hasSucceeded(GenericKubernetesResource migration) {
     String phase = status(migration, "phase").orElse("");
     if (phase.equals("Failed")) {
-      throw new MachineException("KubeVirt's migration has failed" + KubeVirtObjects.complaint(migration.get("status")));
+      throw new MachineException(
+          "KubeVirt's migration has failed" + KubeVirtObjects.complaint(migration.get("status")));
     }
     return phase.equals("Succeeded");
   }

@@ -1,21 +1,21 @@
 package io.mycelium.vm;
 
 import io.mycelium.support.Fields;
-import java.util.Comparator;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A specification as the {@code spec} of objects of {@code kubevirt.io/v1}. */
 final class KubeVirtObjects {
   private static final Duration SHUTDOWN_LIMIT = Duration.ofHours(1);
 
-private KubeVirtObjects() {}
+  private KubeVirtObjects() {}
 
   /** The spec of a VirtualMachine. */
   static Map<String, Object> machine(MachineSpec spec, boolean halted) {
@@ -41,9 +41,10 @@ private KubeVirtObjects() {}
     spec.kernel().ifPresent(kernel -> domain.put("firmware", Map.of("kernelBoot", boot(kernel))));
     Map<String, Object> instance = new HashMap<>(Map.of("domain", domain, "volumes", volumes));
     // By default an eviction shuts the guest down, and a stop cuts its power after 30 s.
-instance.put("evictionStrategy", "LiveMigrateIfPossible");
-instance.put("terminationGracePeriodSeconds", SHUTDOWN_LIMIT.toSeconds());
-if (spec.network().isPresent()) { List<?> ports =
+    instance.put("evictionStrategy", "LiveMigrateIfPossible");
+    instance.put("terminationGracePeriodSeconds", SHUTDOWN_LIMIT.toSeconds());
+    if (spec.network().isPresent()) {
+      List<?> ports =
           spec.ports().stream()
               .map(
                   it ->
@@ -92,13 +93,22 @@ if (spec.network().isPresent()) { List<?> ports =
     return Map.of("container", container, "kernelArgs", kernel.arguments());
   }
 
-
-/** The most telling message in the status of an object, after a colon; empty for none. */
-static String complaint(@Nullable Object status) {
-if (!(status instanceof Map<?, ?> map)) { return ""; }
-Fields fields = new Fields.Rules(true, IllegalArgumentException::new).read(map);
-// The message of Ready says only that the guest does not run.
-Stream<String> conditions = fields.objects("conditions").stream().sorted(Comparator.comparing(it -> !it.text("type").matches("Failure|PodScheduled"))).map(it -> it.text("message"));
-return Stream.concat(Stream.of(fields.object("migrationState").text("failureReason")), conditions).filter(text -> !text.isEmpty()).findFirst().map(text -> ": " + text).orElse("");
-}
+  /** The most telling message in the status of an object, after a colon; empty for none. */
+  static String complaint(@Nullable Object status) {
+    if (!(status instanceof Map<?, ?> map)) {
+      return "";
+    }
+    Fields fields = new Fields.Rules(true, IllegalArgumentException::new).read(map);
+    // The message of Ready says only that the guest does not run.
+    Stream<String> conditions =
+        fields.objects("conditions").stream()
+            .sorted(Comparator.comparing(it -> !it.text("type").matches("Failure|PodScheduled")))
+            .map(it -> it.text("message"));
+    return Stream.concat(
+            Stream.of(fields.object("migrationState").text("failureReason")), conditions)
+        .filter(text -> !text.isEmpty())
+        .findFirst()
+        .map(text -> ": " + text)
+        .orElse("");
+  }
 }

@@ -33,16 +33,25 @@ record MachineRecord(
    */
   record Hardware(String machineType, String accelerator, String images, long boot, String vendor) {
     Hardware(String machineType, String accelerator, String images) {
-      this(machineType, accelerator, images, 0, ""); }
+      this(machineType, accelerator, images, 0, "");
+    }
 
     Hardware bootedAs(String type, long fence) {
-      return new Hardware(type, accelerator, images, fence, vendor); }
+      return new Hardware(type, accelerator, images, fence, vendor);
+    }
 
-/** Refuses a node on which a guest that has booted with this hardware can't go on. */
-void requireAlike(Hardware here) {
-if (!here.images().equals(images)) { throw new MachineException("its kernel or disks differ from those that the machine booted with; copy the same files to every node"); }
-if (!vendor.isEmpty() && !here.vendor().equals(vendor)) { throw new MachineException("its processor is of %s, and under KVM the guest has booted on %s; keep the machine on nodes of one vendor".formatted(here.vendor(), vendor)); }
-}
+    /** Refuses a node on which a guest that has booted with this hardware can't go on. */
+    void requireAlike(Hardware here) {
+      if (!here.images().equals(images)) {
+        throw new MachineException(
+            "its kernel or disks differ from those that the machine booted with; copy the same files to every node");
+      }
+      if (!vendor.isEmpty() && !here.vendor().equals(vendor)) {
+        throw new MachineException(
+            "its processor is of %s, and under KVM the guest has booted on %s; keep the machine on nodes of one vendor"
+                .formatted(here.vendor(), vendor));
+      }
+    }
   }
 
   /**
@@ -205,7 +214,8 @@ if (!vendor.isEmpty() && !here.vendor().equals(vendor)) { throw new MachineExcep
             Map.entry("machineType", hardware.machineType()),
             Map.entry("accelerator", hardware.accelerator()),
             Map.entry("images", hardware.images()),
-            Map.entry("boot", hardware.boot()), Map.entry("vendor", hardware.vendor()),
+            Map.entry("boot", hardware.boot()),
+            Map.entry("vendor", hardware.vendor()),
             Map.entry("node", owner.node().value()),
             Map.entry("id", owner.id()),
             Map.entry("fence", owner.fence()),
@@ -228,7 +238,8 @@ if (!vendor.isEmpty() && !here.vendor().equals(vendor)) { throw new MachineExcep
             text(fields, "machineType"),
             text(fields, "accelerator"),
             text(fields, "images"),
-            fields.get("boot") instanceof Long boot ? boot : 0, fields.get("vendor") instanceof String vendor ? vendor : ""),
+            fields.get("boot") instanceof Long boot ? boot : 0,
+            fields.get("vendor") instanceof String vendor ? vendor : ""),
         new Owner(
             new NodeId(text(fields, "node")),
             text(fields, "id"),

@@ -2,10 +2,6 @@ package io.mycelium.vm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
@@ -21,7 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds QEMU, chooses the accelerator, and starts processes. */
@@ -36,7 +36,7 @@ final class QemuIntegration {
 
   private final ComponentContext context;
   private final Set<String> knownTypes = ConcurrentHashMap.newKeySet();
-private @Nullable Boolean kvmBoots;
+  private @Nullable Boolean kvmBoots;
 
   QemuIntegration(ComponentContext context) {
     this.context = context;
@@ -59,22 +59,45 @@ private @Nullable Boolean kvmBoots;
       throw new MachineException(
           "no guest boots with KVM on this node; give the node's user a working /dev/kvm, or set 'accelerator: tcg'");
     }
-    return new Hardware("q35", kvm ? "kvm" : "tcg", images.fingerprint(), 0, kvm ? vendor() : ""); }
+    return new Hardware("q35", kvm ? "kvm" : "tcg", images.fingerprint(), 0, kvm ? vendor() : "");
+  }
 
-private static String vendor() throws IOException {
-return Files.readAllLines(Path.of("/proc/cpuinfo")).stream().filter(line -> line.startsWith("vendor_id")).map(line -> line.replaceFirst(".*:", "").strip()).findFirst().orElse(""); }
+  private static String vendor() throws IOException {
+    return Files.readAllLines(Path.of("/proc/cpuinfo")).stream()
+        .filter(line -> line.startsWith("vendor_id"))
+        .map(line -> line.replaceFirst(".*:", "").strip())
+        .findFirst()
+        .orElse("");
+  }
 
-/** Refuses a machine type that this node's QEMU lacks, as it does those of later releases. */
-void requireType(String type, TaskId task) throws IOException, InterruptedException {
-if (!knownTypes.contains(type) && exitOf(task, List.of("-machine", type + ",help")).orElse(0) != 0) {
-throw new MachineException("its QEMU lacks the machine type %s, with which the guest has booted; install the same release of QEMU on every node".formatted(type)); }
-knownTypes.add(type); }
+  /** Refuses a machine type that this node's QEMU lacks, as it does those of later releases. */
+  void requireType(String type, TaskId task) throws IOException, InterruptedException {
+    if (!knownTypes.contains(type)
+        && exitOf(task, List.of("-machine", type + ",help")).orElse(0) != 0) {
+      throw new MachineException(
+          "its QEMU lacks the machine type %s, with which the guest has booted; install the same release of QEMU on every node"
+              .formatted(type));
+    }
+    knownTypes.add(type);
+  }
 
-/** Empty if QEMU does not end in time. */
-private Optional<Integer> exitOf(TaskId task, List<String> arguments) throws IOException, InterruptedException {
-List<String> command = Stream.concat(Stream.of(program()), arguments.stream()).toList();
-Processes.Child probe = context.processes().start(new Processes.Spec(task, command, Map.of(), context.scratch().path(), BASE_BYTES));
-try { return Executables.exit(probe, PROBE_LIMIT); } catch (IOException e) { return Optional.empty(); } finally { probe.stop(Duration.ZERO); } }
+  /** Empty if QEMU does not end in time. */
+  private Optional<Integer> exitOf(TaskId task, List<String> arguments)
+      throws IOException, InterruptedException {
+    List<String> command = Stream.concat(Stream.of(program()), arguments.stream()).toList();
+    Processes.Child probe =
+        context
+            .processes()
+            .start(
+                new Processes.Spec(task, command, Map.of(), context.scratch().path(), BASE_BYTES));
+    try {
+      return Executables.exit(probe, PROBE_LIMIT);
+    } catch (IOException e) {
+      return Optional.empty();
+    } finally {
+      probe.stop(Duration.ZERO);
+    }
+  }
 
   /** The path is the one that {@code storage-management} chooses. */
   private Path volumeSocket() {
@@ -137,8 +160,8 @@ try { return Executables.exit(probe, PROBE_LIMIT); } catch (IOException e) { ret
     List<String> command = new ArrayList<>(QemuCommand.bare("kvm"));
     command.addAll(
         List.of("-machine", "q35,smm=off", "-m", "16", "-no-reboot", "-boot", "reboot-timeout=0"));
-kvmBoots = exitOf(task, command).orElse(-1) == 0;
-return kvmBoots;
+    kvmBoots = exitOf(task, command).orElse(-1) == 0;
+    return kvmBoots;
   }
 
   /**

@@ -82,8 +82,8 @@ final class ReplicaTask {
     MachineSpec spec = machine.spec();
     var here = facilities.qemu().hardware(spec, machine.hardware().accelerator(), machine.task());
     machine.hardware().requireAlike(here);
-facilities.qemu().requireType(machine.hardware().machineType(), machine.task());
-facilities.folders().create(id, spec.memoryBytes());
+    facilities.qemu().requireType(machine.hardware().machineType(), machine.task());
+    facilities.folders().create(id, spec.memoryBytes());
     keepOpen(region);
     var _ =
         facilities

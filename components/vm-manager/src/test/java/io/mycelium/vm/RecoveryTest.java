@@ -96,13 +96,13 @@ class RecoveryTest {
     assertThat(MachineRecord.of(changed.bytes())).isEqualTo(changed);
   }
 
+  @Test
+  void replica_onAProcessorOfAnotherVendor_isRefused_unlessNoneWasRecorded() {
+    var intel = new MachineRecord.Hardware("q35", "kvm", "f", 0, "GenuineIntel");
+    var amd = new MachineRecord.Hardware("q35", "kvm", "f", 0, "AuthenticAMD");
 
-@Test void replica_onAProcessorOfAnotherVendor_isRefused_unlessNoneWasRecorded() {
-var intel = new MachineRecord.Hardware("q35", "kvm", "f", 0, "GenuineIntel");
-var amd = new MachineRecord.Hardware("q35", "kvm", "f", 0, "AuthenticAMD");
-
-new MachineRecord.Hardware("q35", "kvm", "f").requireAlike(amd);
-assertThatThrownBy(() -> intel.requireAlike(amd)).hasMessageContaining("of AuthenticAMD");
-assertThat(MachineRecord.of(machine(true).with(intel).bytes()).hardware()).isEqualTo(intel);
-}
+    new MachineRecord.Hardware("q35", "kvm", "f").requireAlike(amd);
+    assertThatThrownBy(() -> intel.requireAlike(amd)).hasMessageContaining("of AuthenticAMD");
+    assertThat(MachineRecord.of(machine(true).with(intel).bytes()).hardware()).isEqualTo(intel);
+  }
 }

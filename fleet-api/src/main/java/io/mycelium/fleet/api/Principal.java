@@ -13,8 +13,11 @@ import java.util.Objects;
  * @param components the patterns of the only components that it may use; none for all
  * @param expires when the token ends, in RFC 3339; empty for never
  */
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
-public record Principal(String name, Role role, List<String> components, String expires) {
+public record Principal(
+    String name,
+    Role role,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> components,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String expires) {
   /** The beginning of the name of a person who has logged in by OpenID Connect. */
   public static final String PERSON = "oidc:";
 

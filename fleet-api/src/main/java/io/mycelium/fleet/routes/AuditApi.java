@@ -192,11 +192,11 @@ public final class AuditApi {
               "The libraries in the SBOMs of all releases, and the bundles without a readable SBOM")
           .with(PROGRESS);
 
-  public static final Operation<Void, Exposure> GET_EXPOSURE =
+  public static final Operation<Void, ExposureList> GET_EXPOSURE =
       API.get(
               "/v1/audit/exposure",
               "getExposure",
-              json(Exposure.class),
+              json(ExposureList.class),
               "On which nodes and for which tasks libraries were on disk and in memory")
           .with(
               query(
@@ -363,7 +363,7 @@ public final class AuditApi {
   public record UnknownBundleFacts(String bundle, String reason) implements ApiRecord {}
 
   /** The bundles that have some libraries, and their stays on nodes. */
-  public record Exposure(
+  public record ExposureList(
       Instant time,
       List<String> bundles,
       @Field(of = ExposureFacts.class) List<Resource> items,

@@ -1,6 +1,5 @@
 package io.mycelium.machine.warden;
 
-import org.slf4j.event.Level;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -26,6 +25,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The supervisor of one fleet's node processes on this machine. One thread makes all decisions;
@@ -349,7 +349,9 @@ public final class Warden implements AutoCloseable {
     Long since = readySince.remove(name);
     startedAt.remove(name);
     boolean steady = since != null && nanos.getAsLong() - since > STEADY_NANOS;
-    LOG.atLevel(toldToStop.contains(name) ? Level.INFO : Level.WARN).log("{} (process {}) has ended with {}", name, process.mark().pid(), how); toldToStop.remove(name);
+    LOG.atLevel(toldToStop.contains(name) ? Level.INFO : Level.WARN)
+        .log("{} (process {}) has ended with {}", name, process.mark().pid(), how);
+    toldToStop.remove(name);
     change(before.ended(nanos.getAsLong(), steady));
     seeded.remove(name);
     if (!stopping) {

@@ -186,8 +186,8 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     TaskOutcome result = how;
     try {
       boolean wait = how instanceof TaskOutcome.Succeeded;
-// No event names the outputs of an attempt that is retried, so an erasure would miss them.
-if (wait || (how instanceof TaskOutcome.Failed && !call.erasable())) {
+      // No event names the outputs of an attempt that is retried, so an erasure would miss them.
+      if (wait || (how instanceof TaskOutcome.Failed && !call.erasable())) {
         interruptibly(
             () ->
                 outputs.addAll(store.collect(new AttemptFolders(folder), wait, runner::progress)));

@@ -129,7 +129,9 @@ final class LiveNode implements AutoCloseable {
                     FleetSboms.ROUTE,
                     sboms::serve,
                     LocalErasure.ROUTE,
-                    erasure::serve, KubernetesWiring.EVICT, _ -> features.ports().kubernetes().evict())),
+                    erasure::serve,
+                    KubernetesWiring.EVICT,
+                    _ -> features.ports().kubernetes().evict())),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));

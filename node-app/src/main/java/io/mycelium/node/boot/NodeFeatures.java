@@ -167,7 +167,8 @@ final class NodeFeatures implements AutoCloseable {
         security.facts(),
         logs.sources(),
         files.store(),
-        context.live().reading(LiveKeys::erasesTasks)::get, ports.kubernetes()::evictOn,
+        context.live().reading(LiveKeys::erasesTasks)::get,
+        ports.kubernetes()::evictOn,
         System::nanoTime);
   }
 

@@ -127,14 +127,15 @@ public final class TaskEraser {
       throw open(task);
     }
     // Without its key the task takes no more events, so these are all.
-return deleteFiles(task, traces(task), log, read);
-}
+    return deleteFiles(task, traces(task), log, read);
+  }
 
-private TasksApi.ErasureFacts deleteFiles(TaskId task, TaskTraces traces, KeyValueStore log, AtomicLong read) {
+  private TasksApi.ErasureFacts deleteFiles(
+      TaskId task, TaskTraces traces, KeyValueStore log, AtomicLong read) {
     long untilMs = lastKeptMs(traces.files());
     Map<String, String> kept = new TreeMap<>();
     TaskTraces.Shared shared = traces.sharedWith(ports.journal(), task, read::set);
-shared.users().forEach((file, other) -> kept.put(file.hex(), "task " + other));
+    shared.users().forEach((file, other) -> kept.put(file.hex(), "task " + other));
     Set<Digest> planned =
         ports
             .needed()
@@ -157,8 +158,12 @@ shared.users().forEach((file, other) -> kept.put(file.hex(), "task " + other));
       }
     }
     // Two erasures at the same time must not both leave a file to the other task.
-if (shared.users().values().stream().anyMatch(TaskTraces.erased(ports.journal())::containsKey)) { return deleteFiles(task, traces, log, read); }
-return new TasksApi.ErasureFacts(true, read.get(), files.size(), kept, behind.stream().map(NodeId::value).toList());
+    if (shared.users().values().stream()
+        .anyMatch(TaskTraces.erased(ports.journal())::containsKey)) {
+      return deleteFiles(task, traces, log, read);
+    }
+    return new TasksApi.ErasureFacts(
+        true, read.get(), files.size(), kept, behind.stream().map(NodeId::value).toList());
   }
 
   /** A holder's clock may be ahead of this node's. */

@@ -1,7 +1,5 @@
 package io.mycelium.node.kubernetes;
 
-import java.util.List;
-import java.util.Map;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.Json;
@@ -12,6 +10,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,24 +48,49 @@ final class ApiServer implements AutoCloseable {
     var _ = send(request(DISCOVERY));
   }
 
-  JsonNode node(String name) { return json(send(request(NODES + name))); }
+  JsonNode node(String name) {
+    return json(send(request(NODES + name)));
+  }
 
-JsonNode podsOn(String node) {
-return json(ofPods(request("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node), 200).body()).path("items"); }
+  JsonNode podsOn(String node) {
+    return json(ofPods(request("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node), 200).body())
+        .path("items");
+  }
 
-/** Returns false if a disruption budget forbids it now. */
-boolean evict(String namespace, String pod) {
-Map<String, Object> eviction = Map.of("apiVersion", "policy/v1", "kind", "Eviction", "metadata", Map.of("name", pod, "namespace", namespace));
-HttpRequest.Builder request = request("/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, pod)).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(Json.write(eviction)));
-return ofPods(request, 200, 201, 404, 429).statusCode() != 429; }
+  /** Returns false if a disruption budget forbids it now. */
+  boolean evict(String namespace, String pod) {
+    Map<String, Object> eviction =
+        Map.of(
+            "apiVersion",
+            "policy/v1",
+            "kind",
+            "Eviction",
+            "metadata",
+            Map.of("name", pod, "namespace", namespace));
+    HttpRequest.Builder request =
+        request("/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, pod))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(Json.write(eviction)));
+    return ofPods(request, 200, 201, 404, 429).statusCode() != 429;
+  }
 
-private HttpResponse<String> ofPods(HttpRequest.Builder request, Integer... expected) {
-HttpResponse<String> response = answer(request.build());
-if (!List.of(expected).contains(response.statusCode())) {
-throw failure("answers %s with %d (%s); the user must be allowed to list pods and create pods/eviction".formatted(response.uri().getPath(), response.statusCode(), KubernetesException.quoted(response.body()))); }
-return response; }
+  private HttpResponse<String> ofPods(HttpRequest.Builder request, Integer... expected) {
+    HttpResponse<String> response = answer(request.build());
+    if (!List.of(expected).contains(response.statusCode())) {
+      throw failure(
+          "answers %s with %d (%s); the user must be allowed to list pods and create pods/eviction"
+              .formatted(
+                  response.uri().getPath(),
+                  response.statusCode(),
+                  KubernetesException.quoted(response.body())));
+    }
+    return response;
+  }
 
-private JsonNode json(String body) { try { return Json.MAPPER.readTree(body); } catch (JsonProcessingException e) {
+  private JsonNode json(String body) {
+    try {
+      return Json.MAPPER.readTree(body);
+    } catch (JsonProcessingException e) {
       throw failure("does not answer with JSON; check the kubeconfig's server");
     }
   }

@@ -54,9 +54,11 @@ public record K3sConfiguration(
   Map<String, Object> flags(boolean server, String join, boolean hasToken, String device) {
     Map<String, Object> flags = new TreeMap<>();
     // A kubelet refuses a loopback address, and one that no interface has.
-    if (!device.isEmpty() && !InetAddress.ofLiteral(address.ip()).isLoopbackAddress()) { flags.put("node-ip", address.ip());
-// Flannel would follow the default route.
-flags.put("flannel-iface", device); }
+    if (!device.isEmpty() && !InetAddress.ofLiteral(address.ip()).isLoopbackAddress()) {
+      flags.put("node-ip", address.ip());
+      // Flannel would follow the default route.
+      flags.put("flannel-iface", device);
+    }
     flags.putAll(settings.k3s().options());
     flags.put("data-dir", settings.k3s().dataDir().toString());
     flags.put("node-name", settings.nodeName());

@@ -84,18 +84,26 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
   }
 
   /** Evicts the pods of a drained node, as far as that is possible now. Blocks. */
-public PodEviction evict() {
-String name = settings.nodeName();
-if (!isOn() || name.isEmpty()) { return PodEviction.DONE; }
-Health now = health;
-if (now.access().isEmpty()) { return new PodEviction(List.of(), List.of("no pod was evicted: " + now.remedy())); }
-try (ApiServer server = new ApiServer(now.access().get())) {
-// The next check sets the cordon. Before that, an evicted pod could return at once.
-return new NodeObject(server.node(name)).patch(true).isPresent() ? new PodEviction(List.of("the pods of " + name), List.of()) : PodEviction.round(server, name, configuration.node());
-} catch (KubernetesException e) { return new PodEviction(List.of(), List.of("not all pods were evicted: " + e.getMessage())); }
-}
+  public PodEviction evict() {
+    String name = settings.nodeName();
+    if (!isOn() || name.isEmpty()) {
+      return PodEviction.DONE;
+    }
+    Health now = health;
+    if (now.access().isEmpty()) {
+      return new PodEviction(List.of(), List.of("no pod was evicted: " + now.remedy()));
+    }
+    try (ApiServer server = new ApiServer(now.access().get())) {
+      // The next check sets the cordon. Before that, an evicted pod could return at once.
+      return new NodeObject(server.node(name)).patch(true).isPresent()
+          ? new PodEviction(List.of("the pods of " + name), List.of())
+          : PodEviction.round(server, name, configuration.node());
+    } catch (KubernetesException e) {
+      return new PodEviction(List.of(), List.of("not all pods were evicted: " + e.getMessage()));
+    }
+  }
 
-private ApiServer ofOwnK3s(boolean dedicated, boolean drained) throws IOException {
+  private ApiServer ofOwnK3s(boolean dedicated, boolean drained) throws IOException {
     try {
       return supervised(dedicated);
     } catch (KubernetesException e) {

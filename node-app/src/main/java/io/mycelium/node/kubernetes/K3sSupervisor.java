@@ -2,13 +2,13 @@ package io.mycelium.node.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.NetworkInterface;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.PrivateFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class K3sSupervisor {
   private final K3sProcess process;
   private final SharedState shared;
   private boolean server;
-private boolean startedRemoved;
+  private boolean startedRemoved;
 
   K3sSupervisor(K3sConfiguration configuration, K3sProcess process, SharedState shared) {
     this.configuration = configuration;
@@ -35,9 +35,9 @@ private boolean startedRemoved;
   /** Returns whether k3s runs as a server; throws while it does not run. */
   boolean supervise(boolean dedicated) throws IOException {
     // k3s leaves the tombstone when the member is removed, and runs on without serving.
-boolean removed = Files.exists(configuration.etcd().resolve("tombstone"));
-// The folder alone is there before a join, which may fail.
-boolean hasEtcd = !removed && Files.isDirectory(configuration.etcd().resolve("member/wal"));
+    boolean removed = Files.exists(configuration.etcd().resolve("tombstone"));
+    // The folder alone is there before a join, which may fail.
+    boolean hasEtcd = !removed && Files.isDirectory(configuration.etcd().resolve("member/wal"));
     boolean running = process.poll();
     // A member of etcd stays one, since turning it into an agent could cost the quorum.
     if (running && (server ? !isNew(removed) : !dedicated)) {
@@ -50,15 +50,18 @@ boolean hasEtcd = !removed && Files.isDirectory(configuration.etcd().resolve("me
       throw new KubernetesException("k3s will be started again");
     }
     server = dedicated || hasEtcd;
-startedRemoved = removed;
+    startedRemoved = removed;
     start(hasEtcd);
     throw new KubernetesException("k3s is starting");
   }
 
   /** A server that starts with a tombstone takes a moment to delete it. */
-private boolean isNew(boolean removed) { startedRemoved &= removed; return removed && !startedRemoved; }
+  private boolean isNew(boolean removed) {
+    startedRemoved &= removed;
+    return removed && !startedRemoved;
+  }
 
-private void start(boolean hasEtcd) throws IOException {
+  private void start(boolean hasEtcd) throws IOException {
     // Before the claim: a node that can't run k3s must not become the founder.
     Path program = program();
     requireRoot();
@@ -85,7 +88,8 @@ private void start(boolean hasEtcd) throws IOException {
         configuration.file(),
         Json.MAPPER
             .writerWithDefaultPrettyPrinter()
-            .writeValueAsBytes(configuration.flags(server, join, token.isPresent(), device())), DurableFile.OWNER_ONLY);
+            .writeValueAsBytes(configuration.flags(server, join, token.isPresent(), device())),
+        DurableFile.OWNER_ONLY);
     process.start(
         List.of(
             program.toString(),
@@ -107,10 +111,12 @@ private void start(boolean hasEtcd) throws IOException {
   }
 
   private String device() throws IOException {
-NetworkInterface found = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(configuration.address().ip()));
-return found == null ? "" : found.getName(); }
+    NetworkInterface found =
+        NetworkInterface.getByInetAddress(InetAddress.ofLiteral(configuration.address().ip()));
+    return found == null ? "" : found.getName();
+  }
 
-private Path program() {
+  private Path program() {
     String name = configuration.settings().k3s().program();
     return Pattern.compile(":")
         .splitAsStream(System.getenv().getOrDefault("PATH", ""))

@@ -109,8 +109,6 @@ final class JournalAuditTest {
 
     assertThat(facts(answer, "items", "type"))
         .containsExactly(
-            "task.submitted",
-            "task.placed",
             "component.discovery-started",
             "component.bundle-cached",
             "component.load-started",
@@ -123,7 +121,8 @@ final class JournalAuditTest {
             "component.lease-voided",
             "task.attempt-lost");
     assertThat(String.join("\n", facts(answer, "items", "says")))
-        .contains("'alice' submitted task t0", "key cdcdcdcdcdcd")
+        .doesNotContain("submitted task t0")
+        .contains("key cdcdcdcdcdcd")
         .contains("5000 bytes from the trusted source mirror");
     assertThat(answer.path("notes").toString()).contains("name no task", "0.1.0");
   }

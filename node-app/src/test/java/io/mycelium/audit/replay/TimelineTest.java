@@ -14,6 +14,7 @@ import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.node.api.actors.Timeline;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -141,7 +142,9 @@ final class TimelineTest {
   }
 
   /** Without the two facts that the index does not keep. */
-  private static String shown(JsonNode items) {
-    return items.toString().replaceAll(",\"created\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
+  private static JsonNode shown(JsonNode items) {
+    String text = items.toString().replaceAll(",\"created\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
+    return Json.readObject(
+        "{\"items\": %s}".formatted(text).getBytes(StandardCharsets.UTF_8), "items");
   }
 }

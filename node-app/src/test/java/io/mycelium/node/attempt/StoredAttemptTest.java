@@ -57,7 +57,7 @@ class StoredAttemptTest {
 
   private boolean erasable;
 
-private StoredAttempt start(List<TaskFile> inputs, Runnable gate) {
+  private StoredAttempt start(List<TaskFile> inputs, Runnable gate) {
     LogFolder logs =
         new LogFolder(
             root.resolve("logs"),
@@ -100,15 +100,17 @@ private StoredAttempt start(List<TaskFile> inputs, Runnable gate) {
     assertThat(root.toFile().list()).containsExactly("files");
   }
 
-  @Test void failure_ofAnErasableTask_storesNoOutputs() throws IOException {
-erasable = true;
-startWithOutput(() -> {}).failed("no");
+  @Test
+  void failure_ofAnErasableTask_storesNoOutputs() throws IOException {
+    erasable = true;
+    startWithOutput(() -> {}).failed("no");
 
-assertThat(end()).contains("no");
-assertThat(runner.stored).isEmpty();
-}
+    assertThat(end()).contains("no");
+    assertThat(runner.stored).isEmpty();
+  }
 
-@Test void success_waitsForTheSecondCopy() throws IOException {
+  @Test
+  void success_waitsForTheSecondCopy() throws IOException {
     files.alone = true;
     startWithOutput(() -> {}).succeeded(new byte[0]);
     awaitWait();

@@ -86,7 +86,7 @@ final class LoginRoutesTest {
           .hasValueSatisfying(
               policy -> assertThat(policy).startsWith("default-src 'none'; script-src 'self';"));
       assertThat(send(api, "GET /dashboard/preact.js").body()).contains("export{");
-      assertThat(send(api, "GET /").headers().firstValue("Location")).hasValue("/dashboard/");
+      assertThat(send(api, "GET /").headers().firstValue("Location")).hasValue("dashboard/");
       for (String file : List.of("Pages.class", "none.js", "%2Freference.conf", "x%2Fapp.js")) {
         assertThat(send(api, "GET /dashboard/" + file).statusCode()).as(file).isEqualTo(404);
       }

@@ -66,13 +66,23 @@ final class K3sDecisionsTest {
             Path.of("/k"),
             settings("mode = k3s, options.debug = true, server-options.tls-san = lb", true));
 
-    assertThat(configuration.flags(false, "https://a", true, "eth1")).isEqualTo(Map.of("flannel-iface", "eth1",
-                "data-dir", "/f/nodes/b/k3s/data",
-                "debug", true,
-                "node-ip", "192.0.2.2",
-                "node-name", "b",
-                "server", "https://a",
-                "token-file", "/k/token"));
+    assertThat(configuration.flags(false, "https://a", true, "eth1"))
+        .isEqualTo(
+            Map.of(
+                "flannel-iface",
+                "eth1",
+                "data-dir",
+                "/f/nodes/b/k3s/data",
+                "debug",
+                true,
+                "node-ip",
+                "192.0.2.2",
+                "node-name",
+                "b",
+                "server",
+                "https://a",
+                "token-file",
+                "/k/token"));
     assertThat(configuration.flags(true, "", false, ""))
         .containsEntry("cluster-init", true)
         .containsEntry("tls-san", List.of("192.0.2.2", "b.example", "lb"))

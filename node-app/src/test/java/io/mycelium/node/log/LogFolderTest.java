@@ -114,7 +114,7 @@ final class LogFolderTest {
 
     List.of("", "a\n2 forged", "c:\\new\\\\", "\0\033[2J\r", longest + "😀").forEach(log::append);
 
-    assertThat(texts()).containsExactly("", "a\n2 forged", "c:\\new\\\\", "  [2J ", longest, "😀");
+    assertThat(texts()).containsExactly("", "a\n2 forged", "c:\\new\\\\", " ", longest, "😀");
   }
 
   @Test

@@ -55,7 +55,10 @@ class StandingOrdersTest {
             0,
             List.of(),
             0,
-            0, offlineMs, false), false);
+            0,
+            offlineMs,
+            false),
+        false);
   }
 
   @BeforeEach

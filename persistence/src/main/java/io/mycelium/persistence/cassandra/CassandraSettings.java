@@ -72,9 +72,11 @@ public record CassandraSettings(
   }
 
   /** A variable often holds the content of a file, as when Kubernetes fills it from a Secret. */
-private static String firstLine(String text) { return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse(""); }
+  private static String firstLine(String text) {
+    return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+  }
 
-private static String password(Path file) {
+  private static String password(Path file) {
     try {
       return firstLine(Files.readString(file));
     } catch (IOException e) {

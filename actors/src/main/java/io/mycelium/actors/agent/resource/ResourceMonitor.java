@@ -1,11 +1,11 @@
 package io.mycelium.actors.agent.resource;
 
-import java.util.concurrent.RejectedExecutionException;
 import io.mycelium.actors.spore.CardCapacity;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -100,8 +100,14 @@ public final class ResourceMonitor {
       return;
     }
     reading = true;
-    try { context.pipeToSelf( CompletableFuture.supplyAsync(ports.resources()::sample, ports.blocking()), (sample, failure) -> sample == null ? new ReadFailed(String.valueOf(failure)) : new Read(sample));
-} catch (RejectedExecutionException e) { context.getLog().debug("no reading, since the node is stopping"); }
+    try {
+      context.pipeToSelf(
+          CompletableFuture.supplyAsync(ports.resources()::sample, ports.blocking()),
+          (sample, failure) ->
+              sample == null ? new ReadFailed(String.valueOf(failure)) : new Read(sample));
+    } catch (RejectedExecutionException e) {
+      context.getLog().debug("no reading, since the node is stopping");
+    }
   }
 
   private void tell(CardCapacity now) {

@@ -1,8 +1,8 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
@@ -17,7 +17,7 @@ final class RunnerAttempt {
   private static final int MAX_LINES_PER_REPORT = 100;
 
   private final Lease lease;
-private final boolean erasable;
+  private final boolean erasable;
   private List<Lease> beside;
   private final List<String> lines = new ArrayList<>();
   private ActorRef<RunnerReport> watcher;
@@ -32,9 +32,16 @@ private final boolean erasable;
   private Duration stopping = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
-  RunnerAttempt(RunnerCommand.Start start) { this.lease = start.lease(); this.beside = start.beside(); this.watcher = start.replyTo(); this.erasable = start.erasable(); }
+  RunnerAttempt(RunnerCommand.Start start) {
+    this.lease = start.lease();
+    this.beside = start.beside();
+    this.watcher = start.replyTo();
+    this.erasable = start.erasable();
+  }
 
-boolean isErasable() { return erasable; }
+  boolean isErasable() {
+    return erasable;
+  }
 
   Lease lease() {
     return lease;

@@ -31,7 +31,8 @@ public interface SlotTasks {
       byte[] input,
       List<TaskFile> files,
       @Nullable Path folder,
-      int priority, boolean erasable) {
+      int priority,
+      boolean erasable) {
     /** An attempt without files. */
     public Call(TaskId task, long attempt, String operation, byte[] input) {
       this(new LeaseHolder(task, attempt), operation, input, List.of(), null, 0, false);

@@ -251,7 +251,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
                     start.operation(),
                     start.input(),
                     start.files(),
-                    null, start.priority(), start.erasable()),
+                    null,
+                    start.priority(),
+                    start.erasable()),
                 new Relay(getContext().getSelf(), holder)));
   }
 
@@ -322,8 +324,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
           // A rollout stores the reason in its own events.
-String reason = attempt.isErasable() ? "its message is encrypted" : failed.reason();
-settings.failed().accept(new FailedAttempt(holder, attempt.beside(), reason));
+          String reason = attempt.isErasable() ? "its message is encrypted" : failed.reason();
+          settings.failed().accept(new FailedAttempt(holder, attempt.beside(), reason));
         }
         continuing.remove(attempt.lease());
         cpus.release(attempt);

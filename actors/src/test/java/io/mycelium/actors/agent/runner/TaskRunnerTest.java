@@ -169,17 +169,21 @@ class TaskRunnerTest {
     failures.expectNoMessage();
   }
 
-  @Test void erasableAttempt_thatFails_isToldWithoutItsMessage() {
-Lease lease = lease(1, GENERATION, INCARNATION);
-runner.tell(new RunnerCommand.Start(lease, List.of(), "op", new byte[0], holder.ref(), 0, List.of(), 0, 0, 0, true));
-runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
-holder.expectMessageClass(RunnerReport.Progress.class);
-slot.listener(1).failed("no account of Ada");
+  @Test
+  void erasableAttempt_thatFails_isToldWithoutItsMessage() {
+    Lease lease = lease(1, GENERATION, INCARNATION);
+    runner.tell(
+        new RunnerCommand.Start(
+            lease, List.of(), "op", new byte[0], holder.ref(), 0, List.of(), 0, 0, 0, true));
+    runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
+    holder.expectMessageClass(RunnerReport.Progress.class);
+    slot.listener(1).failed("no account of Ada");
 
-assertThat(failures.receiveMessage().reason()).doesNotContain("Ada");
-}
+    assertThat(failures.receiveMessage().reason()).doesNotContain("Ada");
+  }
 
-@Test void attempt_thatFails_isToldWithWhatItHasLeasedBesideByThen() {
+  @Test
+  void attempt_thatFails_isToldWithWhatItHasLeasedBesideByThen() {
     start(1);
     Lease lease = lease(1, GENERATION, INCARNATION);
     Lease next = lease(1, GENERATION + 1, INCARNATION);

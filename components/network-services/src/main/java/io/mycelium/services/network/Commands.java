@@ -38,7 +38,7 @@ record Commands(Processes processes, TaskId task, Path folder) {
       }
       if (status.get() != 0) {
         String said = new String(Files.readAllBytes(errors), UTF_8).strip();
-        
+
         throw new IOException(
             "'%s' failed: %s%s".formatted(String.join(" ", command), said, remedy(said)));
       }
@@ -50,10 +50,13 @@ record Commands(Processes processes, TaskId task, Path folder) {
   }
 
   private static String remedy(String said) {
-if (said.contains("fopen: Permission denied")) { return "; if AppArmor confines wg, add 'owner /**/input*.tmp r,' to /etc/apparmor.d/local/wg and reload that profile"; }
-return said.contains("not permitted") ? "; the node needs CAP_NET_ADMIN" : ""; }
+    if (said.contains("fopen: Permission denied")) {
+      return "; if AppArmor confines wg, add 'owner /**/input*.tmp r,' to /etc/apparmor.d/local/wg and reload that profile";
+    }
+    return said.contains("not permitted") ? "; the node needs CAP_NET_ADMIN" : "";
+  }
 
-/** Runs a program whose last argument is a file with this text, which only the owner can read. */
+  /** Runs a program whose last argument is a file with this text, which only the owner can read. */
   void runWith(String text, String... command) throws IOException, InterruptedException {
     Path file = Files.createTempFile(folder, "input", ".tmp");
     try {

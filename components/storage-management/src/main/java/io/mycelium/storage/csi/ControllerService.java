@@ -98,8 +98,8 @@ final class ControllerService {
     String id = Requests.required("volume_id", request.getVolumeId());
     try (Registration _ = pendingVolumes.begin(id)) {
       // Kubernetes asks only when no pod has the volume, and a lost machine never unstages it.
-volumes.releaseIfAbandoned(id);
-var _ = volumes.delete(id);
+      volumes.releaseIfAbandoned(id);
+      var _ = volumes.delete(id);
       return DeleteVolumeResponse.newBuilder();
     }
   }

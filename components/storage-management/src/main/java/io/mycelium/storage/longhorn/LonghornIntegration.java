@@ -27,9 +27,11 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
   private final TaskContext task;
   private final Duration limit;
 
-  private interface Step<T> { T run() throws InterruptedException; }
+  private interface Step<T> {
+    T run() throws InterruptedException;
+  }
 
-private interface Check<T> {
+  private interface Check<T> {
     Optional<T> result() throws InterruptedException;
   }
 
@@ -146,7 +148,9 @@ private interface Check<T> {
 
   @Override
   public Volume expand(String name, long sizeBytes) throws InterruptedException {
-    long size = checked(sizeBytes); awaitSettled(name); if (existing(name).sizeBytes() < size) {
+    long size = checked(sizeBytes);
+    awaitSettled(name);
+    if (existing(name).sizeBytes() < size) {
       api.act(name, "expand", Map.of("size", Long.toString(size)));
     }
     return await("expand " + name, () -> find(name).filter(it -> it.sizeBytes() >= size));
@@ -156,7 +160,10 @@ private interface Check<T> {
   @Override
   public boolean delete(String name) throws InterruptedException {
     awaitSettled(name);
-Volume volume = find(name).orElse(null); if (volume == null) { return false; }
+    Volume volume = find(name).orElse(null);
+    if (volume == null) {
+      return false;
+    }
     if (!volume.user().isEmpty()) {
       throw new VolumeException(
           Reason.IN_USE,
@@ -176,9 +183,12 @@ Volume volume = find(name).orElse(null); if (volume == null) { return false; }
 
   @Override
   public Snapshot snapshot(String volume, String name) throws InterruptedException {
-    var _ = existing(volume); return leavingIdle(volume, () -> take(volume, name)); }
+    var _ = existing(volume);
+    return leavingIdle(volume, () -> take(volume, name));
+  }
 
-private Snapshot take(String volume, String name) throws InterruptedException { Optional<Fields> taken = resource(volume, name);
+  private Snapshot take(String volume, String name) throws InterruptedException {
+    Optional<Fields> taken = resource(volume, name);
     if (taken.isEmpty()) {
       api.act(volume, "snapshotCRCreate", Map.of("name", name));
     } else if (taken.get().flag("markRemoved")) {
@@ -231,7 +241,14 @@ private Snapshot take(String volume, String name) throws InterruptedException { 
   public boolean deleteSnapshot(String name) throws InterruptedException {
     for (Volume volume : list()) {
       if (isKept(volume.name(), name)) {
-        return leavingIdle(volume.name(), () -> { api.act(volume.name(), "snapshotCRDelete", Map.of("name", name)); return await( "delete snapshot " + name, () -> isKept(volume.name(), name) ? Optional.empty() : Optional.of(true)); });
+        return leavingIdle(
+            volume.name(),
+            () -> {
+              api.act(volume.name(), "snapshotCRDelete", Map.of("name", name));
+              return await(
+                  "delete snapshot " + name,
+                  () -> isKept(volume.name(), name) ? Optional.empty() : Optional.of(true));
+            });
       }
     }
     return false;
@@ -241,20 +258,33 @@ private Snapshot take(String volume, String name) throws InterruptedException { 
     return resource(volume, snapshot).filter(it -> !it.flag("markRemoved")).isPresent();
   }
 
-  /** Longhorn attaches an idle volume to work on its snapshots. This waits until it is idle again. */
-private <T> T leavingIdle(String volume, Step<T> step) throws InterruptedException {
-awaitSettled(volume);
-boolean idle = isIn(volume, "detached");
-T result = step.run();
-return await("detach " + volume, () -> !idle || !isIn(volume, "attaching|attached|detaching") ? Optional.of(result) : Optional.empty()); }
+  /**
+   * Longhorn attaches an idle volume to work on its snapshots. This waits until it is idle again.
+   */
+  private <T> T leavingIdle(String volume, Step<T> step) throws InterruptedException {
+    awaitSettled(volume);
+    boolean idle = isIn(volume, "detached");
+    T result = step.run();
+    return await(
+        "detach " + volume,
+        () ->
+            !idle || !isIn(volume, "attaching|attached|detaching")
+                ? Optional.of(result)
+                : Optional.empty());
+  }
 
-private void awaitSettled(String volume) throws InterruptedException {
-var _ = await("attach or detach " + volume, () -> isIn(volume, "attaching|detaching") ? Optional.empty() : Optional.of(true)); }
+  private void awaitSettled(String volume) throws InterruptedException {
+    var _ =
+        await(
+            "attach or detach " + volume,
+            () -> isIn(volume, "attaching|detaching") ? Optional.empty() : Optional.of(true));
+  }
 
-private boolean isIn(String volume, String states) throws InterruptedException {
-return api.volume(volume).filter(it -> it.text("state").matches(states)).isPresent(); }
+  private boolean isIn(String volume, String states) throws InterruptedException {
+    return api.volume(volume).filter(it -> it.text("state").matches(states)).isPresent();
+  }
 
-private <T> T await(String action, Check<T> check) throws InterruptedException {
+  private <T> T await(String action, Check<T> check) throws InterruptedException {
     for (long polls = 0; polls <= limit.dividedBy(POLL); polls++) {
       Optional<T> result = check.result();
       if (result.isPresent()) {

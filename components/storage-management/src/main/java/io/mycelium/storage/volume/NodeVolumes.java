@@ -19,7 +19,6 @@ public interface NodeVolumes extends Volumes {
   /** Ends this user's use of a volume, if there is one. */
   void detach(String name, String user) throws InterruptedException;
 
-
-/** Frees a volume if the node that has attached it has left the fleet. */
-void releaseIfAbandoned(String name);
+  /** Frees a volume if the node that has attached it has left the fleet. */
+  void releaseIfAbandoned(String name);
 }

@@ -2,6 +2,7 @@ package io.mycelium.storage.csi;
 
 import static io.grpc.Status.Code.ABORTED;
 import static io.grpc.Status.Code.ALREADY_EXISTS;
+import static io.grpc.Status.Code.FAILED_PRECONDITION;
 import static io.grpc.Status.Code.INVALID_ARGUMENT;
 import static io.grpc.Status.Code.NOT_FOUND;
 import static io.grpc.Status.Code.OUT_OF_RANGE;
@@ -46,6 +47,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -258,5 +260,34 @@ final class CsiControllerTest {
             GetCapacityRequest.newBuilder().setAccessibleTopology(topology),
             GetCapacityResponse.parser())
         .getAvailableCapacity();
+  }
+
+  @Test
+  void delete_ofAVolumeThatALostNodeHasStaged_isDone() {
+    var _ = csi.create(volume("data", 1));
+    String self = node.members().self().node().value();
+    stageOn(self);
+    csi.refuses(FAILED_PRECONDITION, deletion("data"));
+
+    stageOn("f".repeat(64));
+    csi.twice(deletion("data"));
+
+    assertThat(
+            csi.call(ListVolumesRequest.newBuilder(), ListVolumesResponse.parser())
+                .getEntriesList())
+        .isEmpty();
+  }
+
+  private void stageOn(String holder) {
+    String claim =
+        "\"claim\":{\"user\":\"CSI\",\"generation\":0,\"state\":\"ATTACHED\",\"node\":\"%s\"}"
+            .formatted(holder);
+    for (var entry : node.store().list("")) {
+      String stored = node.store().text(entry.key()).orElseThrow();
+      node.store()
+          .set(
+              entry.key(),
+              stored.replaceAll("\"claim\": ?\\{[^}]*}", claim).getBytes(StandardCharsets.UTF_8));
+    }
   }
 }

@@ -308,9 +308,13 @@ final class ActorFleetCommands implements FleetCommands {
           "task %s was erased; submit its work as a new task".formatted(task));
     }
     if (known.content() == TaskReply.Content.ERASABLE && !erasable.getAsBoolean()) {
-return refused(Outcome.Reason.CONFLICT, "task %s is erasable, and a rerun would now store its input in plain; run 'mycelium config set tasks.erasable true'".formatted(task));
-}
-Version version = known.version(); if (version == null) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s is erasable, and a rerun would now store its input in plain; run 'mycelium config set tasks.erasable true'"
+              .formatted(task));
+    }
+    Version version = known.version();
+    if (version == null) {
       return refused(
           Outcome.Reason.CONFLICT,
           "task %s has not ended, has ended before it ran, or is archived; wait for its end, or submit a new task"

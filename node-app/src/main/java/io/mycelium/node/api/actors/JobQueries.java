@@ -100,7 +100,10 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) {
             query.since(),
             query.until(),
             false,
-            query.limit(), "", "", query.within());
+            query.limit(),
+            "",
+            "",
+            query.within());
     long most = query.limit() == 0 ? Long.MAX_VALUE : (long) query.limit() + MAX_PASSED;
     List<String> candidates =
         names.stream().skip(start).filter(query::finds).filter(mayPass).limit(most).toList();

@@ -1,7 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.node.api.drain.DrainedFleet;
-import io.mycelium.api.NodeId;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
@@ -9,6 +7,7 @@ import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.views.VersionGate;
@@ -26,6 +25,7 @@ import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.SecretControl;
+import io.mycelium.node.api.drain.DrainedFleet;
 import io.mycelium.node.log.LogSources;
 import io.mycelium.persistence.JournalReader;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -101,7 +101,8 @@ public final class LiveFleet {
       PolicyFacts facts,
       LogSources logs,
       FileStore files,
-      BooleanSupplier erasable, Function<NodeId, DrainedFleet.Pods> eviction,
+      BooleanSupplier erasable,
+      Function<NodeId, DrainedFleet.Pods> eviction,
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */

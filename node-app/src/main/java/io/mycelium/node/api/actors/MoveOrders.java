@@ -1,6 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import java.util.function.Function;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.node.NodeActor;
@@ -37,10 +36,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Marks nodes as drained, and moves tasks off them. */
-record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries queries, Function<NodeId, DrainedFleet.Pods> eviction) implements DrainedFleet.Nodes {
+record MoveOrders(
+    EntityClient asking,
+    ComponentRegistry registry,
+    FleetQueries queries,
+    Function<NodeId, DrainedFleet.Pods> eviction)
+    implements DrainedFleet.Nodes {
   /** How long to wait for the first status of a task that has just started. */
   private static final Duration STATUS_PATIENCE = Duration.ofSeconds(3);
 
@@ -196,5 +201,8 @@ record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries 
     }
   }
 
-@Override public DrainedFleet.Pods evictPods(NodeId node) { return eviction.apply(node); }
+  @Override
+  public DrainedFleet.Pods evictPods(NodeId node) {
+    return eviction.apply(node);
+  }
 }

@@ -114,7 +114,8 @@ final class TaskLogs {
             .select(
                 task ->
                     task.submission().index() >= firstTask
-                        && task.attempt() > 0 && filter.sees(task.submission().components().getFirst())
+                        && task.attempt() > 0
+                        && filter.sees(task.submission().components().getFirst())
                         && (!task.hasEnded() || task.changedMs() >= sinceMs)
                         && (filter.component().isEmpty()
                             || task.submission().components().contains(filter.component())));

@@ -46,7 +46,7 @@ final class DrainRun implements StepTasks.Observer {
   private static final Duration PLACEMENT_LIMIT = Duration.ofSeconds(3);
 
   private static final Duration EVICT_EVERY = Duration.ofSeconds(1);
-private static final int MAX_LINES = 200;
+  private static final int MAX_LINES = 200;
 
   private final DrainedFleet fleet;
   private final DrainOrder order;
@@ -125,19 +125,26 @@ private static final int MAX_LINES = 200;
     moved.values().removeIf(succeeded -> !succeeded);
     moveDeclared(open(keepers));
     // Pods may have mounted the volumes that move next.
-List<String> pods = evictPods();
-notes = Stream.concat(pods.stream(), tell(keepers, "move", order.timeout()).stream()).toList(); left = moveTasks(keepers); }
+    List<String> pods = evictPods();
+    notes = Stream.concat(pods.stream(), tell(keepers, "move", order.timeout()).stream()).toList();
+    left = moveTasks(keepers);
+  }
 
-/** Waits until the pods of the node's Kubernetes are gone; returns what has stayed. */
-private List<String> evictPods() {
-Duration end = fleet.clock().now().plus(order.timeout());
-DrainedFleet.Pods pods = fleet.nodes().evictPods(order.node());
-while (!pods.leaving().isEmpty() && fleet.clock().now().compareTo(end) < 0) {
-say("evicting " + pods.leaving().getFirst());
-fleet.clock().pause(EVICT_EVERY);
-requireWanted();
-pods = fleet.nodes().evictPods(order.node()); }
-return Stream.concat(pods.problems().stream(), pods.leaving().stream().map(pod -> "the time is over for evicting " + pod)).toList(); }
+  /** Waits until the pods of the node's Kubernetes are gone; returns what has stayed. */
+  private List<String> evictPods() {
+    Duration end = fleet.clock().now().plus(order.timeout());
+    DrainedFleet.Pods pods = fleet.nodes().evictPods(order.node());
+    while (!pods.leaving().isEmpty() && fleet.clock().now().compareTo(end) < 0) {
+      say("evicting " + pods.leaving().getFirst());
+      fleet.clock().pause(EVICT_EVERY);
+      requireWanted();
+      pods = fleet.nodes().evictPods(order.node());
+    }
+    return Stream.concat(
+            pods.problems().stream(),
+            pods.leaving().stream().map(pod -> "the time is over for evicting " + pod))
+        .toList();
+  }
 
   /** Returns the tasks that are still on the node when the time is over. */
   private List<String> moveTasks(List<String> keepers) {

@@ -30,18 +30,20 @@ public record DrainedFleet(Nodes nodes, Tasks tasks, Clock clock) {
     /** Starts the next attempt of a task on another node, if one can run it. */
     Outcome restart(TaskId task, NodeId from, Principal who);
 
-/** Evicts the pods of its Kubernetes node, without waiting for their end. */
-Pods evictPods(NodeId node); }
+    /** Evicts the pods of its Kubernetes node, without waiting for their end. */
+    Pods evictPods(NodeId node);
+  }
 
-/**
- * What is left of a node's pods.
- *
- * @param leaving those that are worth waiting for
- * @param problems what waiting will not mend
- */
-public record Pods(List<String> leaving, List<String> problems) {
-/** Nothing. */
-public static final Pods NONE = new Pods(List.of(), List.of()); }
+  /**
+   * What is left of a node's pods.
+   *
+   * @param leaving those that are worth waiting for
+   * @param problems what waiting will not mend
+   */
+  public record Pods(List<String> leaving, List<String> problems) {
+    /** Nothing. */
+    public static final Pods NONE = new Pods(List.of(), List.of());
+  }
 
   /** Reads and changes tasks. */
   public interface Tasks {

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -80,15 +81,6 @@ public final class ComponentScope {
           "schedule",
           ResourceKind.SCHEDULES);
 
-  private static final Map<String, String> COMPONENT_OF_KIND =
-      Map.of(
-          "network-coordination",
-          "network-services",
-          "manage-storage",
-          "storage-management",
-          "host-virtual-machine",
-          "vm-manager");
-
   private final BiFunction<ResourceKind, String, Optional<Resource>> describe;
 
   /** A scope that looks up whose work a name means; {@code describe} may block. */
@@ -120,7 +112,10 @@ public final class ComponentScope {
     }
     List<String> concerned =
         // An explanation of the audit also names the work of others.
-(route.template().startsWith("/v1/audit/") ? Optional.<List<String>>empty() : concerned(operation, request)).orElseThrow(() -> refusal(request, "this route concerns the whole fleet"));
+        (route.template().startsWith("/v1/audit/")
+                ? Optional.<List<String>>empty()
+                : concerned(operation, request))
+            .orElseThrow(() -> refusal(request, "this route concerns the whole fleet"));
     if (!concerned.stream().allMatch(request.who()::mayUse)) {
       throw refusal(request, "this request concerns another");
     }
@@ -128,8 +123,8 @@ public final class ComponentScope {
 
   private Optional<List<String>> concerned(
       @Nullable Operation<?, ?> operation, ApiRequest request) {
-    
-if (request.path().containsKey("component")) {
+
+    if (request.path().containsKey("component")) {
       return Optional.of(List.of(request.path("component")));
     }
     if (operation == null || operation.equals(TasksApi.MOVE_TASK)) {
@@ -199,7 +194,7 @@ if (request.path().containsKey("component")) {
             .map(id -> componentOf(found(ResourceKind.TASKS, id)));
     return Stream.concat(
         Stream.of(
-            COMPONENT_OF_KIND.getOrDefault(
+            NetworkTask.COMPONENT_OF_KIND.getOrDefault(
                 work.path("kind").asText(), work.path("component").asText())),
         predecessors);
   }

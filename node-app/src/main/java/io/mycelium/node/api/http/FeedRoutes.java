@@ -72,7 +72,10 @@ final class FeedRoutes {
             request.time("since").orElse(null),
             null,
             false,
-            0, request.query("cursor", ""), "", request.who().components()));
+            0,
+            request.query("cursor", ""),
+            "",
+            request.who().components()));
   }
 
   private FeedPage page(TaskId task, LogQuery query, Duration wait) {

@@ -51,16 +51,22 @@ final class NodeDrainsTest {
     assertThat(work.notes()).singleElement().asString().endsWith("last copy of volume a");
   }
 
-  @Test void move_withPodsThatStay_failsAndNamesThem() {
-fleet.pods = new DrainedFleet.Pods(List.of("pod a/held"), List.of("pod a/bare has no controller"));
+  @Test
+  void move_withPodsThatStay_failsAndNamesThem() {
+    fleet.pods =
+        new DrainedFleet.Pods(List.of("pod a/held"), List.of("pod a/bare has no controller"));
 
-DrainWork work = finish(drains, new DrainOrder(NODE, true, "1", true, Duration.ofSeconds(2), false));
+    DrainWork work =
+        finish(drains, new DrainOrder(NODE, true, "1", true, Duration.ofSeconds(2), false));
 
-assertThat(work.state()).isEqualTo("failed");
-assertThat(work.notes()).containsExactly("pod a/bare has no controller", "the time is over for evicting pod a/held");
-}
+    assertThat(work.state()).isEqualTo("failed");
+    assertThat(work.notes())
+        .containsExactly(
+            "pod a/bare has no controller", "the time is over for evicting pod a/held");
+  }
 
-@Test void move_runsDeclaredMovesFirst_andRestartsTheOthers() {
+  @Test
+  void move_runsDeclaredMovesFirst_andRestartsTheOthers() {
     fleet.run("row", "plain", "resident.store.1");
 
     assertThat(finish(drains, MOVE).state()).isEqualTo("done");
@@ -152,7 +158,7 @@ assertThat(work.notes()).containsExactly("pod a/bare has no controller", "the ti
     final Map<String, Resource> tasks = new ConcurrentHashMap<>();
     volatile String migration = "succeeded";
     volatile String last = "";
-volatile DrainedFleet.Pods pods = DrainedFleet.Pods.NONE;
+    volatile DrainedFleet.Pods pods = DrainedFleet.Pods.NONE;
     volatile Duration skipped = Duration.ZERO;
     private volatile boolean drained;
 
@@ -181,9 +187,13 @@ volatile DrainedFleet.Pods pods = DrainedFleet.Pods.NONE;
       return DONE;
     }
 
-    @Override public DrainedFleet.Pods evictPods(NodeId node) { return pods; }
+    @Override
+    public DrainedFleet.Pods evictPods(NodeId node) {
+      return pods;
+    }
 
-@Override public List<String> keepersOfData() {
+    @Override
+    public List<String> keepersOfData() {
       return List.of("store");
     }
 

@@ -48,7 +48,11 @@ final class RefusedLoginTest {
     String admin = "GET /admin/{name}";
     assertThat(reported)
         .containsExactly(
-            new RefusedLogin("127.0.0.1", admin, "", "the token is not valid for this fleet"),
+            new RefusedLogin(
+                "127.0.0.1",
+                admin,
+                "",
+                "the token is not valid for this fleet: it is unknown, revoked or has expired"),
             new RefusedLogin(
                 "127.0.0.1", admin, "vic", "token 'vic' has the role viewer, this needs admin"),
             new RefusedLogin(

@@ -1,4 +1,4 @@
-package io.mycelium.cli.audit;
+package io.mycelium.cli.client;
 
 import io.mycelium.fleet.api.Times;
 import java.time.Instant;
@@ -28,7 +28,7 @@ public final class TimeConverter implements ITypeConverter<Instant> {
   }
 
   /** Keeps a positional {@code -2h} from being taken for an option. */
-  static final class Positional implements IParameterPreprocessor {
+  public static final class Positional implements IParameterPreprocessor {
     @Override
     public boolean preprocess(
         Stack<String> arguments, CommandSpec command, ArgSpec matched, Map<String, Object> info) {
