@@ -122,7 +122,7 @@ final class KubeletEndToEnd {
         kubectl rollout status deployment web
         """);
 
-    Verbs.Ended held = NODE.run("mycelium node drain node-1 --move --timeout 8s");
+    Verbs.Ended held = NODE.run("mycelium node drain node-1 --move --timeout 8");
 
     assertThat(held.code()).isEqualTo(1);
     assertThat(held.output())

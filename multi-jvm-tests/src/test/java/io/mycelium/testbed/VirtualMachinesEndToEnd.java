@@ -269,6 +269,26 @@ final class VirtualMachinesEndToEnd {
     assertGoesOn("busy", counter);
   }
 
+  @Test
+  @Order(2)
+  void failover_whenQemuCannotStartOnAReplica_triesTheNext() throws IOException {
+    done("vm start " + spec("twice", "", "replicas: 2"));
+    JsonNode before = await("two replicas", it -> it.path("replicas").size() == 2);
+    MatchResult counter = counters("twice").getLast();
+    String broken = " --on node=" + nodeOf(before.at("/replicas/0")).name();
+    done("config set vm-manager:qemu /bin/false" + broken);
+
+    guests().getFirst().destroyForcibly();
+
+    await(
+        "the other replica",
+        it ->
+            it.path("node").equals(before.at("/replicas/1"))
+                && it.path("detail").asText().contains("resumed"));
+    done("config unset vm-manager:qemu" + broken);
+    assertGoesOn("twice", counter);
+  }
+
   private static boolean memoriesAreEqual() {
     try (Stream<Path> files = Files.walk(MEMORY)) {
       List<Path> memories =

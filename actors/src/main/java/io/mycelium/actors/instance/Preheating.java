@@ -65,7 +65,8 @@ final class Preheating {
         .state()
         .bundle(holding.version())
         .filter(bundle -> bundle.root().equals(holding.root()))
-        .filter(bundle -> isUnderWay(bundle) || isCached(bundle))
+        // Also one that counts as removed: the fetch may have begun after that removal.
+        .filter(bundle -> bundle.phase() != Bundle.Phase.QUARANTINED)
         .ifPresent(
             bundle -> {
               if (report.evidence() != null) {

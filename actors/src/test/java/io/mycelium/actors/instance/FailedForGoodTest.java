@@ -83,4 +83,19 @@ class FailedForGoodTest {
         .extracting(Bundle::phase)
         .containsExactly(Bundle.Phase.CACHED);
   }
+
+  @Test
+  void fetch_thatEndsAfterARemoval_isRecorded() {
+    Version version = Version.parse("1.0.0");
+    instance.fails(AgentReport.Stage.LOAD, "the database is away");
+    instance.tell(new AgentReport.Removed(version, FakeReleases.rootOf(version), 10, ""));
+
+    instance.tell(
+        new AgentReport.Fetched(
+            new AgentReport.Holding(version, FakeReleases.rootOf(version), 10), null));
+
+    assertThat(instance.state().bundles())
+        .extracting(Bundle::phase)
+        .containsExactly(Bundle.Phase.CACHED);
+  }
 }

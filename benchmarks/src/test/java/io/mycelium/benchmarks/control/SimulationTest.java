@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed seeds, and the scenarios of the bugs that were mended. */
 @Tag("slow")
@@ -37,6 +38,13 @@ final class SimulationTest {
     Simulation.Result result = Simulation.run(Scenario.parse(Files.readString(file)));
     assertThat(result.violation()).isEmpty();
     assertThat(result.faults()).isNotEmpty();
+  }
+
+  /** Each once left a bundle on a disk. They are too long to keep as scenarios. */
+  @ParameterizedTest
+  @ValueSource(longs = {2650, 2727})
+  void seed_ofAMendedBug_breaksNoInvariant(long seed) {
+    assertThat(Simulation.run(Scenario.of(seed)).violation()).isEmpty();
   }
 
   @Test

@@ -27,7 +27,7 @@ final class DrainOptions {
       names = "--move",
       description =
           "Restarts the node's tasks on other nodes; the interrupted attempts do not count. A task"
-              + " that no other node can run stays. Virtual machines migrate, and data whose last copy is on the node moves.")
+              + " that no other node can run stays. Virtual machines migrate, pods of Kubernetes are evicted, and data whose last copy is on the node moves.")
   private boolean move;
 
   @Option(

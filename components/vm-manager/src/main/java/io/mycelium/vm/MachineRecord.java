@@ -141,6 +141,14 @@ record MachineRecord(
         .toList();
   }
 
+  /** The other ones, in a rotation that begins after this node, so that each gets its turn. */
+  List<NodeId> readyNodesAfter(NodeId node) {
+    List<NodeId> ready = readyNodes();
+    int own = ready.indexOf(node);
+    return Stream.concat(ready.stream().skip(own + 1L), ready.stream().limit(Math.max(own, 0)))
+        .toList();
+  }
+
   MachineRecord with(Hardware changed) {
     return new MachineRecord(task, text, changed, owner, replicas, crashes);
   }

@@ -225,6 +225,8 @@ final class VmLifecycleManager {
       if (Files.isDirectory(facilities.folders().of(replica))) {
         report("waiting", MachineException.textOf(e));
         Deadline.pause(RETRY);
+        // This replica stays, since the others may fail too.
+        offer(machine, machine.readyNodesAfter(self));
       } else {
         var _ =
             facilities.store().update(spec.name(), machine.owner().id(), it -> it.without(replica));
@@ -232,11 +234,19 @@ final class VmLifecycleManager {
     }
   }
 
-  private void seek(MachineRecord machine, List<NodeId> nodes) throws InterruptedException {
-    var _ = facilities.store().update(spec.name(), machine.owner().id(), MachineRecord::ownerLost);
+  /** Returns only if none of these nodes takes the task. */
+  private void offer(MachineRecord machine, List<NodeId> nodes) throws InterruptedException {
+    if (!nodes.isEmpty()) {
+      var _ =
+          facilities.store().update(spec.name(), machine.owner().id(), MachineRecord::ownerLost);
+    }
     for (NodeId node : nodes) {
       moveTo(node);
     }
+  }
+
+  private void seek(MachineRecord machine, List<NodeId> nodes) throws InterruptedException {
+    offer(machine, nodes);
     report("waiting", "for a node with a replica to take the task; see 'mycelium get nodes'");
     Deadline.pause(RETRY);
   }

@@ -24,7 +24,12 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{20} %msg%n";
 
   /** Libraries that tell of each of their steps; PF4J is a rival of the benches. */
-  private static final List<String> TALKATIVE = List.of("org.eclipse.jetty", "org.pf4j");
+  private static final List<String> TALKATIVE =
+      List.of(
+          "org.eclipse.jetty",
+          "org.pf4j",
+          "org.apache.pekko.cluster.sharding",
+          "org.apache.pekko.cluster.singleton");
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
