@@ -137,8 +137,8 @@ final class ChartEndToEnd {
         {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%1$s"}}
         END
         """;
-    String id = "kubectl exec mycelium-1 -- mycelium keys nodes -o json";
-    String before = Json.parse(NODE.done(id)).findValuesAsText("node").toString();
+    String id = FOUNDER + "describe node mycelium-1 -o json";
+    String before = Json.parse(NODE.done(id)).path("name").asText();
     NODE.done("kubectl logs --follow mycelium-1 &>stopped.log &");
 
     NODE.await(evict.formatted("mycelium-1"));
@@ -147,9 +147,9 @@ final class ChartEndToEnd {
     NODE.done("kubectl delete pod mycelium-worker-0");
     awaitReady();
     awaitPage("mycelium-1");
-    assertThat(Json.parse(NODE.done(id)).findValuesAsText("node").toString())
+    assertThat(Json.parse(NODE.done(id)).path("name").asText())
         .isEqualTo(before)
-        .hasSizeGreaterThan(64);
+        .hasSize(64);
     assertThat(NODE.done("cat stopped.log"))
         .contains("has ended with")
         .doesNotContainPattern("ERROR|WARN.*has ended with");
