@@ -149,8 +149,9 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
   @Override
   public Volume expand(String name, long sizeBytes) throws InterruptedException {
     long size = checked(sizeBytes);
-    awaitSettled(name);
-    if (existing(name).sizeBytes() < size) {
+    if (LonghornResources.volume(settled(name).orElseThrow(() -> VolumeException.noVolume(name)))
+            .sizeBytes()
+        < size) {
       api.act(name, "expand", Map.of("size", Long.toString(size)));
     }
     return await("expand " + name, () -> find(name).filter(it -> it.sizeBytes() >= size));
@@ -159,8 +160,7 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
   /** Longhorn itself would delete a volume that is in use, and its snapshots with it. */
   @Override
   public boolean delete(String name) throws InterruptedException {
-    awaitSettled(name);
-    Volume volume = find(name).orElse(null);
+    Volume volume = settled(name).map(LonghornResources::volume).orElse(null);
     if (volume == null) {
       return false;
     }
@@ -262,26 +262,25 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
    * Longhorn attaches an idle volume to work on its snapshots. This waits until it is idle again.
    */
   private <T> T leavingIdle(String volume, Step<T> step) throws InterruptedException {
-    awaitSettled(volume);
-    boolean idle = isIn(volume, "detached");
+    boolean idle = isIn(settled(volume), "detached");
     T result = step.run();
     return await(
         "detach " + volume,
         () ->
-            !idle || !isIn(volume, "attaching|attached|detaching")
+            !idle || !isIn(api.volume(volume), "attaching|attached|detaching")
                 ? Optional.of(result)
                 : Optional.empty());
   }
 
-  private void awaitSettled(String volume) throws InterruptedException {
-    var _ =
-        await(
-            "attach or detach " + volume,
-            () -> isIn(volume, "attaching|detaching") ? Optional.empty() : Optional.of(true));
+  /** The volume once it is neither attaching nor detaching; empty if there is none. */
+  private Optional<Fields> settled(String volume) throws InterruptedException {
+    return await(
+        "attach or detach " + volume,
+        () -> Optional.of(api.volume(volume)).filter(it -> !isIn(it, "attaching|detaching")));
   }
 
-  private boolean isIn(String volume, String states) throws InterruptedException {
-    return api.volume(volume).filter(it -> it.text("state").matches(states)).isPresent();
+  private static boolean isIn(Optional<Fields> volume, String states) {
+    return volume.filter(it -> it.text("state").matches(states)).isPresent();
   }
 
   private <T> T await(String action, Check<T> check) throws InterruptedException {
