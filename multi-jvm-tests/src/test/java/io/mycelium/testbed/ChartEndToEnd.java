@@ -147,9 +147,7 @@ final class ChartEndToEnd {
     NODE.done("kubectl delete pod mycelium-worker-0");
     awaitReady();
     awaitPage("mycelium-1");
-    assertThat(Json.parse(NODE.done(id)).path("name").asText())
-        .isEqualTo(before)
-        .hasSize(64);
+    assertThat(Json.parse(NODE.done(id)).path("name").asText()).isEqualTo(before).hasSize(64);
     assertThat(NODE.done("cat stopped.log"))
         .contains("has ended with")
         .doesNotContainPattern("ERROR|WARN.*has ended with");
