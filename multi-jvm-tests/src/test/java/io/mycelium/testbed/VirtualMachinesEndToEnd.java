@@ -275,8 +275,12 @@ final class VirtualMachinesEndToEnd {
     done("vm start " + spec("twice", "", "replicas: 2"));
     JsonNode before = await("two replicas", it -> it.path("replicas").size() == 2);
     MatchResult counter = counters("twice").getLast();
-    String broken = " --on node=" + nodeOf(before.at("/replicas/0")).name();
-    done("config set vm-manager:qemu /bin/false" + broken);
+    String broken = "mycelium-vm-" + before.at("/replicas/0").asText().substring(0, 12);
+    try (Stream<Path> folders = Files.list(MEMORY.resolve(broken))) {
+      for (Path folder : folders.filter(Files::isDirectory).toList()) {
+        Files.createDirectories(folder.resolve("kernel/in-the-way"));
+      }
+    }
 
     guests().getFirst().destroyForcibly();
 
@@ -285,7 +289,7 @@ final class VirtualMachinesEndToEnd {
         it ->
             it.path("node").equals(before.at("/replicas/1"))
                 && it.path("detail").asText().contains("resumed"));
-    done("config unset vm-manager:qemu" + broken);
+
     assertGoesOn("twice", counter);
   }
 
