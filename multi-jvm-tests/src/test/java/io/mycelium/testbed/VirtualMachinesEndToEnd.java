@@ -272,7 +272,8 @@ final class VirtualMachinesEndToEnd {
   @Test
   @Order(2)
   void failover_whenQemuCannotStartOnAReplica_triesTheNext() throws IOException {
-    done("vm start " + spec("twice", "", "replicas: 2"));
+    // The command may give up before a link that was too slow gets its next turn.
+    var _ = fleet.verbs().run("vm", "start", spec("twice", "", "replicas: 2").toString());
     JsonNode before = await("two replicas", it -> it.path("replicas").size() == 2);
     MatchResult counter = counters("twice").getLast();
     String broken = "mycelium-vm-" + before.at("/replicas/0").asText().substring(0, 12);
