@@ -8,9 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -53,7 +56,11 @@ final class AccessEndToEnd {
   }
 
   private static String[] words(String command, Object... values) {
-    return command.formatted(values).split(" ");
+    Iterator<Object> next = List.of(values).iterator();
+    return Pattern.compile("%s")
+        .matcher(command)
+        .replaceAll(_ -> Matcher.quoteReplacement(next.next().toString()))
+        .split(" ");
   }
 
   private String done(String command, Object... values) {
