@@ -112,7 +112,7 @@ final class KeysEndToEnd {
             () ->
                 assertThat(fleet.done("describe", "node", "node-2"))
                     .as("the version of a node that is no member is that of its last start")
-                    .containsPattern("state: +lost")
+                    .containsPattern("state: +removed")
                     .containsPattern("version: +" + ProgramVersion.CURRENT)
                     .containsPattern("removed: +true"));
     runs(fleet);
