@@ -62,7 +62,7 @@ final class DemandsTest {
 
     assertThat(verify(digests, seen)).returns(null, Verdict::fault).returns(0L, Verdict::events);
     assertThat(verify(log.export(), seen).notes())
-        .anyMatch(note -> note.endsWith("extends them by 3"));
+        .anyMatch(note -> note.endsWith("extends them by 3 that it has not seen"));
     assertThat(verify(earlier, seen).fault()).asString().contains("signed 6 events", "has only 3");
     assertThat(verify(digests, ofAFork).fault()).asString().contains("rewritten");
   }
