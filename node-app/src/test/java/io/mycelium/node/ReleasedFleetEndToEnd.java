@@ -75,7 +75,7 @@ final class ReleasedFleetEndToEnd {
     for (String kind : List.of("tasks", "releases")) {
       Samples.eventually(
           () ->
-              assertThat(surface.command("audit at now " + kind).getFirst())
+              assertThat(withoutProvenance(surface.command("audit at now " + kind).getFirst()))
                   .isNotEmpty()
                   .containsExactlyInAnyOrderElementsOf(surface.command("get " + kind).getFirst()));
     }
@@ -88,6 +88,17 @@ final class ReleasedFleetEndToEnd {
     JsonNode unchanged = surface.command("audit what-if").getFirst().path("items");
     assertThat(unchanged.findValues("what-if")).isEqualTo(unchanged.findValues("recorded"));
     assertThat(unchanged.findValue("recorded").asInt()).as("downloads").isEqualTo(2);
+  }
+
+  /** Only the audit says of each task what has run, and for whom. */
+  private static JsonNode withoutProvenance(JsonNode items) {
+    for (JsonNode item : items) {
+      if (item.path("facts").has("task")) {
+        assertThat(item.at("/facts/principal").asText()).isNotEmpty();
+        item.withObjectProperty("facts").remove(List.of("version", "signer", "principal"));
+      }
+    }
+    return items;
   }
 
   private void assertEventsAndToken(Path release) throws IOException, InterruptedException {
