@@ -28,10 +28,14 @@ final class OpenApiEndToEnd {
   private static final String VERSION = Bundled.version(NETWORK);
   private static final String NEWER = Bundled.newer(NETWORK, 1);
 
-  /** They need signed bodies, a second machine, a role to change, or the policy engine. */
+  /**
+   * They need signed bodies, a second machine, a role to change, the policy engine, a provider of
+   * logins, or an erasable task.
+   */
   private static final String NOT_CALLED =
       "appendStatement join renewCertificate reportDeath listJoinTokens createJoinToken"
-          + " revokeJoinToken promoteNode demoteNode setSecurityPolicy storeBundle removeBundle";
+          + " revokeJoinToken promoteNode demoteNode setSecurityPolicy storeBundle removeBundle"
+          + " startLogin finishLogin eraseTask";
 
   @RegisterExtension
   static final FleetExtension FLEET =
