@@ -211,9 +211,9 @@ public sealed interface TaskReply extends WireMessage {
       @Added @Nullable String principal,
       @Added @Nullable Version version) {}
 
-  /** What became of the content of a task that was submitted while erasure was on. */
+  /** The state of an erasable task's input and result. */
   enum Content {
-    /** It is decrypted. */
+    /** The key exists, and the reply has the decrypted content. */
     ERASABLE,
     /** Its key is destroyed. */
     ERASED,

@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * What a task has left in the fleet, by its events.
+ * The nodes, attempts and files that a task's events name.
  *
  * @param erasable whether it was submitted with a key
  * @param attempts the number of its last attempt

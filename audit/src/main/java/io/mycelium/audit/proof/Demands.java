@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a reader knows from elsewhere, and holds against a log.
+ * The revocations and witnessed checkpoints against which a log is verified.
  *
  * @param revoked when each node was revoked; the epoch if that is not known
  * @param witnessed the checkpoints that the log must extend

@@ -38,7 +38,7 @@ final class TaskWindow {
     return listed.stream().limit(PastFleet.MAX_TASKS).toList();
   }
 
-  /** Those of them that have not ended. */
+  /** The ids of the tasks that have not ended. */
   List<String> openIds() {
     return listed.stream().filter(id -> !ended.contains(id)).limit(PastFleet.MAX_TASKS).toList();
   }

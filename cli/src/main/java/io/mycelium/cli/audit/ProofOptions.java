@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the reader of an export knows from elsewhere, and demands of the file. */
+/** The options that name the fleet, revocations and witnesses for verifying a log. */
 final class ProofOptions {
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")

@@ -75,12 +75,12 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       @Field("The reason without exception classes and stack frames") String message)
       implements TaskStatusFacts {}
 
-  /** What a list adds to the summary. */
+  /** The further facts of a task in a list. */
   record Listed(
       String operation, @Field("When it ended; left out while it is open") @Nullable Instant ended)
       implements TaskStatusFacts {}
 
-  /** What ran, and for whom. */
+  /** The version, signer and submitter of a task. */
   record Provenance(
       @Field("Of the last attempt that ran") @Nullable String version,
       @Field("The keys that signed that release; only in answers of the audit")
