@@ -51,6 +51,14 @@ final class TestScriptTest {
   }
 
   @Test
+  void soak_getsTwoHoursAndAStartupCache_withoutOptions() throws Exception {
+    write("scripts/suites", "soak | | Many faults\n");
+
+    assertThat(checkout.done("test", "--suite", "soak"))
+        .contains("-Dtest.fork.seconds=7200", "-Dtest.startup.cache=wait");
+  }
+
+  @Test
   @Tag("slow")
   void all_goesOnAfterAFailure_andContinueRunsOnlyTheRest() throws Exception {
     write("scripts/suites", "a | | One\nab | | Another\n");
