@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three machines on loopback addresses, through the life of their fleet. */
@@ -32,7 +33,7 @@ final class JoinEndToEnd {
   private final Program c;
   private final List<String> secrets = new ArrayList<>();
 
-  JoinEndToEnd(@TempDir Path temp) {
+  JoinEndToEnd(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path temp) {
     this.temp = temp;
     this.a = new Program(temp, "a");
     this.b = new Program(temp, "b");

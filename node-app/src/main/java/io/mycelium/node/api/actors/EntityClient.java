@@ -26,7 +26,13 @@ final class EntityClient {
   static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
   /** How often a question that may be repeated is asked. */
-  private static final int TRIES = 4;
+  static final int TRIES = 4;
+
+  /**
+   * How often an order is given just after a node was expelled. A shard that this node was handing
+   * off is unavailable until the handoff times out.
+   */
+  static final int TRIES_AFTER_EXPULSION = 10;
 
   /** After this time without an answer, an order checks that the journal is still there. */
   private static final long SUSPICION_MS = 250;
@@ -64,9 +70,14 @@ final class EntityClient {
    *     order may have been carried out
    */
   <M, R> R order(EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> order) {
+    return order(TRIES, key, id, order);
+  }
+
+  /** An order that is given up to {@code tries} times. */
+  <M, R> R order(int tries, EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> order) {
     refuseWithoutJournal();
     try {
-      return untilAnswered(key, id, order, this::checkSilentJournal);
+      return untilAnswered(tries, key, id, order, this::checkSilentJournal);
     } catch (UnavailableException e) {
       throw new UnavailableException(
           ("the command was sent and may still take effect: check mycelium events --id '%s'"
@@ -110,11 +121,15 @@ final class EntityClient {
    * @throws UnavailableException when the journal is down, or no answer came
    */
   <M, R> R untilAnswered(EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
-    return untilAnswered(key, id, question, () -> {});
+    return untilAnswered(TRIES, key, id, question, () -> {});
   }
 
   private <M, R> R untilAnswered(
-      EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question, Runnable whenSlow) {
+      int maxTries,
+      EntityTypeKey<M> key,
+      String id,
+      Function<ActorRef<R>, M> question,
+      Runnable whenSlow) {
     for (int tries = 1; ; tries++) {
       try {
         CompletableFuture<R> answer = once(key, id, question);
@@ -129,7 +144,7 @@ final class EntityClient {
         throw new UnavailableException("interrupted", e);
       } catch (ExecutionException e) {
         checkJournal();
-        if (tries == TRIES || !(e.getCause() instanceof TimeoutException)) {
+        if (tries == maxTries || !(e.getCause() instanceof TimeoutException)) {
           throw new UnavailableException(
               "%s '%s' did not answer in %d attempts of %s each"
                   .formatted(key.name(), id, tries, ANSWER_LIMIT),

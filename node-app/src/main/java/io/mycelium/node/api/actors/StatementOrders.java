@@ -67,9 +67,11 @@ final class StatementOrders {
     ReleaseLogReply reply;
     boolean removesThisNode;
     try {
-      removesThisNode = expelFirst(statement);
+      List<RevokedNode> expelled = revokedAfter(statement);
+      removesThisNode = !expelled.isEmpty() && expel(expelled);
       reply =
           asking.order(
+              expelled.isEmpty() ? EntityClient.TRIES : EntityClient.TRIES_AFTER_EXPULSION,
               ReleaseLogActor.KEY,
               ReleaseLogActor.ID,
               (ActorRef<ReleaseLogReply> replyTo) ->
@@ -110,21 +112,26 @@ final class StatementOrders {
     };
   }
 
-  /**
-   * A node that is to be revoked may be the one that has the log, and would not write it down. What
-   * the root has signed needs nobody's consent, so that node leaves first, and the log moves.
-   *
-   * @return whether the statement revokes this node, which stays until it has answered
-   */
-  private boolean expelFirst(byte[] statement) {
+  /** All revoked nodes if this is a valid statement that adds one; otherwise none. */
+  private List<RevokedNode> revokedAfter(byte[] statement) {
     ReleaseLog log = registry.verified();
     if (statement.length <= SignedStatement.MAX_BYTES
         && log.append(new SignedStatement(statement)) instanceof AppendResult.Appended appended
         && appended.log().revokedNodes().size() > log.revokedNodes().size()) {
-      asking.refuseWithoutJournal();
-      return revoked.test(appended.log().revokedNodes());
+      return appended.log().revokedNodes();
     }
-    return false;
+    return List.of();
+  }
+
+  /**
+   * A node that is to be revoked may be the one that has the log, and would not write it down. What
+   * the root has signed needs nobody's consent, so that node leaves first, and the log moves.
+   *
+   * @return whether this node is among them; it stays until it has answered
+   */
+  private boolean expel(List<RevokedNode> nodes) {
+    asking.refuseWithoutJournal();
+    return revoked.test(nodes);
   }
 
   private Optional<ReleaseStatement.Publish> publication(long index) {

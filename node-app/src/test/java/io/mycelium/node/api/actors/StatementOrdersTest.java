@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
@@ -50,6 +51,7 @@ final class StatementOrdersTest {
   private final List<NodeId> expelled = new ArrayList<>();
   private final TestProbe<NodeAgent.Command> agent = kit.createTestProbe();
   private boolean isThisNode;
+  private Duration moving = Duration.ZERO;
 
   @SuppressWarnings("NullAway.Init")
   private JournalServer server;
@@ -81,8 +83,9 @@ final class StatementOrdersTest {
     @SuppressWarnings("unchecked")
     public <M, R> CompletionStage<R> ask(
         EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
+      moving = moving.minus(timeout);
       // The index is one that is known here, so that nobody waits for it.
-      return expelled.contains(STOLEN)
+      return expelled.contains(STOLEN) && moving.isNegative()
           ? CompletableFuture.completedFuture(
               (R) new ReleaseLogReply.Appended(head.lastIndex(), head, true))
           : CompletableFuture.failedFuture(new TimeoutException("silent"));
@@ -111,6 +114,16 @@ final class StatementOrdersTest {
   void revocation_ofTheNodeThatHasTheLog_isObeyedFirstAndSoGoesThrough() {
     assertThat(revoke(root)).isInstanceOf(Outcome.Done.class);
     assertThat(expelled).containsExactly(STOLEN);
+  }
+
+  @Test
+  void revocation_duringAHandoffOfTheLog_waitsUntilThatIsAbandoned() {
+    moving =
+        ConfigFactory.parseResources("mycelium-cluster.conf")
+            .getDuration("pekko.cluster.sharding.handoff-timeout")
+            .plusSeconds(5);
+
+    assertThat(revoke(root)).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
