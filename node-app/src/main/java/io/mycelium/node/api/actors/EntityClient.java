@@ -29,8 +29,8 @@ final class EntityClient {
   static final int TRIES = 4;
 
   /**
-   * How often an order is given just after a node was expelled. A shard that this node was handing
-   * off is unavailable until the handoff times out.
+   * How often an order is given just after a node was expelled. A shard that the expelled node was
+   * handing off is unavailable until the handoff times out.
    */
   static final int TRIES_AFTER_EXPULSION = 10;
 
