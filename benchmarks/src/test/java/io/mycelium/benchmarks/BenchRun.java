@@ -28,8 +28,11 @@ final class BenchRun {
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =
       ".*growth of .*|.*interquartile range|load of the machine .*|threads for all"
-          + "|.*, part of the warden|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*"
+          + "|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*"
           + "|member: heap for each.*|leases ended by the restart";
+
+  /** Linux reports processor time in steps of 10 ms, and an idle warden may use less than one. */
+  private static final String MAY_BE_ZERO = ".*processor time of a warden|.*, part of the warden";
 
   private final Path temp;
   private final Map<String, String> environment = new HashMap<>();
@@ -83,6 +86,8 @@ final class BenchRun {
     assertThat(row.value()).as("%s", row).isFinite();
     if (row.metric().matches(FAULTS)) {
       assertThat(row.value()).as("%s", row).isZero();
+    } else if (row.metric().matches(MAY_BE_ZERO)) {
+      assertThat(row.value()).as("%s", row).isNotNegative();
     } else if (!row.metric().matches(ANY_SIGN)) {
       assertThat(row.value()).as("%s", row).isPositive();
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ServiceBenchEndToEnd {
   @Test
   void service_losesNoRequestInAnUpdateOrADrain(@TempDir Path temp) throws Exception {
-    assertThat(new BenchRun(temp).rows("service --seconds 1 --rounds 1"))
+    assertThat(new BenchRun(temp).rows("service --seconds 1"))
         .filteredOn(row -> row.metric().startsWith("failed requests"))
         .extracting(Row::value)
         .containsExactly(0.0, 0.0);
