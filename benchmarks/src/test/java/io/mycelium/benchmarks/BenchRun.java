@@ -23,13 +23,13 @@ final class BenchRun {
   /** Rows that count faults, which no machine excuses. */
   private static final String FAULTS =
       "leaked class loaders|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain"
-          + "|leases ended before the restart";
+          + "|leases ended before the restart|failed requests during .*";
 
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =
       ".*growth of .*|.*interquartile range|load of the machine .*|threads for all"
           + "|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*"
-          + "|member: heap for each.*|leases ended by the restart";
+          + "|member: heap for each.*|leases ended by the restart|.*, beyond that start";
 
   /** Linux reports processor time in steps of 10 ms, and an idle warden may use less than one. */
   private static final String MAY_BE_ZERO = ".*processor time of a warden|.*, part of the warden";
