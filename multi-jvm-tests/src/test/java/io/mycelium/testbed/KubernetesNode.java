@@ -63,6 +63,8 @@ final class KubernetesNode implements AutoCloseable {
                 "1",
                 "MYCELIUM_STARTUP_CACHE",
                 "off",
+                "MYCELIUM_CONFIG",
+                folder + "/config",
                 "MYCELIUM_DATA",
                 folder + "/fleet"));
     return builder;
