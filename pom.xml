@@ -37,6 +37,7 @@
     <module>components/vm-manager</module>
     <module>node-app</module>
     <module>multi-jvm-tests</module>
+    <module>simulation</module>
     <module>benchmarks</module>
   </modules>
 
@@ -167,6 +168,7 @@
       <dependency><groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>simulation</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId><version>0.1.0</version></dependency>
 
       <!-- Tests use only the prepared bundles of components. A dependency has those built first. -->

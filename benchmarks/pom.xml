@@ -12,7 +12,7 @@
 
   <artifactId>benchmarks</artifactId>
   <name>Mycelium :: benchmarks</name>
-  <description>Benchmarks, their baselines and the simulators; not part of the installation.</description>
+  <description>Benchmarks, their baselines and the models of swarms and gossip; not part of the installation.</description>
 
   <dependencies>
     <!-- On the class path already when a bench runs. -->
@@ -20,6 +20,8 @@
     <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
+    <!-- For its queue of events. The copy in target/lib also serves ./mycelium simulate. -->
+    <dependency><groupId>io.mycelium</groupId><artifactId>simulation</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
     <dependency><groupId>org.pf4j</groupId><artifactId>pf4j</artifactId></dependency>

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.gossip;
 
 import io.mycelium.actors.spore.ReplicatorWire;
-import io.mycelium.benchmarks.simulation.EventQueue;
+import io.mycelium.simulation.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,6 +8,7 @@ import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.swarm.SearchPace;
 import io.mycelium.distribution.swarm.SourceTurns;
+import io.mycelium.simulation.EventQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.mycelium.benchmarks.simulation;
 
+import io.mycelium.simulation.EventQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

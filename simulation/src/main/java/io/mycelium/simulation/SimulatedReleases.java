@@ -1,0 +1,119 @@
+package io.mycelium.simulation;
+
+import io.mycelium.actors.instance.Releases;
+import io.mycelium.actors.task.FleetView;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.NamePattern;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.SigningKey;
+import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The published releases, which all nodes know at once. The component "app" needs "lib". */
+final class SimulatedReleases implements Releases, FleetView.ReleaseView {
+  static final List<String> COMPONENTS = List.of("app", "lib", "tool");
+  static final long BYTES = 1_000;
+
+  static final SigningKey ROOT = rootKey();
+
+  /** The signed log, from which promotion takes only the fleet's id. */
+  static final ReleaseLog LOG =
+      ReleaseLog.rootedIn(new PublicKeySet(new byte[32], new byte[1_952]));
+
+  /** The newest first. */
+  final List<Releases.Release> published = new ArrayList<>();
+
+  SimulatedReleases() {
+    COMPONENTS.forEach(this::publish);
+  }
+
+  private static SigningKey rootKey() {
+    try {
+      SecureRandom fixed = SecureRandom.getInstance("SHA1PRNG");
+      fixed.setSeed(1);
+      return SigningKey.generate(fixed);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** The root's delegation of a name, which is the same in every run. */
+  static byte[] statement(String name) {
+    return SignedStatement.sign(
+            new ReleaseStatement.Delegate(new NamePattern(name), ROOT.publicKeys()),
+            ROOT.id(),
+            ROOT)
+        .cose();
+  }
+
+  Version publish(String component) {
+    Version version = Version.parse("1.%s.0".formatted(published.size()));
+    Digest root = Digest.of((component + version).getBytes(StandardCharsets.UTF_8));
+    published.addFirst(
+        new Releases.Release(
+            new ComponentId(component), version, root, root, lastIndex() + 1, false, false));
+    return version;
+  }
+
+  @Override
+  public Optional<Releases.Release> newest(ComponentId component, VersionRange range) {
+    return published.stream()
+        .filter(each -> each.component().equals(component) && range.contains(each.version()))
+        .findFirst();
+  }
+
+  @Override
+  public Optional<Releases.Release> exactly(ComponentId component, Version version) {
+    return published.stream()
+        .filter(each -> each.component().equals(component) && version.equals(each.version()))
+        .findFirst();
+  }
+
+  @Override
+  public long lastIndex() {
+    return published.size();
+  }
+
+  @Override
+  public long logIndex() {
+    return lastIndex();
+  }
+
+  @Override
+  public Optional<FleetView.ReleaseFacts> resolve(ComponentId component, VersionRange range) {
+    return newest(component, range)
+        .map(
+            found ->
+                new FleetView.ReleaseFacts(component, found.version(), found.root(), BYTES, BYTES));
+  }
+
+  @Override
+  public Optional<String> whyNone(ComponentId component, VersionRange range) {
+    return Optional.empty();
+  }
+
+  @Override
+  public FleetView.ReleaseFacts takenOn(
+      NodeId node, FleetView.ReleaseFacts newest, VersionRange range) {
+    return newest;
+  }
+
+  @Override
+  public FleetView.Besides besides(NodeId node, FleetView.ReleaseFacts release) {
+    return release.component().value().equals("app")
+        ? new FleetView.Besides.Found(
+            resolve(new ComponentId("lib"), VersionRange.ANY).stream().toList())
+        : FleetView.Besides.NOTHING;
+  }
+}

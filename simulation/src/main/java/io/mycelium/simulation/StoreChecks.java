@@ -1,0 +1,90 @@
+package io.mycelium.simulation;
+
+import io.mycelium.testbed.LoggedEvent;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The invariants of the entities that only store: each write that was acknowledged is in the log at
+ * the place that the client was told, and none is applied twice.
+ */
+final class StoreChecks {
+  private final World world;
+
+  /** The place of each write in its entity: a version, an index or a sequence number. */
+  private final Map<Write, Long> places = new HashMap<>();
+
+  private final Map<String, Map<String, String>> contents = new TreeMap<>();
+
+  private record Write(String type, String name) {}
+
+  StoreChecks(World world) {
+    this.world = world;
+  }
+
+  /** Bytes in the form that a logged event gives them. */
+  static String text(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** The keys, valid tokens or statements of an entity, as its events give them. */
+  Map<String, String> contents(String entity) {
+    return Map.copyOf(contents.getOrDefault(entity, Map.of()));
+  }
+
+  void stored(LoggedEvent event) {
+    String hash = event.text("sha256");
+    switch (event.type()) {
+      case "key-value.put" -> {
+        once(event, event.text("value"), event.number("version"));
+        once(event, event.text("key") + " " + event.number("version"), 0);
+        of(event).put(event.text("key"), event.text("value"));
+      }
+      case "token.created" -> {
+        once(event, hash, 0);
+        require(!places.containsKey(new Write("token.revoked", hash)), hash + " is valid again");
+        of(event).put(hash, event.text("name"));
+      }
+      case "token.revoked" -> {
+        once(event, hash, 0);
+        of(event).remove(hash);
+      }
+      case "release-log.appended" -> {
+        once(event, event.text("statement"), event.number());
+        of(event).put(event.text("index"), event.text("statement"));
+      }
+      case "release.evidence-seen" -> once(event, event.text("signed"), 0);
+      case "release.rollout-started" -> places.put(new Write(event.type(), event.text("to")), 0L);
+      case "job.item-page" -> once(event, event.entity(), 0);
+      // An append has no id, so a repeated one is another event.
+      case "component-audit.recorded" ->
+          places.put(new Write(event.type(), event.text("type") + " " + event.number()), 0L);
+      default -> {}
+    }
+  }
+
+  /** A client was told that the write is stored at this place; 0 for one without a place. */
+  void acknowledged(String type, String name, long place) {
+    require(
+        places.getOrDefault(new Write(type, name), -1L) == place,
+        "%s of %.40s is acknowledged, but not in the log".formatted(type, name));
+  }
+
+  private void once(LoggedEvent event, String name, long place) {
+    require(
+        places.putIfAbsent(new Write(event.type(), name), place) == null,
+        "%s of %.40s is stored twice".formatted(event.type(), name));
+  }
+
+  private Map<String, String> of(LoggedEvent event) {
+    return contents.computeIfAbsent(event.entity(), _ -> new HashMap<>());
+  }
+
+  private void require(boolean holds, String detail) {
+    if (!holds) {
+      world.safety.broken(new Violation("STORED_ONCE", detail));
+    }
+  }
+}

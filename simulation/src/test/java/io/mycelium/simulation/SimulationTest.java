@@ -1,0 +1,136 @@
+package io.mycelium.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Fixed seeds, and the scenarios of the bugs that were mended. */
+@Tag("slow")
+final class SimulationTest {
+  private static final int SEEDS = 120;
+
+  static List<Path> scenarios() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("src/test/resources/scenarios"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("scenarios")
+  void scenario_ofAMendedBug_breaksNoInvariant(Path file) throws IOException {
+    Simulation.Result result = Simulation.run(Scenario.parse(Files.readString(file)));
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.faults()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"full-disk", "busy-node"})
+  void job_withAWorkerWithoutRoom_movesItsItemsAndEndsWell(String fault) {
+    Simulation.Result result =
+        Simulation.run(
+            Scenario.parse(
+                """
+                seed 1 nodes 1 workers 2
+                at 20000 %1$s n1 for 120000 x1
+                at 20000 %1$s n2 for 120000 x1
+                at 20001 job tool for 1000 x8
+                """
+                    .formatted(fault)));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.faults()).isNotEmpty();
+    assertThat(result.story().lines())
+        .noneMatch(line -> line.contains("task.failed"))
+        .anyMatch(line -> line.matches(".*attempt [2-9] of job.* runs on n3"));
+  }
+
+  /** Each once left a bundle on a disk. They are too long to keep as scenarios. */
+  @ParameterizedTest
+  @ValueSource(longs = {2650, 2727})
+  void seed_ofAMendedBug_breaksNoInvariant(long seed) {
+    assertThat(Simulation.run(Scenario.of(seed)).violation()).isEmpty();
+  }
+
+  @Test
+  void fixedSeeds_withEveryKindOfFault_breakNoInvariant() {
+    // Only workers have links.
+    Set<Action> injected = EnumSet.of(Action.DROP_LINKS);
+    Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4, false);
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      Simulation.Result result = runs.next();
+      assertThat(result.violation()).as("./mycelium simulate --seed %d", seed).isEmpty();
+      injected.addAll(result.faults().keySet());
+    }
+    assertThat(injected)
+        .containsExactlyElementsOf(Stream.of(Action.values()).filter(Action::isFault).toList());
+  }
+
+  @Test
+  void fixedSeeds_withWorkers_breakNoInvariant() {
+    Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4, true);
+    List<String> story = new ArrayList<>();
+    for (int seed = 1; seed <= SEEDS / 4; seed++) {
+      Simulation.Result result = runs.next();
+      assertThat(result.violation()).as("./mycelium simulate --workers --seed %d", seed).isEmpty();
+      if (result.scenario().nodes() == 3) {
+        result.story().lines().forEach(story::add);
+      }
+    }
+    assertThat(story)
+        .anyMatch(line -> line.endsWith("runs on n5"))
+        .anyMatch(line -> line.endsWith("the link of n5 is dropped"))
+        .anyMatch(line -> line.endsWith("n5 halts at the end of its lease"));
+  }
+
+  @Test
+  void seeds_inAnotherJvm_replayExactly(@TempDir Path empty) throws Exception {
+    String output = String.join("\n", ChildSimulation.run(empty, "--seed=1", "--minutes=0.15"));
+    Matcher summary = Pattern.compile("seeds 1 to (\\d+): .*(fingerprint \\w+)").matcher(output);
+    assertThat(summary.find()).as(output).isTrue();
+
+    Totals here = new Totals(1);
+    while (here.nextSeed() <= Long.parseLong(summary.group(1))) {
+      here.add(Simulation.run(Scenario.of(here.nextSeed())));
+    }
+    assertThat(here.toString()).endsWith(summary.group(2));
+  }
+
+  @Test
+  void plantedBug_isFoundAndShrunkToAScenarioThatReplays(@TempDir Path classes) throws Exception {
+    PlantedBug.SKIPPED_RELEASE.compile(Path.of(".."), classes);
+    List<String> output = ChildSimulation.run(classes, "--seed=1");
+    assertThat(output.getFirst()).startsWith("seed 1 breaks FLAWLESS");
+    assertThat(output).anyMatch(line -> line.contains("component.lease-granted"));
+
+    String printed =
+        output.stream().dropWhile(line -> !line.startsWith("#")).collect(Collectors.joining("\n"));
+    assertThat(Scenario.parse(printed).steps()).isEmpty();
+    Path file = Files.writeString(classes.resolve("scenario.txt"), printed);
+    assertThat(ChildSimulation.run(classes, "--replay=" + file))
+        .isEqualTo(output.subList(2, output.size()));
+  }
+
+  @Test
+  void plantedBugs_stillFitTheSources(@TempDir Path classes) throws IOException {
+    for (PlantedBug bug : PlantedBug.values()) {
+      bug.compile(Path.of(".."), classes);
+    }
+  }
+}
