@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.benchmarks.cli.BenchCommands;
 import io.mycelium.cli.RootCommand;
+import io.mycelium.simulation.SimulationCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ final class ReleasedBenchTest {
   void benches_ofARelease_stillExist(Path list) throws IOException {
     CommandLine program = RootCommand.commandLine();
     new BenchCommands().commands(RootCommand::commandLine).forEach(program::addSubcommand);
+    new SimulationCommands().commands(RootCommand::commandLine).forEach(program::addSubcommand);
 
     assertThat(Files.readAllLines(list))
         .isNotEmpty()

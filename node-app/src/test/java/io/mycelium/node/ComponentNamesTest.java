@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A component extends the product through its manifest, so the core does not name it. */
 final class ComponentNamesTest {
   private static final Set<String> OUTSIDE_THE_CORE =
-      Set.of("benchmarks", "components", "multi-jvm-tests");
+      Set.of("benchmarks", "components", "multi-jvm-tests", "simulation");
   private static final Pattern COMMENT = Pattern.compile("\\s*(/?\\*|//).*");
 
   /** The ends of the paths that may name one; the ADR on extensions has the reasons. */

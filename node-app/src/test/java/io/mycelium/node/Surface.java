@@ -86,7 +86,7 @@ final class Surface {
     Files.write(out, answers);
   }
 
-  /** These are in the module {@code benchmarks}. */
+  /** These are in the modules {@code benchmarks} and {@code simulation}. */
   private static boolean isBench(String command) {
     return command.startsWith("bench") || command.startsWith("simulate");
   }

@@ -132,7 +132,8 @@ class TidyTest {
         .filter(
             file ->
                 file.toString().contains("/src/main/")
-                    && !file.startsWith(ROOT.resolve("benchmarks")))
+                    && !file.startsWith(ROOT.resolve("benchmarks"))
+                    && !file.startsWith(ROOT.resolve("simulation")))
         .filter(file -> lines(file).anyMatch(pattern.asPredicate()))
         .map(file -> ROOT.relativize(file).toString())
         .toList();

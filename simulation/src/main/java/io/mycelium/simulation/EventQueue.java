@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What will happen, in order; what happens at the same time happens in the order it was added. */
+/** Events in virtual time. Those of the same time happen in the order in which they were added. */
 public final class EventQueue {
   private long[] times = new long[1_024];
   private long[] orders = new long[1_024];
@@ -21,7 +21,7 @@ public final class EventQueue {
     return now;
   }
 
-  /** How many events there were. */
+  /** The number of events that were added. */
   public long count() {
     return added;
   }

@@ -52,7 +52,7 @@ enum PlantedBug {
     Path checkout = Path.of(System.getenv().getOrDefault("MYCELIUM_HOME", "."));
     int found = 0;
     for (PlantedBug bug : values()) {
-      Path classes = Files.createDirectories(checkout.resolve("benchmarks/target/planted/" + bug));
+      Path classes = Files.createDirectories(checkout.resolve("simulation/target/planted/" + bug));
       bug.compile(checkout, classes);
       List<String> output =
           ChildSimulation.run(classes, "--no-shrink", "--seed=" + seed, "--minutes=" + minutes);

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
     name = "simulate",
     description = "Runs the control plane under random faults in virtual time.",
     mixinStandardHelpOptions = true)
-public final class SimulateCommand implements Callable<Integer> {
+final class SimulateCommand implements Callable<Integer> {
   private static final long MAX_SEED = 999_999_999_999_999L;
   private static final int MAX_MINUTES = 10_080;
   private static final int RUNS_AT_ONCE = 4;

@@ -6,18 +6,16 @@ import io.mycelium.benchmarks.RestateCommand;
 import io.mycelium.benchmarks.swarm.BenchPeerCommand;
 import io.mycelium.benchmarks.swarm.SwarmBench;
 import io.mycelium.cli.CommandProvider;
-import io.mycelium.simulation.SimulateCommand;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** Adds {@code bench} and {@code simulate}, and the hidden commands of their child processes. */
+/** Adds {@code bench} and the hidden commands of its child processes. */
 public final class BenchCommands implements CommandProvider {
   @Override
   public List<CommandLine> commands(Supplier<CommandLine> program) {
     return List.of(
         BenchCommand.commandLine(program).addSubcommand(new SwarmBench()),
-        new CommandLine(new SimulateCommand()),
         new CommandLine(new BenchNodeCommand()),
         new CommandLine(new BenchPeerCommand()),
         new CommandLine(new RestateCommand()));
