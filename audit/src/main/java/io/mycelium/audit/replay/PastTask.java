@@ -7,12 +7,13 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.audit.views.TaskLine;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
-import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,37 +21,24 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects, during the replay of a task, what its state does not keep. */
+/** A task in a replay: its summary, and the provenance that only the audit shows. */
 final class PastTask implements Consumer<History.Recorded<TaskEvent, TaskState>> {
-  private String node = "";
-  private String lostBecause = "";
-  private String principal = "";
-  private Instant submitted = Instant.EPOCH;
-  private Instant ended = Instant.EPOCH;
+  private TaskEvent.@Nullable Submitted submitted;
+  private @Nullable TaskLine line;
   private @Nullable Lease ran;
-  private byte @Nullable [] encryption;
 
   @Override
   public void accept(History.Recorded<TaskEvent, TaskState> recorded) {
-    switch (recorded.event()) {
-      case TaskEvent.Submitted event -> {
-        submitted = recorded.time();
-        principal = event.cause().principal();
-        encryption = event.encryption();
-      }
-      case TaskEvent.Placed placed -> at(placed.node().value(), "");
-      case TaskEvent.Running running -> ran = running.leases().getFirst();
-      case TaskEvent.AttemptLost lost -> at("", lost.reason());
-      case TaskEvent.AttemptFailed failed -> at("", failed.reason());
-      case TaskEvent.Retried _ -> at("", "");
-      case TaskEvent.Outcome _ -> ended = recorded.time();
-      default -> {}
+    long timeMs = recorded.envelope().time().wallMs();
+    if (recorded.event() instanceof TaskEvent.Submitted event) {
+      submitted = event;
+      line = TaskLine.of(event, recorded.index(), timeMs);
+    } else if (line != null) {
+      line = line.after(recorded.event(), timeMs);
     }
-  }
-
-  private void at(String placedOn, String reason) {
-    node = placedOn;
-    lostBecause = reason;
+    if (recorded.event() instanceof TaskEvent.Running running) {
+      ran = running.leases().getFirst();
+    }
   }
 
   /** The task with the version and the signers of the last attempt that ran. */
@@ -58,13 +46,12 @@ final class PastTask implements Consumer<History.Recorded<TaskEvent, TaskState>>
       TaskState.Known state,
       Supplier<ReleaseLog> releases,
       Function<TaskId, Optional<byte[]>> keys) {
-    byte[] header = encryption;
+    TaskEvent.Submitted first = Objects.requireNonNull(submitted);
+    byte[] header = first.encryption();
     Resource task =
         RecordedViews.task(
             state,
-            node,
-            lostBecause,
-            submitted,
+            Objects.requireNonNull(line),
             stored ->
                 header == null
                     ? stored
@@ -82,12 +69,7 @@ final class PastTask implements Consumer<History.Recorded<TaskEvent, TaskState>>
                 .map(KeyId::hex)
                 .distinct()
                 .collect(Collectors.joining(", "));
-    return task.with(
-            new TaskStatusFacts.Listed(
-                state.order().body().work().operation(),
-                state instanceof TaskState.Ended ? ended : null))
-        .with(
-            new TaskStatusFacts.Provenance(
-                lease == null ? null : lease.version().toString(), signers, principal));
+    String version = lease == null ? null : lease.version().toString();
+    return task.with(new TaskStatusFacts.Provenance(version, signers, first.cause().principal()));
   }
 }

@@ -7,6 +7,7 @@ import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.audit.saved.Fold;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.audit.views.RecordedViews;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * The state of a replay at an index, as far as it grows with the number of tasks: the list of
  * tasks, and each instance with the events that explain it. Not thread-safe.
  */
-final class ReplayPoint {
+final class ReplayPoint implements Fold {
   private static final EventCodec<ComponentState> STATES = EventCodec.of(ComponentState.class);
 
   private final TaskWindow tasks = new TaskWindow();
@@ -31,7 +32,8 @@ final class ReplayPoint {
   record Instance(Envelope last, ComponentState state, InstanceTrail trail) {}
 
   /** Folds the next row of the feed, and checks the chain of an instance. */
-  void add(StoredRow row) {
+  @Override
+  public void add(StoredRow row) {
     index = row.ordering();
     boolean ofTask = row.persistenceId().startsWith(Kind.TASK.prefix());
     if (ofTask || row.persistenceId().startsWith(Kind.INSTANCE.prefix())) {
@@ -82,7 +84,8 @@ final class ReplayPoint {
     return Optional.ofNullable(instances.get(persistenceId));
   }
 
-  void write(SavedOutput out) {
+  @Override
+  public void write(SavedOutput out) {
     tasks.write(out.number(index).number(latestMs));
     out.each(
         instances.values(),

@@ -3,8 +3,8 @@ package io.mycelium.audit.replay;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.SavedView;
 import io.mycelium.audit.saved.Thinning;
+import io.mycelium.audit.saved.ViewReader;
 import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +26,6 @@ public final class ReplayPoints implements SavedView {
   static final int MAX_POINTS = 24;
 
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
-  private static final int PAGE = 250;
 
   private final Path folder;
   private final JournalReader journal;
@@ -83,22 +82,20 @@ public final class ReplayPoints implements SavedView {
   @Override
   public void save() {
     names().stream().map(this::file).filter(file -> file.index() == 0).forEach(SavedFile::delete);
-    Optional<SavedFile.Saved<ReplayPoint>> saved = saved(_ -> true);
-    ReplayPoint point = saved.map(SavedFile.Saved::content).orElseGet(ReplayPoint::new);
-    SavedFile.Position position =
-        saved.map(SavedFile.Saved::position).orElseGet(file(Name.of(point))::start);
-    List<StoredRow> page;
-    do {
-      page = journal.eventsAfter(point.index(), PAGE);
-      for (StoredRow row : page) {
-        point.add(row);
-        if (point.index() - position.index() >= spacing) {
-          position = position.after(row);
-          file(Name.of(point)).write(position, point::write);
-          thinOut();
-        }
-      }
-    } while (page.size() == PAGE);
+    ViewReader<ReplayPoint> reader =
+        new ViewReader<>(journal, saved(_ -> true).orElseGet(this::start));
+    reader.readToEnd(
+        () -> {
+          if (reader.unsavedIndexes() >= spacing) {
+            reader.saveTo(file(Name.of(reader.content())));
+            thinOut();
+          }
+        });
+  }
+
+  private SavedFile.Saved<ReplayPoint> start() {
+    ReplayPoint empty = new ReplayPoint();
+    return new SavedFile.Saved<>(file(Name.of(empty)).start(), empty);
   }
 
   private void thinOut() {

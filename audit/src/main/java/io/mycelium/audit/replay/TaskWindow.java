@@ -1,6 +1,7 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.Openness;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import java.util.LinkedHashSet;
@@ -8,10 +9,11 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 
-/** The tasks that a list of the past shows; those that ended first make room. Not thread-safe. */
+/**
+ * The ids of the tasks that a replay lists. Beyond the limit, it drops the task that ended first.
+ * It decodes no event and keeps no summary, because every saved point has a copy. Not thread-safe.
+ */
 final class TaskWindow {
-  private static final Set<String> ENDS = Set.of("task.succeeded", "task.failed", "task.cancelled");
-
   private final Set<String> listed = new LinkedHashSet<>();
   private final SequencedSet<String> ended = new LinkedHashSet<>();
   private long submitted;
@@ -19,12 +21,11 @@ final class TaskWindow {
   /** Folds the next event of any task. */
   void add(Envelope envelope) {
     String id = envelope.persistenceId().substring(History.Kind.TASK.prefix().length());
-    if (envelope.sequenceNr() == 1) {
-      submitted++;
-      listed.add(id);
-    } else if (ENDS.contains(envelope.payload().type())) {
+    Openness openness = History.Kind.TASK.events().openness(envelope.payload());
+    submitted += envelope.sequenceNr() == 1 ? 1 : 0;
+    if (openness == Openness.CLOSED) {
       ended.add(id);
-    } else if (envelope.payload().type().equals("task.retried")) {
+    } else if (openness == Openness.OPENED) {
       ended.remove(id);
       listed.add(id);
     }

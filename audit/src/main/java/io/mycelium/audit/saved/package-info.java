@@ -6,6 +6,10 @@
  * basis. A file that is missing, damaged, of another log or of another basis is not used, and the
  * view is folded from the log again. {@link io.mycelium.audit.saved.ViewSaver} keeps the files
  * current.
+ *
+ * <p>The content of each view is a {@link io.mycelium.audit.saved.Fold}, and only {@link
+ * io.mycelium.audit.saved.ViewReader} reads the feed for it. Each view has its own position,
+ * because it is loaded only while it is asked or saved.
  */
 @NullMarked
 package io.mycelium.audit.saved;

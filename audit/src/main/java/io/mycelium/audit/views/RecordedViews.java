@@ -7,11 +7,13 @@ import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -83,16 +85,20 @@ public final class RecordedViews {
         .with(state, "", null);
   }
 
-  /** The same with its component and the time of its submission, after {@code decrypt}. */
+  /** The same with the facts of its summary, after {@code decrypt}. */
   public static Resource task(
-      TaskState.Known state,
-      String node,
-      String lostBecause,
-      Instant submitted,
-      UnaryOperator<TaskReply.Description> decrypt) {
-    String component = state.order().body().loads().getFirst().component().value();
+      TaskState.Known state, TaskLine line, UnaryOperator<TaskReply.Description> decrypt) {
+    // Only the state keeps the encrypted message of a failure.
+    TaskEvent.AttemptFailed failure = state.order().failure();
+    String lostBecause =
+        failure != null && failure.attempt() == state.attempt() ? failure.reason() : line.reason();
+    TaskLine.Submission submission = line.submission();
+    Instant ended = line.hasEnded() ? Instant.ofEpochMilli(line.changedMs()) : null;
     return TaskView.submitted(
-        TaskView.of(decrypt.apply(described(state, lostBecause)), node), component, submitted);
+            TaskView.of(decrypt.apply(described(state, lostBecause)), line.node()),
+            submission.components().getFirst(),
+            Instant.ofEpochMilli(submission.timeMs()))
+        .with(new TaskStatusFacts.Listed(submission.operation(), ended));
   }
 
   /** The releases of a log; {@code times} says when each statement was appended. */

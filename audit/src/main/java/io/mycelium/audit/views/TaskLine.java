@@ -1,26 +1,37 @@
 package io.mycelium.audit.views;
 
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a list shows of a task, folded from its events.
+ * The summary of a task, folded from its events. The list, the time slider and the audit share it.
  *
  * @param node the node of its current or final attempt; empty while it waits for one
  * @param changedMs the time of its last change of state
  */
 public record TaskLine(
     Submission submission, String state, long attempt, String node, String reason, long changedMs) {
+  /** The start of the persistence id of every task. */
+  public static final String ID_PREFIX = TaskActor.KEY.name() + "|";
+
+  private static final int PAGE = 500;
+
   /** The states that are not left without a retry. */
   static final Set<String> FINAL = Set.of("succeeded", "failed", "cancelled");
 
   /**
-   * What never changes.
+   * The facts that no later event changes.
    *
    * @param index the index of the submission in the feed
    */
@@ -68,6 +79,37 @@ public record TaskLine(
   public void write(SavedOutput out) {
     out.sharedText(state).number(attempt).sharedText(node).sharedText(reason);
     out.number(changedMs - submission.timeMs());
+  }
+
+  /** Replays a task from its own events, up to and including the sequence number {@code upTo}. */
+  public static Optional<TaskLine> replay(JournalReader journal, String task, long upTo) {
+    Optional<TaskLine> line = Optional.empty();
+    long from = 1;
+    List<StoredRow> rows;
+    do {
+      rows = journal.events(ID_PREFIX + task, from, upTo, PAGE);
+      for (StoredRow row : rows) {
+        line = next(line.orElse(null), row.ordering(), row.envelope());
+        from = row.sequenceNr() + 1;
+      }
+    } while (rows.size() == PAGE);
+    return line;
+  }
+
+  /** The task of a row as it was before that row, for a view that has dropped the task. */
+  public static Optional<TaskLine> before(JournalReader journal, StoredRow row) {
+    return row.sequenceNr() == 1
+        ? Optional.empty()
+        : replay(journal, row.persistenceId().substring(ID_PREFIX.length()), row.sequenceNr() - 1);
+  }
+
+  /** A task after the event with this index in the feed; empty without its submission. */
+  public static Optional<TaskLine> next(@Nullable TaskLine before, long index, Envelope envelope) {
+    TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
+    long timeMs = envelope.time().wallMs();
+    return event instanceof TaskEvent.Submitted submitted
+        ? Optional.of(of(submitted, index, timeMs))
+        : Optional.ofNullable(before).map(line -> line.after(event, timeMs));
   }
 
   public static TaskLine of(TaskEvent.Submitted event, long index, long timeMs) {

@@ -10,7 +10,7 @@ import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
-import io.mycelium.node.api.actors.LoggedAttempts.Attempt;
+import io.mycelium.node.api.actors.TaskAttempts.Attempt;
 import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
 import io.mycelium.node.log.LogSources;
@@ -79,7 +79,7 @@ final class AttemptLogPages {
                     line.notice() ? LogLineFacts.MISSING : null)));
       }
       return new FeedPage(
-          items, index(number, page.next()), !attempt.isRunning() && !page.more(), page.more());
+          items, index(number, page.next()), !attempt.isOpen() && !page.more(), page.more());
     }
     long next = index(number, filter.after());
     boolean isRemoved =
@@ -105,7 +105,7 @@ final class AttemptLogPages {
                   null,
                   isSilent ? LogLineFacts.UNREACHABLE : LogLineFacts.MISSING)));
     }
-    return new FeedPage(items, next, !attempt.isRunning());
+    return new FeedPage(items, next, !attempt.isOpen());
   }
 
   /** A node that the fleet no longer names will never answer, so a search is whole without it. */

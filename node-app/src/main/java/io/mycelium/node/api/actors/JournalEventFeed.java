@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.EventView;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.EventQuery;
 import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.ListPage;
@@ -12,16 +13,14 @@ import io.mycelium.persistence.FeedScan;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * What happened, from the journal, and what tasks have logged, from their logs. Other nodes write
- * to the journal too, so whoever waits for news looks again and again.
+ * The events of the journal and the logs of tasks. A reader that waits polls, because no store
+ * announces the writes of other nodes.
  */
 final class JournalEventFeed implements EventFeed {
-  private static final long LOOK_AGAIN_MS = 150;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
 
   private final JournalReader journal;
   private final TaskLogs logs;
@@ -45,7 +44,7 @@ final class JournalEventFeed implements EventFeed {
       if (!scan.rows().isEmpty() || nanos.getAsLong() - end >= 0) {
         return new FeedPage(scan.rows().stream().map(EventView::of).toList(), position, false);
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MS));
+      Deadline.pauseUnlessInterrupted(POLL_INTERVAL);
     }
   }
 
@@ -58,7 +57,7 @@ final class JournalEventFeed implements EventFeed {
           || nanos.getAsLong() - end >= 0) {
         return page;
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MS));
+      Deadline.pauseUnlessInterrupted(POLL_INTERVAL);
     }
   }
 

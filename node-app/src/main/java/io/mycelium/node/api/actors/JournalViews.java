@@ -1,7 +1,6 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Resource;
@@ -27,12 +26,7 @@ public record JournalViews(
 
   @Override
   public List<Resource> attempts(TaskId task) {
-    return EntityClient.reading(
-        () -> {
-          AttemptList attempts = new AttemptList();
-          journal.forEach(TaskActor.KEY.name() + "|" + task.value(), 1, attempts);
-          return attempts.shown();
-        });
+    return TaskAttempts.read(journal, task).shown();
   }
 
   @Override

@@ -1,10 +1,15 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.audit.saved.Fold;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.machine.settings.ViewSettings;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The listed tasks, by id and in the order of their submission. Not thread-safe. */
-final class TaskIndex {
+final class TaskIndex implements Fold {
   /** A list without pages leaves out the oldest finished tasks beyond this size. */
   static final int MAX_UNPAGED = 10_000;
 
@@ -28,6 +33,9 @@ final class TaskIndex {
   private static final List<String> STATES =
       List.of("submitted", "placed", "running", "cancelling", "succeeded", "failed", "cancelled");
 
+  private final JournalReader journal;
+  private final ViewSettings settings;
+  private final InstantSource clock;
   private final Map<String, TaskLine> byId = new HashMap<>();
   private final NavigableMap<Long, TaskLine> byIndex = new TreeMap<>();
   private final NavigableSet<TaskLine> finished =
@@ -39,7 +47,26 @@ final class TaskIndex {
   /** Some tasks, and the cursor of the following page or empty text. */
   record Page(List<TaskLine> lines, String next) {}
 
-  Optional<TaskLine> find(String task) {
+  TaskIndex(JournalReader journal, ViewSettings settings, InstantSource clock) {
+    this.journal = journal;
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  @Override
+  public String idPrefix() {
+    return TaskLine.ID_PREFIX;
+  }
+
+  @Override
+  public void add(StoredRow row) {
+    String task = row.persistenceId().substring(TaskLine.ID_PREFIX.length());
+    // A task that has left the list comes back when it is retried.
+    TaskLine before = find(task).or(() -> TaskLine.before(journal, row)).orElse(null);
+    TaskLine.next(before, row.ordering(), row.envelope()).ifPresent(this::put);
+  }
+
+  private Optional<TaskLine> find(String task) {
     return Optional.ofNullable(byId.get(task));
   }
 
@@ -58,9 +85,12 @@ final class TaskIndex {
   }
 
   /** Drops the tasks that finished first, down to the limits, and those that ended too early. */
-  void trim(int maxFinished, long endedSinceMs) {
+  @Override
+  public void trim() {
+    long endedSinceMs =
+        settings.keepFinished().isZero() ? 0 : clock.millis() - settings.keepFinished().toMillis();
     while (!finished.isEmpty()
-        && (finished.size() > maxFinished
+        && (finished.size() > settings.maxFinished()
             || reasonChars > MAX_REASON_CHARS
             || finished.first().changedMs() < endedSinceMs)) {
       remove(finished.first());
@@ -149,7 +179,8 @@ final class TaskIndex {
     return kept;
   }
 
-  void write(SavedOutput out) {
+  @Override
+  public void write(SavedOutput out) {
     out.each(
         all(),
         line -> {
@@ -158,9 +189,9 @@ final class TaskIndex {
         });
   }
 
-  static TaskIndex read(SavedInput in) {
-    TaskIndex index = new TaskIndex();
-    in.each(() -> index.put(TaskLine.read(in, TaskLine.Submission.read(in))));
-    return index;
+  /** Fills this empty index with the lines that {@link #write} wrote, and returns it. */
+  TaskIndex read(SavedInput in) {
+    in.each(() -> put(TaskLine.read(in, TaskLine.Submission.read(in))));
+    return this;
   }
 }

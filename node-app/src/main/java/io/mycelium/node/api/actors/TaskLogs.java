@@ -12,14 +12,13 @@ import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.node.api.actors.LoggedAttempts.Attempt;
+import io.mycelium.node.api.actors.TaskAttempts.Attempt;
 import io.mycelium.node.log.LogReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +47,12 @@ final class TaskLogs {
    */
   Optional<FeedPage> page(TaskId id, LogQuery query, boolean following) {
     // The events are read first: the log of an attempt that has ended by them is complete.
-    LoggedAttempts task = attempts(id);
+    TaskAttempts task = attempts(id);
     if (!task.isKnown()) {
       return Optional.empty();
     }
     long wanted = query.attempt();
-    if (wanted > Math.max(1, task.latest()) && !task.ran().containsKey(wanted)) {
+    if (wanted > Math.max(1, task.latest()) && !task.hasRun(wanted)) {
       throw new ApiException(
           ApiError.NOT_FOUND,
           "task %s has no attempt %d; its latest is %d".formatted(id, wanted, task.latest()));
@@ -64,14 +63,13 @@ final class TaskLogs {
             : query.after() > 0 || following
                 ? AttemptLogPages.attemptOf(query.after())
                 : task.lastRun();
-    SortedMap<Long, Attempt> selected =
-        task.ran().subMap(first, wanted > 0 ? wanted + 1 : task.limitOfRuns());
+    List<Attempt> selected = task.ran(first, wanted > 0 ? wanted + 1 : task.limitOfRuns());
     if (selected.isEmpty()) {
       return Optional.of(
           new FeedPage(
               List.of(), query.after(), task.hasEnded() || (wanted > 0 && wanted < task.latest())));
     }
-    Attempt attempt = selected.firstEntry().getValue();
+    Attempt attempt = selected.getFirst();
     Long tail = query.tail();
     FeedPage page =
         pages()
@@ -127,8 +125,7 @@ final class TaskLogs {
       TaskId id = new TaskId(task.task());
       long index = task.submission().index();
       long after = index == firstTask ? Long.parseLong(cursor.group(2)) : 0;
-      for (Attempt attempt :
-          attempts(id).ran().tailMap(AttemptLogPages.attemptOf(after)).values()) {
+      for (Attempt attempt : attempts(id).ran(AttemptLogPages.attemptOf(after), Long.MAX_VALUE)) {
         FeedPage page =
             pages.read(
                 id,
@@ -164,22 +161,13 @@ final class TaskLogs {
     return asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new);
   }
 
-  private LoggedAttempts attempts(TaskId id) {
-    LoggedAttempts task = fromEvents(id);
+  private TaskAttempts attempts(TaskId id) {
+    TaskAttempts task = TaskAttempts.read(parts.journal(), id);
     if (task.isKnown() || !(describe(id) instanceof TaskReply.Description described)) {
       return task;
     }
     // The task is archived, or was submitted just now.
-    task = fromEvents(id);
-    return task.isKnown() ? task : LoggedAttempts.archived(described.attempt());
-  }
-
-  private LoggedAttempts fromEvents(TaskId id) {
-    return EntityClient.reading(
-        () -> {
-          LoggedAttempts task = new LoggedAttempts();
-          parts.journal().forEach(TaskActor.KEY.name() + "|" + id.value(), 1, task);
-          return task;
-        });
+    task = TaskAttempts.read(parts.journal(), id);
+    return task.isKnown() ? task : TaskAttempts.archived(described.attempt());
   }
 }

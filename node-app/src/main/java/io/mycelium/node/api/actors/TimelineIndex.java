@@ -13,6 +13,7 @@ import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.saved.Fold;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.audit.views.RecordedViews;
@@ -20,6 +21,7 @@ import io.mycelium.audit.views.TaskLine;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ViewsApi.NodeLoss;
 import io.mycelium.fleet.routes.ViewsApi.TimelinePeriod;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -31,9 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Every recent state of the nodes, instances and tasks, by time. When it is full it forgets the
  * oldest states, which moves its horizon. Not thread-safe.
  */
-final class TimelineIndex {
+final class TimelineIndex implements Fold {
   private static final int SEGMENTS = 50;
   private static final int MAX_LOSSES = 100;
   private static final int BUCKETS = 120;
@@ -53,7 +53,7 @@ final class TimelineIndex {
   private static final EventCodec<ComponentState> INSTANCE = EventCodec.of(ComponentState.class);
 
   private final long segmentWeight;
-  private final Function<StoredRow, Optional<TaskLine>> replay;
+  private final JournalReader journal;
   private final Map<String, Track<NodeState>> nodes = new HashMap<>();
   private final Map<String, ComponentState> instanceStates = new HashMap<>();
   private final Map<String, Track<Held>> instances = new HashMap<>();
@@ -74,14 +74,14 @@ final class TimelineIndex {
    * An empty index.
    *
    * @param capacity in units of about 80 bytes, which is one ordinary event
-   * @param replay gives the task of a row as it was before that row
    */
-  TimelineIndex(long capacity, Function<StoredRow, Optional<TaskLine>> replay) {
+  TimelineIndex(long capacity, JournalReader journal) {
     this.segmentWeight = capacity / SEGMENTS;
-    this.replay = replay;
+    this.journal = journal;
   }
 
-  void add(StoredRow row) {
+  @Override
+  public void add(StoredRow row) {
     events++;
     if (!row.isSealed()) {
       return;
@@ -115,11 +115,8 @@ final class TimelineIndex {
   private void addTask(String id, StoredRow row, Envelope envelope) {
     Track<TaskLine> track = tasks.get(id);
     // A task that was dropped comes back when it is retried.
-    TaskLine before =
-        track != null
-            ? track.last()
-            : row.sequenceNr() == 1 ? null : replay.apply(row).orElse(null);
-    TaskLine line = TaskBoard.after(before, row.ordering(), envelope).orElse(null);
+    TaskLine before = track != null ? track.last() : TaskLine.before(journal, row).orElse(null);
+    TaskLine line = TaskLine.next(before, row.ordering(), envelope).orElse(null);
     if (line == null || line.equals(before)) {
       return;
     }
@@ -241,7 +238,8 @@ final class TimelineIndex {
     return track == null ? otherwise : Objects.requireNonNullElse(track.at(timeMs), otherwise);
   }
 
-  void write(SavedOutput out) {
+  @Override
+  public void write(SavedOutput out) {
     out.number(events).number(weight).number(beginsMs).number(horizonMs);
     out.each(segmentEndsMs, out::number);
     out.each(losses, loss -> out.text(loss.node()).number(loss.time().toEpochMilli()));

@@ -115,7 +115,7 @@ final class TaskBoardTest {
 
   @Test
   void page_withoutALimit_keepsItsReleasedSizeAndAllOpenTasks() {
-    TaskIndex index = new TaskIndex();
+    TaskIndex index = new TaskIndex(store.reader(), ALL, InstantSource.system());
     for (int i = 0; i < 10_002; i++) {
       var submission =
           new TaskLine.Submission("t" + i, i, i, "run-component", List.of("red"), "run");
@@ -141,7 +141,7 @@ final class TaskBoardTest {
     assertThat(restarted).hasSize(4).isEqualTo(board(ALL).page(ListQuery.ALL).lines());
 
     // A line that the log does not have shows that the cache was used.
-    TaskIndex cached = new TaskIndex();
+    TaskIndex cached = new TaskIndex(store.reader(), ALL, InstantSource.system());
     cached.put(
         new TaskLine(
             new TaskLine.Submission("x", 1, 1, "k", List.of("red"), "run"),
