@@ -3,6 +3,7 @@ package io.mycelium.cli;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.audit.AuditWitnessCommand;
 import io.mycelium.cli.autostart.AutostartCommand;
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.config.ApplyCommand;
@@ -74,18 +75,14 @@ import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The program, with its verbs and its way to report errors. */
 @Command(
     name = "mycelium",
     description = "Runs your scripts, jobs and services on a fleet of your own machines.",
-    mixinStandardHelpOptions = true,
     versionProvider = RootCommand.Versions.class)
-public final class RootCommand implements Callable<Integer> {
+public final class RootCommand extends BaseCommand implements Callable<Integer> {
   private static final Set<String> HELP = Set.of("-h", "--help");
   private static final Set<String> VERSION = Set.of("-V", "--version");
 
@@ -139,10 +136,6 @@ public final class RootCommand implements Callable<Integer> {
           DoctorCommand.class,
           AutoComplete.GenerateCompletion.class,
           WardenProcessCommand.class);
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   /** The command line with its exit codes and its way to show errors. */
   public static CommandLine commandLine() {
@@ -305,7 +298,7 @@ public final class RootCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new ParameterException(spec.commandLine(), "missing command");
+    throw usage("missing command");
   }
 
   /** The answer to {@code --version}, with the commit that the launcher names. */

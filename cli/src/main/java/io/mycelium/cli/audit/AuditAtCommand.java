@@ -2,9 +2,9 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,24 +13,17 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows the fleet as it was at a time. */
 @Command(
     name = "at",
     description = "Shows nodes, instances, tasks and releases as they were at a time.",
-    mixinStandardHelpOptions = true,
     preprocessor = TimeConverter.Positional.class)
-final class AuditAtCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+final class AuditAtCommand extends OutputCommand implements Callable<Integer> {
 
   @Mixin private final AuditSource source = new AuditSource();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       index = "0",
@@ -81,7 +74,7 @@ final class AuditAtCommand implements Callable<Integer> {
       // A bare list has no place for the mark.
       source.print(output, answer, () -> shown);
     } else {
-      spec.commandLine().getOut().println(shown);
+      print(shown);
       source.printNotes(answer);
     }
     return ExitCodes.DONE;

@@ -1,15 +1,12 @@
 package io.mycelium.cli.audit;
 
+import io.mycelium.cli.base.CommandGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The group of commands that query the event log. */
 @Command(
     name = "audit",
     description = "Answers questions about the past from the event log.",
-    mixinStandardHelpOptions = true,
     subcommands = {
       AuditVerifyCommand.class,
       AuditExportCommand.class,
@@ -21,14 +18,9 @@ import picocli.CommandLine.Spec;
       AuditWhatIfCommand.class,
       AuditExposureCommand.class,
     })
-public final class AuditCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+public final class AuditCommand extends CommandGroup {
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: " + String.join(", ", spec.subcommands().keySet()));
+  public AuditCommand() {
+    super("verify, export, checkpoints, witness, at, diff, why, what-if, exposure");
   }
 }

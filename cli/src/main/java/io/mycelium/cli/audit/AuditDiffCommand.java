@@ -2,9 +2,9 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,12 +16,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "diff",
     description = "Shows which nodes, instances, tasks and releases changed between two times.",
-    mixinStandardHelpOptions = true,
     preprocessor = TimeConverter.Positional.class)
-final class AuditDiffCommand implements Callable<Integer> {
+final class AuditDiffCommand extends OutputCommand implements Callable<Integer> {
 
   @Mixin private final AuditSource source = new AuditSource();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       index = "0",

@@ -1,21 +1,15 @@
 package io.mycelium.cli.audit;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.TimeConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.ExportOrder;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -25,27 +19,17 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Writes the event log of a fleet, running or stopped, to a file. */
 @Command(
     name = "export",
     description =
         "Writes the event log to a file that can be verified and queried without a fleet.",
-    footer = TimeConverter.HELP,
-    mixinStandardHelpOptions = true)
-final class AuditExportCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+    footer = TimeConverter.HELP)
+final class AuditExportCommand extends FleetCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE",
@@ -88,26 +72,20 @@ final class AuditExportCommand implements Callable<Integer> {
       throw new RefusedException(
           "the folder of %s does not exist; create it or choose another".formatted(target));
     }
-    PrintWriter err = spec.commandLine().getErr();
-    long bytes = Ticker.during(status -> write(order, target, status), new ProgressLines(err, ""));
+    long bytes = withProgress("", status -> write(order, target, status));
     Resource written =
         new Resource(
             target.toString(), Map.of("bytes", bytes, "format", order.format().toString()));
-    spec.commandLine()
-        .getOut()
-        .println(
-            output.done(
-                Json.MAPPER.valueToTree(written),
-                "exported the event log to %s, %d KiB"
-                    .formatted(target, Math.ceilDiv(bytes, 1024))));
-    return ExitCodes.DONE;
+    return done(
+        written,
+        "exported the event log to %s, %d KiB".formatted(target, Math.ceilDiv(bytes, 1024)));
   }
 
   private ExportOrder order() {
     try {
       return new ExportOrder(ExportOrder.Format.named(format), from, to, skipArchives);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw new ParameterException(line(), e.getMessage(), e);
     }
   }
 

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.Json;
@@ -25,30 +25,21 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows where libraries were on disk and in memory. */
 @Command(
     name = "exposure",
     description =
-        "Shows on which nodes, for which tasks and for how long a library was on disk and in memory. Exits with 1 if something is undecided.",
-    mixinStandardHelpOptions = true)
-final class AuditExposureCommand implements Callable<Integer> {
+        "Shows on which nodes, for which tasks and for how long a library was on disk and in memory. Exits with 1 if something is undecided.")
+final class AuditExposureCommand extends OutputCommand implements Callable<Integer> {
   /** The package URLs of one request; they are in its URL. */
   private static final int BATCH = 25;
 
   private static final int SHOWN_TASKS = 3;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
   @Mixin private final AuditSource source = new AuditSource();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       arity = "0..*",
@@ -92,7 +83,7 @@ final class AuditExposureCommand implements Callable<Integer> {
       own.advisories().forEach(facts.putArray("advisories")::add);
     }
     source.print(output, answer, () -> text(answer));
-    return isDecided(answer) ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(isDecided(answer));
   }
 
   private static boolean isDecided(JsonNode answer) {
@@ -101,8 +92,7 @@ final class AuditExposureCommand implements Callable<Integer> {
 
   private List<Advisory> advisories() {
     if (typed.isEmpty() && files.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(), "name a library by its package URL, or advisories with --osv FILE");
+      throw usage("name a library by its package URL, or advisories with --osv FILE");
     }
     List<Advisory> all =
         new ArrayList<>(source.checked(() -> typed.stream().map(Advisory::typed).toList()));

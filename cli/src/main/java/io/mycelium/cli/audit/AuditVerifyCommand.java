@@ -3,15 +3,11 @@ package io.mycelium.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.proof.Countersignature;
 import io.mycelium.audit.proof.Verdict;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.fleet.api.Json;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.AuditApi;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -21,25 +17,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Verifies the event log of a fleet, running or stopped, or an export. */
 @Command(
     name = "verify",
     description =
         "Checks the event log or an export against its hash chains and signed checkpoints. Exits"
-            + " with 1 if something was changed.",
-    mixinStandardHelpOptions = true)
-final class AuditVerifyCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+            + " with 1 if something was changed.")
+final class AuditVerifyCommand extends FleetCommand implements Callable<Integer> {
 
   @Parameters(
       arity = "0..1",
@@ -63,12 +50,11 @@ final class AuditVerifyCommand implements Callable<Integer> {
             .valueStream()
             .map(JsonNode::asText)
             .collect(Collectors.joining("\n"));
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(output.done(verdict, summary));
+    done(verdict, summary);
     if (!output.isForPrograms()) {
-      verdict.path("notes").forEach(note -> out.println("note: " + note.asText()));
+      verdict.path("notes").forEach(note -> print("note: " + note.asText()));
     }
-    return verdict.path("intact").asBoolean() ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(verdict.path("intact").asBoolean());
   }
 
   private JsonNode ofFleet() throws IOException {
@@ -81,7 +67,7 @@ final class AuditVerifyCommand implements Callable<Integer> {
             : AuditSource.follow(
                 fleet.client(),
                 AuditApi.VERIFY_LOG.at().query("skip-archives", skipArchives),
-                spec.commandLine().getErr());
+                err());
     if (witnessed.isEmpty() || !verdict.path("intact").asBoolean()) {
       return verdict;
     }
@@ -101,14 +87,13 @@ final class AuditVerifyCommand implements Callable<Integer> {
   }
 
   private JsonNode withProgress(Function<LongConsumer, Verdict> work) {
-    PrintWriter err = spec.commandLine().getErr();
     Verdict verdict =
-        Ticker.during(
+        withProgress(
+            "",
             status -> {
               status.accept("0 events read");
               return work.apply(read -> status.accept(read + " events read"));
-            },
-            new ProgressLines(err, ""));
+            });
     return Json.MAPPER.valueToTree(verdict.facts());
   }
 }

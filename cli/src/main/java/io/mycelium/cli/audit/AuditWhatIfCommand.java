@@ -2,9 +2,9 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,12 +15,10 @@ import picocli.CommandLine.Option;
 /** Replays past use under other limits. */
 @Command(
     name = "what-if",
-    description = "Counts the downloads, evictions and reloads of past use under other limits.",
-    mixinStandardHelpOptions = true)
-final class AuditWhatIfCommand implements Callable<Integer> {
+    description = "Counts the downloads, evictions and reloads of past use under other limits.")
+final class AuditWhatIfCommand extends OutputCommand implements Callable<Integer> {
 
   @Mixin private final AuditSource source = new AuditSource();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Option(
       names = "--retention",

@@ -3,20 +3,16 @@ package io.mycelium.cli.audit;
 import io.mycelium.audit.proof.Checkpoint;
 import io.mycelium.audit.proof.Countersignature;
 import io.mycelium.audit.proof.Verdict;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.keys.PrivateKeys;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -30,27 +26,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Countersigns a checkpoint outside of the fleet. Its last signature is all of its state. */
 @Command(
     name = "witness",
     description =
-        "Countersigns the latest checkpoint of the event log, if that extends the one that this witness signed last. Needs no key of the fleet.",
-    mixinStandardHelpOptions = true)
-public final class AuditWitnessCommand implements Callable<Integer> {
+        "Countersigns the latest checkpoint of the event log, if that extends the one that this witness signed last. Needs no key of the fleet.")
+public final class AuditWitnessCommand extends FleetCommand implements Callable<Integer> {
   private final PrivateKeys keys;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
   @Mixin private final FleetDemand demand = new FleetDemand();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       paramLabel = "FILE",
@@ -82,9 +69,9 @@ public final class AuditWitnessCommand implements Callable<Integer> {
         Files.exists(file) ? List.of(read(file, witness.publicKeys())) : List.of();
     Function<Path, Verdict> verify =
         path ->
-            Ticker.during(
-                status -> demand.verify(path, last, read -> status.accept(read + " events read")),
-                new ProgressLines(spec.commandLine().getErr(), ""));
+            withProgress(
+                "",
+                status -> demand.verify(path, last, read -> status.accept(read + " events read")));
     Verdict verdict =
         export == null ? FleetExports.withDigests(fleet, last, verify) : verify.apply(export);
     if (verdict.fault() != null) {
@@ -101,8 +88,7 @@ public final class AuditWitnessCommand implements Callable<Integer> {
     try {
       DurableFile.replace(file, Countersignature.sign(verdict.trust(), checkpoint, now, witness));
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be written: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("written", file, e);
     }
     String authority = verdict.trust().authorityDigest().hex();
     Map<String, Object> facts =
@@ -115,14 +101,10 @@ public final class AuditWitnessCommand implements Callable<Integer> {
             authority,
             "at",
             now.toString());
-    spec.commandLine()
-        .getOut()
-        .println(
-            output.done(
-                Json.MAPPER.valueToTree(new Resource(witness.id().hex(), facts)),
-                "signed the first %d events of the fleet with the authority %s"
-                    .formatted(checkpoint.size(), authority)));
-    return ExitCodes.DONE;
+    return done(
+        new Resource(witness.id().hex(), facts),
+        "signed the first %d events of the fleet with the authority %s"
+            .formatted(checkpoint.size(), authority));
   }
 
   /** The signature in a witness's file. */
@@ -130,8 +112,7 @@ public final class AuditWitnessCommand implements Callable<Integer> {
     try (InputStream in = Files.newInputStream(file)) {
       return Countersignature.verify(in.readNBytes(Countersignature.MAX_BYTES), witness);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     } catch (VerificationException | CborException e) {
       throw new RefusedException(
           "%s is no file that 'mycelium audit witness' wrote with key %s: %s"

@@ -43,11 +43,12 @@ final class ExportAudit {
     this.file = file;
     this.progress = progress;
     Verdict verdict =
-        Ticker.during(
+        ProgressLines.during(
+            progress,
+            "",
             status ->
                 proof.verify(
-                    file, proof.witnessed(), read -> status.accept(read + " events verified")),
-            new ProgressLines(progress, ""));
+                    file, proof.witnessed(), read -> status.accept(read + " events verified")));
     this.fault = verdict.fault() == null ? null : Verdict.printable(verdict.fault().toString());
     if (fault != null && !unproven) {
       throw new RefusedException(

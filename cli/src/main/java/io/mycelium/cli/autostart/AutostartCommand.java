@@ -2,7 +2,8 @@ package io.mycelium.cli.autostart;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
@@ -22,24 +23,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Has systemd start a fleet directory at boot. */
 @Command(
     name = "autostart",
-    description = "Starts this machine's nodes after each reboot, with systemd.",
-    mixinStandardHelpOptions = true)
-public final class AutostartCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    description = "Starts this machine's nodes after each reboot, with systemd.")
+public final class AutostartCommand extends CommandGroup {
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: enable or disable");
+  public AutostartCommand() {
+    super("enable or disable");
   }
 
   @Command(
@@ -47,18 +40,16 @@ public final class AutostartCommand implements Runnable {
       description =
           "Writes and enables a unit for the directory: as root one of the system, which runs as"
               + " the directory's owner; otherwise one of the user, with lingering. The unit keeps"
-              + " the variables for proxies and for Mycelium in a private file.",
-      mixinStandardHelpOptions = true)
+              + " the variables for proxies and for Mycelium in a private file.")
   int enable(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Option(names = "--print", description = "Prints the unit, and changes nothing.")
           boolean print) {
-    Path data = fleet.data();
+    Path data = verb.fleet.data();
     SystemdUnit unit = unit(data);
     ServiceManager manager = unit.manager();
     if (print) {
-      unit.text().lines().forEach(spec.commandLine().getOut()::println);
+      unit.text().lines().forEach(this::print);
       return ExitCodes.DONE;
     }
     refuseUnitOfSystem(manager, data);
@@ -81,7 +72,7 @@ public final class AutostartCommand implements Runnable {
                 warden.isPresent() ? "stop the fleet with 'mycelium down', then run " : "",
                 manager.systemctl(),
                 SystemdUnit.nameOf(data));
-    report(output, data, "enabled", sentence);
+    report(verb.output, data, "enabled", sentence);
     autostart.linger();
     return ExitCodes.DONE;
   }
@@ -89,10 +80,9 @@ public final class AutostartCommand implements Runnable {
   @Command(
       name = "disable",
       description =
-          "Disables and deletes the directory's unit. Running nodes go on, and lingering stays.",
-      mixinStandardHelpOptions = true)
-  int disable(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    Path data = fleet.data();
+          "Disables and deletes the directory's unit. Running nodes go on, and lingering stays.")
+  int disable(@Mixin FleetCommand verb) {
+    Path data = verb.fleet.data();
     ServiceManager manager = manager();
     boolean found = new Autostart(manager, SystemPrograms::onThisMachine).disable(data);
     refuseUnitOfSystem(manager, data);
@@ -102,7 +92,7 @@ public final class AutostartCommand implements Runnable {
                 .formatted(data)
             : "%s has no unit in %s; a user's own unit is disabled by that user"
                 .formatted(data, manager.folder());
-    report(output, data, "disabled", sentence);
+    report(verb.output, data, "disabled", sentence);
     return ExitCodes.DONE;
   }
 
@@ -110,8 +100,7 @@ public final class AutostartCommand implements Runnable {
     Resource result =
         new Resource(
             data.toString(), Map.of("state", state, "unit", manager().unitOf(data).toString()));
-    spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(result), sentence));
-    spec.commandLine().getOut().flush();
+    print(output.done(Json.MAPPER.valueToTree(result), sentence));
   }
 
   private static ServiceManager manager() {

@@ -2,9 +2,12 @@ package io.mycelium.cli.bundle;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.PublishedPins;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.BundleWriter;
@@ -21,33 +24,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The verbs of bundle files. Nothing of a bundle is shown that its publisher has not signed. */
-@Command(
-    name = "bundle",
-    description = "Creates, signs and verifies bundle files.",
-    mixinStandardHelpOptions = true)
-public final class BundleCommand implements Runnable {
+@Command(name = "bundle", description = "Creates, signs and verifies bundle files.")
+public final class BundleCommand extends CommandGroup {
   private final PrivateKeys keys;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
   public BundleCommand(PrivateKeys keys) {
+    super("create, sign, inspect or verify");
     this.keys = keys;
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: create, sign, inspect or verify");
   }
 
   @Command(
@@ -91,7 +79,7 @@ public final class BundleCommand implements Runnable {
         var _ = prepared.sign(publisher, target);
       } else {
         ConfidentialBundle.sign(prepared, groups, publisher, target)
-            .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
+            .ifPresent(warning -> note("warning: " + warning));
       }
       try (BundleReader bundle = BundleReader.open(target)) {
         VerifiedManifest signed =
@@ -99,8 +87,7 @@ public final class BundleCommand implements Runnable {
         show(target, bundle, signed, new OutputOptions());
       }
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be bundled: %s".formatted(folder, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("bundled", folder, e);
     }
     return ExitCodes.DONE;
   }
@@ -109,60 +96,57 @@ public final class BundleCommand implements Runnable {
       name = "sign",
       description =
           "Verifies a bundle's content and adds a signature, for names that require several"
-              + " publishers.",
-      mixinStandardHelpOptions = true)
+              + " publishers.")
   int sign(
       @Parameters(paramLabel = "FILE") Path file,
       @Option(names = "--key", paramLabel = "KEY", required = true) Path key,
-      @Mixin OutputOptions output) {
+      @Mixin OutputCommand verb) {
     SigningKey publisher = keys.read(key);
     try {
       BundleWriter.sign(file, publisher);
       try (BundleReader bundle = BundleReader.open(file)) {
         show(
-            file, bundle, new SignedBy(key, publisher.publicKeys()).verified(file, bundle), output);
+            file,
+            bundle,
+            new SignedBy(key, publisher.publicKeys()).verified(file, bundle),
+            verb.output);
       }
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be signed: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("signed", file, e);
     }
     return ExitCodes.DONE;
   }
 
   @Command(
       name = "inspect",
-      description = "Shows the manifest of a bundle signed by the given publisher.",
-      mixinStandardHelpOptions = true)
+      description = "Shows the manifest of a bundle signed by the given publisher.")
   int inspect(
       @Parameters(paramLabel = "FILE") Path file,
       @Option(names = "--key", paramLabel = "PUB", required = true) Path key,
-      @Mixin OutputOptions output) {
+      @Mixin OutputCommand verb) {
     SignedBy publisher = SignedBy.read(key);
     try (BundleReader bundle = BundleReader.open(file)) {
-      show(file, bundle, publisher.verified(file, bundle), output);
+      show(file, bundle, publisher.verified(file, bundle), verb.output);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
     return ExitCodes.DONE;
   }
 
   @Command(
       name = "verify",
-      description = "Verifies a bundle's signatures and content against a publisher's key.",
-      mixinStandardHelpOptions = true)
+      description = "Verifies a bundle's signatures and content against a publisher's key.")
   int verify(
       @Parameters(paramLabel = "FILE") Path file,
       @Option(names = "--key", paramLabel = "PUB", required = true) Path key,
-      @Mixin OutputOptions output) {
+      @Mixin OutputCommand verb) {
     SignedBy publisher = SignedBy.read(key);
     try (BundleReader bundle = BundleReader.open(file)) {
       VerifiedManifest manifest = publisher.verified(file, bundle);
       bundle.verifyContent(manifest);
-      show(file, bundle, manifest, output);
+      show(file, bundle, manifest, verb.output);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
     return ExitCodes.DONE;
   }
@@ -178,7 +162,7 @@ public final class BundleCommand implements Runnable {
           "%s names no version, and only 'publish' can choose one: add a line like 'version: 1.0.0'"
               .formatted(ProgramFolder.description(folder)));
     }
-    program.notes().forEach(spec.commandLine().getErr()::println);
+    program.notes().forEach(this::note);
     return program.bundle();
   }
 
@@ -187,7 +171,7 @@ public final class BundleCommand implements Runnable {
     JsonNode shown =
         BundleFacts.of(file, manifest.manifest(), PublishedPins.report(bundle, manifest));
     BundleAttestations.show((ObjectNode) shown.path("facts"), bundle, manifest);
-    spec.commandLine().getOut().println(output.one(shown));
+    print(output.one(shown));
   }
 
   /** Reads a retention as authors write it. */

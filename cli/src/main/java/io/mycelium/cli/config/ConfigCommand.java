@@ -1,10 +1,10 @@
 package io.mycelium.cli.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -15,38 +15,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Changes and shows the live settings. */
 @Command(
     name = "config",
-    description = "Changes settings of nodes and components without a restart.",
-    mixinStandardHelpOptions = true)
-public final class ConfigCommand implements Runnable {
+    description = "Changes settings of nodes and components without a restart.")
+public final class ConfigCommand extends CommandGroup {
   private static final String KEY = "A key of nodes such as instance.idle-grace, or COMPONENT:KEY.";
   private static final String PREFIX = "Only the keys that begin like this.";
   private static final String ON = "all (default), zone=ZONE or node=NODE; the narrowest wins.";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: set, unset, get or history");
+  public ConfigCommand() {
+    super("set, unset, get or history");
   }
 
-  @Command(
-      name = "set",
-      description = "Sets a value. A machine's own mycelium.conf still wins.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "set", description = "Sets a value. A machine's own mycelium.conf still wins.")
   int set(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(index = "0", paramLabel = "KEY", description = KEY) String key,
       @Parameters(
               index = "1",
@@ -54,61 +41,51 @@ public final class ConfigCommand implements Runnable {
               description = "The event log keeps it, so give no secret.")
           String value,
       @Option(names = "--on", paramLabel = "NODES", description = ON) @Nullable String on) {
-    SettingBody body = new SettingBody(key, scope(fleet, on), value, false);
-    JsonNode answer = fleet.client().json(SettingsApi.CHANGE_SETTING.at().body(body));
+    SettingBody body = new SettingBody(key, scope(verb.fleet, on), value, false);
+    JsonNode answer = verb.ask(SettingsApi.CHANGE_SETTING.at().body(body));
     String effect = Names.fact(answer, "effect");
     String note =
         effect.equals("in force") || effect.equals("for other nodes")
             ? ""
             : "; but on %s, %s".formatted(Names.fact(answer, "node"), effect);
-    return print(output.done(answer, "set " + answer.path("name").asText() + note));
+    return verb.done(answer, "set " + answer.path("name").asText() + note);
   }
 
-  @Command(name = "unset", description = "Removes a value.", mixinStandardHelpOptions = true)
+  @Command(name = "unset", description = "Removes a value.")
   int unset(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "KEY", description = KEY) String key,
       @Option(names = "--on", paramLabel = "NODES", description = ON) @Nullable String on) {
-    SettingBody body = new SettingBody(key, scope(fleet, on), "", true);
-    ApiClient client = fleet.client();
+    SettingBody body = new SettingBody(key, scope(verb.fleet, on), "", true);
+    ApiClient client = verb.fleet.client();
     List<Resource> before = client.send(SettingsApi.LIST_SETTINGS.at().query("key", key)).items();
     JsonNode answer = client.json(SettingsApi.CHANGE_SETTING.at().body(body));
     String name = answer.path("name").asText();
-    return print(
-        output.done(
-            answer,
-            before.stream().anyMatch(each -> each.name().equals(name))
-                ? "unset " + name
-                : name + " was not set; 'mycelium config get' lists the settings"));
+    return verb.done(
+        answer,
+        before.stream().anyMatch(each -> each.name().equals(name))
+            ? "unset " + name
+            : name + " was not set; 'mycelium config get' lists the settings");
   }
 
   @Command(
       name = "get",
-      description = "Lists the values, and their effect on the node that is asked.",
-      mixinStandardHelpOptions = true)
+      description = "Lists the values, and their effect on the node that is asked.")
   int get(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(arity = "0..1", paramLabel = "KEY", description = PREFIX) @Nullable String key) {
-    JsonNode answer = fleet.client().json(SettingsApi.LIST_SETTINGS.at().query("key", key));
-    return print(
-        output.list(answer.path("items"), List.of("key", "on", "value", "node", "effect")));
+    JsonNode answer = verb.ask(SettingsApi.LIST_SETTINGS.at().query("key", key));
+    return verb.list(answer.path("items"), List.of("key", "on", "value", "node", "effect"));
   }
 
-  @Command(
-      name = "history",
-      description = "Lists who changed which value, and when.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "history", description = "Lists who changed which value, and when.")
   int history(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(arity = "0..1", paramLabel = "KEY", description = PREFIX) @Nullable String key) {
-    JsonNode answer = fleet.client().json(SettingsApi.LIST_SETTING_CHANGES.at().query("key", key));
-    return print(
-        output.list(
-            answer.path("items"),
-            List.of("revision", "time", "principal", "change", "key", "on", "value")));
+    JsonNode answer = verb.ask(SettingsApi.LIST_SETTING_CHANGES.at().query("key", key));
+    return verb.list(
+        answer.path("items"),
+        List.of("revision", "time", "principal", "change", "key", "on", "value"));
   }
 
   /** Whoever gives only {@code --node} hardly means the whole fleet. */
@@ -118,10 +95,5 @@ public final class ConfigCommand implements Runnable {
           "--node only chooses the node to ask; add --on node=NODE, or --on all");
     }
     return Objects.requireNonNullElse(on, SettingsApi.ALL);
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

@@ -1,30 +1,21 @@
 package io.mycelium.cli.config;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.client.ConfigClient;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Compares a file with the fleet. */
 @Command(
     name = "diff",
-    description = "Checks a fleet file, and shows the changes that apply would make.",
-    mixinStandardHelpOptions = true)
-public final class DiffCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    description = "Checks a fleet file, and shows the changes that apply would make.")
+public final class DiffCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final FleetFileOptions files = new FleetFileOptions();
 
   @Option(names = "--exit-code", description = "Exits with 1 if there are changes.")
@@ -33,9 +24,7 @@ public final class DiffCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<FleetChangeFacts> changes = files.checked(files.read(), new ConfigClient(fleet.client()));
-    spec.commandLine()
-        .getOut()
-        .println(FleetFileOptions.shown(output, changes, "changes to make: "));
+    print(FleetFileOptions.shown(output, changes, "changes to make: "));
     return exitCode && FleetFileOptions.count(changes) > 0 ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 }

@@ -1,10 +1,8 @@
 package io.mycelium.cli.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.TimeConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.FleetFile;
@@ -13,23 +11,11 @@ import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Prints the fleet as a file. */
-@Command(
-    name = "export",
-    description = "Prints the fleet file for the present or a past time.",
-    mixinStandardHelpOptions = true)
-public final class ExportCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+@Command(name = "export", description = "Prints the fleet file for the present or a past time.")
+public final class ExportCommand extends FleetCommand implements Callable<Integer> {
 
   @Option(
       names = "--at",
@@ -52,7 +38,6 @@ public final class ExportCommand implements Callable<Integer> {
         schema
             ? answer.toPrettyString()
             : YamlRecords.write(Records.read(answer, FleetFile.class)).stripTrailing();
-    spec.commandLine().getOut().println(output.isForPrograms() ? output.one(answer) : text);
-    return ExitCodes.DONE;
+    return print(output.isForPrograms() ? output.one(answer) : text);
   }
 }

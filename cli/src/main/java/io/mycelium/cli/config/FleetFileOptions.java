@@ -2,6 +2,7 @@ package io.mycelium.cli.config;
 
 import io.mycelium.cli.bundle.YamlField;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.Json;
@@ -58,8 +59,7 @@ final class FleetFileOptions {
       }
       return documents;
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(shown, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", shown, e);
     }
   }
 

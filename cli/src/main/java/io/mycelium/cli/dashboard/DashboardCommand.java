@@ -1,40 +1,27 @@
 package io.mycelium.cli.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Contexts;
-import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Prints a one-time link to the dashboard, and opens it. */
 @Command(
     name = "dashboard",
-    description = "Prints a one-time link to the dashboard, and opens it in a browser.",
-    mixinStandardHelpOptions = true)
-public final class DashboardCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+    description = "Prints a one-time link to the dashboard, and opens it in a browser.")
+public final class DashboardCommand extends FleetCommand implements Callable<Integer> {
 
   @Option(names = "--no-open", description = "Only prints the link.")
   private boolean noOpen;
@@ -55,8 +42,7 @@ public final class DashboardCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (port < 0 || port > 65_535) {
-      throw new ParameterException(
-          spec.commandLine(), "--port %d is not within 1 to 65535".formatted(port));
+      throw usage("--port %d is not within 1 to 65535".formatted(port));
     }
     ApiClient client = fleet.client();
     if (!proxy && port == 0 && !client.isPinnedTls()) {
@@ -70,9 +56,7 @@ public final class DashboardCommand implements Callable<Integer> {
             .orElseThrow()
             .start(client, port)) {
       show(server.address(), server.newCode());
-      PrintWriter err = spec.commandLine().getErr();
-      err.println("The dashboard works while this command runs; end it with Ctrl-C.");
-      err.flush();
+      note("The dashboard works while this command runs; end it with Ctrl-C.");
       new CountDownLatch(1).await();
     }
     return ExitCodes.DONE;
@@ -85,15 +69,11 @@ public final class DashboardCommand implements Callable<Integer> {
     // A browser sends no fragment to any server.
     String link = server.resolve("/dashboard/") + "#login=" + code;
     JsonNode shown = Json.MAPPER.valueToTree(new Resource("dashboard", Map.of("link", link)));
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(output.each(shown, _ -> link));
-    out.flush();
-    PrintWriter err = spec.commandLine().getErr();
-    err.println("The link works once, within 5 minutes.");
+    print(output.each(shown, _ -> link));
+    note("The link works once, within 5 minutes.");
     if (!noOpen) {
       BrowserLauncher.open(link, Contexts.ofUser().folder(), System.getenv())
-          .ifPresent(reason -> err.println("Open it yourself: " + reason));
+          .ifPresent(reason -> note("Open it yourself: " + reason));
     }
-    err.flush();
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.cli.declared;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -35,8 +36,7 @@ final class BlockDownload {
         Files.deleteIfExists(draft);
       }
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be written: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("written", file, e);
     }
   }
 

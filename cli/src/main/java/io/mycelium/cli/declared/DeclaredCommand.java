@@ -1,9 +1,7 @@
 package io.mycelium.cli.declared;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.SecondsConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.InputFile;
 import io.mycelium.distribution.TextFile;
@@ -29,23 +27,13 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** A declared command for picocli: its options, its help, and their values as a scope. */
-@CommandLine.Command(mixinStandardHelpOptions = true)
-final class DeclaredCommand implements Callable<Integer> {
+final class DeclaredCommand extends FleetCommand implements Callable<Integer> {
   private static final String TIMEOUT = "--timeout";
-
-  @CommandLine.Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   private final Extension extension;
   private final Command command;
@@ -60,19 +48,20 @@ final class DeclaredCommand implements Callable<Integer> {
 
   CommandLine commandLine() {
     CommandLine line = new CommandLine(this);
-    spec.name(command.name()).usageMessage().description(literal(command.description()));
-    spec.addOption(
-        OptionSpec.builder(TIMEOUT)
-            .type(Duration.class)
-            .paramLabel("SECONDS")
-            .converters(new SecondsConverter())
-            .defaultValue(Long.toString(extension.timeoutSeconds()))
-            .description("How long to wait (default: ${DEFAULT-VALUE}).")
-            .build());
+    spec().name(command.name()).usageMessage().description(literal(command.description()));
+    spec()
+        .addOption(
+            OptionSpec.builder(TIMEOUT)
+                .type(Duration.class)
+                .paramLabel("SECONDS")
+                .converters(new SecondsConverter())
+                .defaultValue(Long.toString(extension.timeoutSeconds()))
+                .description("How long to wait (default: ${DEFAULT-VALUE}).")
+                .build());
     for (Command.Option option : command.options()) {
-      ArgSpec argument = argument(option, spec.positionalParameters().size());
+      ArgSpec argument = argument(option, spec().positionalParameters().size());
       arguments.put(option, argument);
-      spec.add(argument);
+      spec().add(argument);
     }
     return line;
   }
@@ -118,7 +107,7 @@ final class DeclaredCommand implements Callable<Integer> {
     if (problem.isPresent()) {
       throw problem.get();
     }
-    Duration limit = spec.findOption(TIMEOUT).getValue();
+    Duration limit = spec().findOption(TIMEOUT).getValue();
     Scope scope =
         new Scope()
             .with("timeout", Math.max(1, limit.toSeconds()))
@@ -136,10 +125,9 @@ final class DeclaredCommand implements Callable<Integer> {
           value(option, given).ifPresent(value -> scope.with(option.field(), value));
         });
     ComponentTasks tasks =
-        new ComponentTasks(extension, fleet, fleet.client(), spec, limit, inputs);
+        new ComponentTasks(extension, fleet, fleet.client(), spec(), limit, inputs);
     String text = new Interpreter(tasks, fleet, output, scope, files).run(command.steps());
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
+    return print(text);
   }
 
   private Optional<Object> value(Command.Option option, @Nullable Object given) {

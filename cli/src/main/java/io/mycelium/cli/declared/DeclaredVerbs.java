@@ -2,6 +2,7 @@ package io.mycelium.cli.declared;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
+import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Command;
@@ -17,12 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
 /**
  * The extensions that give the command line further verbs.
@@ -121,17 +119,5 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
   }
 
   /** A verb without one of its commands. */
-  @CommandLine.Command(mixinStandardHelpOptions = true)
-  private static final class Group implements Runnable {
-    @CommandLine.Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-      throw new ParameterException(
-          spec.commandLine(),
-          "missing command: " + String.join(", ", new TreeSet<>(spec.subcommands().keySet())));
-    }
-  }
+  private static final class Group extends CommandGroup {}
 }

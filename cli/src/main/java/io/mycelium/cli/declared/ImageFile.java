@@ -3,6 +3,7 @@ package io.mycelium.cli.declared;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
@@ -69,7 +70,6 @@ record ImageFile(Path file, long size, String head) {
   }
 
   private static RefusedException unreadable(Path file, IOException e) {
-    return new RefusedException(
-        "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    return Refusals.cannotBe("read", file, e);
   }
 }

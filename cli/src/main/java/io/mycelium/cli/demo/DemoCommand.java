@@ -1,10 +1,10 @@
 package io.mycelium.cli.demo;
 
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.output.JsonFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.warden.WardenClient;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -13,19 +13,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows the main job on real input, on a fleet of its own, and measures it. */
 @Command(
     name = "demo",
-    description = "Runs and measures an end-to-end demonstration on a temporary fleet.",
-    mixinStandardHelpOptions = true)
-public final class DemoCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    description = "Runs and measures an end-to-end demonstration on a temporary fleet.")
+public final class DemoCommand extends BaseCommand implements Callable<Integer> {
 
   private final Supplier<CommandLine> program;
 
@@ -67,39 +61,37 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (home == null) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine(), "the components were not found: run ./mycelium demo, or pass --home");
+      throw usage("the components were not found: run ./mycelium demo, or pass --home");
     }
     if (json != null) {
       JsonFile.require(json);
     }
     Optional<String> missing = PreparedComponents.missing(home);
     if (missing.isPresent()) {
-      spec.commandLine().getErr().println("mycelium: " + missing.get());
+      note("mycelium: " + missing.get());
       return 1;
     }
-    PrintWriter out = spec.commandLine().getOut();
     Path work = Files.createTempDirectory("mycelium-demo");
     Path fleet = work.resolve("fleet");
     Report report = new Report();
     // Ctrl-C must not leave a fleet behind.
     Thread ending = Thread.ofPlatform().unstarted(() -> end(fleet));
     Runtime.getRuntime().addShutdownHook(ending);
-    Shell shell = new Shell(program, fleet, out, System::nanoTime);
+    Shell shell = new Shell(program, fleet, out(), System::nanoTime);
     try {
-      new MainJob(shell, new MainJob.Places(home, work, fleet, journal), report, out).run();
+      new MainJob(shell, new MainJob.Places(home, work, fleet, journal), report, out()).run();
       if (events != null && report.ok()) {
         Files.write(events, shell.eventLines("Component|"));
       }
     } finally {
       end(fleet);
       if (keep) {
-        out.println("the fleet's directory is " + fleet);
+        print("the fleet's directory is " + fleet);
       } else {
         FileTree.delete(work);
       }
     }
-    report.print(out);
+    report.print(out());
     if (json != null) {
       report.write(json);
     }

@@ -1,16 +1,17 @@
 package io.mycelium.cli.dev;
 
 import io.mycelium.cli.Verbs;
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.publish.MavenBuild;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,10 +24,8 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The edit, build and publish loop of a component author. */
 @Command(
@@ -34,15 +33,10 @@ import picocli.CommandLine.Spec;
     description =
         "Builds a component and publishes it to a local fleet, again after each change. Starts"
             + " the fleet if it does not run, and delegates the component's name to a"
-            + " development key.",
-    mixinStandardHelpOptions = true)
-public final class DevCommand implements Callable<Integer> {
+            + " development key.")
+public final class DevCommand extends BaseCommand implements Callable<Integer> {
   private final Supplier<CommandLine> program;
   private final Set<String> noted = new HashSet<>();
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   @Mixin private final FleetOptions options = new FleetOptions();
 
@@ -106,8 +100,7 @@ public final class DevCommand implements Callable<Integer> {
         use.accept(read.bundle());
       }
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(folder, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", folder, e);
     }
   }
 
@@ -141,8 +134,6 @@ public final class DevCommand implements Callable<Integer> {
   }
 
   private void say(String line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
+    print(line);
   }
 }

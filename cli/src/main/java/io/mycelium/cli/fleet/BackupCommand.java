@@ -1,15 +1,12 @@
 package io.mycelium.cli.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.SecondsConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.task.Unfinished;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
@@ -20,7 +17,6 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.warden.WardenClient;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,27 +27,16 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Backs a fleet up, whether it is up or down. */
 @Command(
     name = "backup",
     description =
         "Saves the fleet's journal, keys, bundles and the files that components offer to one file."
-            + " Keep it as secret as the fleet directory.",
-    mixinStandardHelpOptions = true)
-public final class BackupCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-
-  @Mixin private final OutputOptions output = new OutputOptions();
+            + " Keep it as secret as the fleet directory.")
+public final class BackupCommand extends FleetCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE",
@@ -84,7 +69,7 @@ public final class BackupCommand implements Callable<Integer> {
     String done;
     // INVARIANT: the components before the journal, which must know what their files refer to.
     try (ComponentBackup components = new ComponentBackup(directory)) {
-      leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec)));
+      leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec())));
       boolean shared = Machine.of(fleet.data()).isPresent();
       List<String> missing = new ArrayList<>();
       if (shared && Files.notExists(target)) {
@@ -115,23 +100,20 @@ public final class BackupCommand implements Callable<Integer> {
         "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node");
     leftOut.add(
         "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
-    JsonNode made =
-        Json.MAPPER.valueToTree(
-            new Resource(target.toString(), Map.of("holds", done, "left-out", leftOut)));
+    Resource made = new Resource(target.toString(), Map.of("holds", done, "left-out", leftOut));
     String text =
         "backed up %s\nleft out: %s".formatted(done, String.join("\nleft out: ", leftOut));
-    spec.commandLine().getOut().println(output.done(made, text));
-    return ExitCodes.DONE;
+    return done(made, text);
   }
 
   /** Gets the bundles that were published through other machines; returns how many. */
   private int fetchBundles(FleetDirectory directory, List<String> missing) {
     try {
-      return Ticker.during(
+      return withProgress(
+          "backup: ",
           status ->
               FleetReleases.complete(
-                  directory, DirectoryAccess.asMachine(fleet.data()), status, missing::add),
-          new ProgressLines(spec.commandLine().getErr(), "backup: "));
+                  directory, DirectoryAccess.asMachine(fleet.data()), status, missing::add));
     } catch (RefusedException e) {
       missing.add(
           "bundles that were published through other machines since this one's last backup, because %s: repeat the backup while its node runs"
@@ -141,21 +123,20 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   private String write(Path target) {
-    PrintWriter err = spec.commandLine().getErr();
-    Consumer<String> progress = new ProgressLines(err, "backup: ");
+    Consumer<String> progress = new ProgressLines(err(), "backup: ");
     Optional<WardenClient> warden = WardenClient.find(fleet.data());
     String name = FleetOptions.word(target.toString());
     if (warden.isPresent()) {
       return Unfinished.of(
               "The warden goes on writing %s, and deletes it if that fails".formatted(target),
               "The backup is complete when this succeeds: unzip -tq " + name)
-          .onExit(err, () -> warden.get().order("backup", target.toString(), progress));
+          .onExit(err(), () -> warden.get().order("backup", target.toString(), progress));
     }
     return Unfinished.of(
             "The backup has stopped, and %s is incomplete".formatted(target),
             "Delete it before you repeat the command: rm " + name)
         .onExit(
-            err,
+            err(),
             () ->
                 Ticker.during(
                     status -> FleetBackup.ofStopped(fleet.data(), target, status), progress));

@@ -1,8 +1,9 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.fleet.routes.Call;
@@ -10,49 +11,33 @@ import io.mycelium.fleet.routes.NodesApi;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The bundles on the disk of one node. */
-@Command(
-    name = "cache",
-    description = "Shows and manages a node's disk cache of bundles.",
-    mixinStandardHelpOptions = true)
-public final class CacheCommand implements Runnable {
+@Command(name = "cache", description = "Shows and manages a node's disk cache of bundles.")
+public final class CacheCommand extends CommandGroup {
   private static final String BUNDLE =
       "A name like counter-1.0.0, or a prefix of the bundle's root digest.";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: list, plan, pin, unpin or remove");
+  public CacheCommand() {
+    super("list, plan, pin, unpin or remove");
   }
 
-  @Command(
-      name = "list",
-      description = "Lists the cached bundles.",
-      mixinStandardHelpOptions = true)
-  int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+  @Command(name = "list", description = "Lists the cached bundles.")
+  int list(@Mixin FleetCommand verb) {
     return show(
-        output,
-        fleet.clientOfOneNode("a cache").json(NodesApi.GET_CACHE.at()),
+        verb.output,
+        verb.fleet.clientOfOneNode("a cache").json(NodesApi.GET_CACHE.at()),
         List.of("bundle", "root", "bytes", "state", "pinned", "last-used"));
   }
 
   @Command(
       name = "plan",
-      description = "Shows which bundles would be evicted, in order, and why the others are kept.",
-      mixinStandardHelpOptions = true)
+      description = "Shows which bundles would be evicted, in order, and why the others are kept.")
   int plan(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Option(
               names = "--need",
               paramLabel = "SIZE",
@@ -70,8 +55,8 @@ public final class CacheCommand implements Runnable {
                       + " limit. The size is that of its newest release, unless --need is given.")
           String component) {
     return show(
-        output,
-        fleet
+        verb.output,
+        verb.fleet
             .clientOfOneNode("a cache")
             .json(
                 NodesApi.PLAN_CACHE.at().query("need", bytes(need)).query("component", component)),
@@ -80,33 +65,25 @@ public final class CacheCommand implements Runnable {
 
   @Command(
       name = "pin",
-      description = "Keeps a bundle in the cache, regardless of its retention time.",
-      mixinStandardHelpOptions = true)
+      description = "Keeps a bundle in the cache, regardless of its retention time.")
   int pin(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle) {
-    return tell(fleet, output, NodesApi.PIN_BUNDLE.at(bundle));
+    return tell(verb.fleet, verb.output, NodesApi.PIN_BUNDLE.at(bundle));
   }
 
-  @Command(
-      name = "unpin",
-      description = "Allows a pinned bundle to be deleted again.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "unpin", description = "Allows a pinned bundle to be deleted again.")
   int unpin(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle) {
-    return tell(fleet, output, NodesApi.UNPIN_BUNDLE.at(bundle));
+    return tell(verb.fleet, verb.output, NodesApi.UNPIN_BUNDLE.at(bundle));
   }
 
   @Command(
       name = "remove",
-      description = "Deletes a bundle that is not loaded, pinned or being fetched.",
-      mixinStandardHelpOptions = true)
+      description = "Deletes a bundle that is not loaded, pinned or being fetched.")
   int remove(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle,
       @Option(
               names = "--force",
@@ -114,18 +91,16 @@ public final class CacheCommand implements Runnable {
                   "Deletes it even if the retention settings, including min-copies,"
                       + " would keep it.")
           boolean force) {
-    return tell(fleet, output, NodesApi.REMOVE_BUNDLE.at(bundle).query("force", force));
+    return tell(verb.fleet, verb.output, NodesApi.REMOVE_BUNDLE.at(bundle).query("force", force));
   }
 
   private int show(OutputOptions output, JsonNode report, List<String> columns) {
-    spec.commandLine().getOut().println(output.report(report, columns));
-    return ExitCodes.DONE;
+    return print(output.report(report, columns));
   }
 
   private int tell(FleetOptions fleet, OutputOptions output, Call<?, ?> call) {
     JsonNode answer = fleet.clientOfOneNode("a cache").json(call);
-    spec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return print(output.one(answer));
   }
 
   private long bytes(String size) {
@@ -133,7 +108,7 @@ public final class CacheCommand implements Runnable {
       return MemorySize.parse(size);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(
-          spec.commandLine(), "--need '%s' is not a size like 200MiB".formatted(size), e);
+          line(), "--need '%s' is not a size like 200MiB".formatted(size), e);
     }
   }
 }

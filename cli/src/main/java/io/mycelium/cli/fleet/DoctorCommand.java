@@ -1,16 +1,14 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.UnconfinedNodes;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.statement.LoneKeys;
 import io.mycelium.cli.statement.ReleaseAdvice;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
@@ -46,27 +44,13 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Checks this machine and the fleet on it, and says what to do. */
-@Command(
-    name = "doctor",
-    description = "Checks this machine and its fleet, and suggests fixes.",
-    mixinStandardHelpOptions = true)
-public final class DoctorCommand implements Callable<Integer> {
+@Command(name = "doctor", description = "Checks this machine and its fleet, and suggests fixes.")
+public final class DoctorCommand extends FleetCommand implements Callable<Integer> {
   private static final List<String> COLUMNS = List.of("state", "check", "says");
   private static final int JAVA = 25;
   private static final long MIN_FREE_BYTES = 512L * 1024 * 1024;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   private record Check(String what, Finding finding, String says) {
     Check(String what, boolean good, String says) {
@@ -112,7 +96,7 @@ public final class DoctorCommand implements Callable<Integer> {
       checks.addAll(problems());
     }
     List<Resource> items = checks.stream().map(Check::resource).toList();
-    spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
+    list(items, COLUMNS);
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
         ? ExitCodes.FAILED
         : ExitCodes.DONE;
@@ -324,9 +308,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private Check checkpoints() {
     try {
       List<String> alarms =
-          fleet
-              .client()
-              .json(AuditApi.LIST_CHECKPOINTS.at())
+          ask(AuditApi.LIST_CHECKPOINTS.at())
               .path("items")
               .valueStream()
               .map(node -> node.at("/facts/alarm").asText())

@@ -1,10 +1,6 @@
 package io.mycelium.cli.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.warden.FleetProcesses;
@@ -17,25 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Stops a fleet on this machine. */
-@Command(
-    name = "down",
-    description = "Stops the fleet on this machine and keeps its data.",
-    mixinStandardHelpOptions = true)
-public final class DownCommand implements Callable<Integer> {
+@Command(name = "down", description = "Stops the fleet on this machine and keeps its data.")
+public final class DownCommand extends FleetCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -46,11 +28,8 @@ public final class DownCommand implements Callable<Integer> {
       endWithoutWarden();
     }
     String data = fleet.data().toString();
-    JsonNode stopped = Json.MAPPER.valueToTree(new Resource(data, Map.of("state", "down")));
-    spec.commandLine()
-        .getOut()
-        .println(output.done(stopped, "the fleet in %s is down".formatted(data)));
-    return ExitCodes.DONE;
+    Resource stopped = new Resource(data, Map.of("state", "down"));
+    return done(stopped, "the fleet in %s is down".formatted(data));
   }
 
   private static void stop(WardenClient warden) {
@@ -72,8 +51,7 @@ public final class DownCommand implements Callable<Integer> {
       throw new RefusedException("no fleet runs in " + fleet.data());
     }
     if (!unlisted.isEmpty()) {
-      spec.commandLine()
-          .getErr()
+      err()
           .printf("stopping the processes %s, which warden.json does not list%n", unlisted)
           .flush();
       FleetProcesses.end(unlisted);
@@ -84,13 +62,11 @@ public final class DownCommand implements Callable<Integer> {
   }
 
   private void end(OrphanNodes orphans) {
-    spec.commandLine()
-        .getErr()
-        .println(
-            "the warden has died; stopping the remaining processes: "
-                + orphans.nodes().stream()
-                    .map(node -> "%s (process %d)".formatted(node.name(), node.pid()))
-                    .collect(Collectors.joining(", ")));
+    note(
+        "the warden has died; stopping the remaining processes: "
+            + orphans.nodes().stream()
+                .map(node -> "%s (process %d)".formatted(node.name(), node.pid()))
+                .collect(Collectors.joining(", ")));
     orphans.end();
   }
 }

@@ -1,35 +1,21 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.AuditApi;
-import java.io.PrintWriter;
 import java.time.ZoneId;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Shows what happened, oldest first. */
-@Command(
-    name = "events",
-    description = "Prints the event log, oldest first.",
-    mixinStandardHelpOptions = true)
-public final class EventsCommand implements Callable<Integer> {
+@Command(name = "events", description = "Prints the event log, oldest first.")
+public final class EventsCommand extends FleetCommand implements Callable<Integer> {
   private static final int PAGE = 500;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
 
   @Option(names = "--follow", description = "Keeps printing new events until interrupted.")
   private boolean follow;
@@ -52,13 +38,11 @@ public final class EventsCommand implements Callable<Integer> {
   @Option(names = "--wide", description = "Prints all fields of each event, without cutting lines.")
   private boolean wide;
 
-  @Mixin private final OutputOptions output = new OutputOptions();
-
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
     if (on == null && !output.isForPrograms()) {
-      fleet.nodeHint("see only its events").ifPresent(spec.commandLine().getErr()::println);
+      fleet.nodeHint("see only its events").ifPresent(this::note);
     }
     var events =
         AuditApi.LIST_EVENTS
@@ -87,9 +71,8 @@ public final class EventsCommand implements Callable<Integer> {
   }
 
   private boolean print(JsonNode event) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(output.each(event, this::line));
-    return !out.checkError();
+    print(output.each(event, this::line));
+    return !out().checkError();
   }
 
   private String line(JsonNode event) {

@@ -3,10 +3,9 @@ package io.mycelium.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.LocalNames;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
@@ -20,26 +19,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lists all of a kind. */
-@Command(
-    name = "get",
-    description = "Lists all resources of a kind.",
-    mixinStandardHelpOptions = true)
-public final class GetCommand implements Callable<Integer> {
+@Command(name = "get", description = "Lists all resources of a kind.")
+public final class GetCommand extends FleetCommand implements Callable<Integer> {
   private static final int WATCH_SECONDS = 1;
   private static final Set<ResourceKind> WITH_AGE =
       Set.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Mixin private final KindParameter what = new KindParameter();
   @Mixin private final ListOptions filters = new ListOptions();
@@ -55,14 +42,14 @@ public final class GetCommand implements Callable<Integer> {
     Map<String, ApiClient> clients =
         what.kind() == ResourceKind.SWARMS ? fleet.clientsOfEachNode() : Map.of("", fleet.client());
     ArrayNode items = items(clients);
-    spec.commandLine().getOut().println(output.list(items, columns()));
+    list(items, columns());
     String shown = comparable(items);
     CountDownLatch never = new CountDownLatch(1);
     while (watch && !never.await(WATCH_SECONDS, TimeUnit.SECONDS)) {
       items = items(clients);
       String now = comparable(items);
       if (!now.equals(shown)) {
-        spec.commandLine().getOut().println("\n" + output.list(items, columns()));
+        print("\n" + output.list(items, columns()));
         shown = now;
       }
     }
@@ -94,12 +81,12 @@ public final class GetCommand implements Callable<Integer> {
 
   private JsonNode list(String node, ApiClient client, boolean oneOfSeveral) {
     try {
-      return filters.items(client, what.kind(), spec.commandLine().getErr()::println);
+      return filters.items(client, what.kind(), this::note);
     } catch (UndecidedException e) {
       if (!oneOfSeveral) {
         throw e;
       }
-      spec.commandLine().getErr().println("%s is left out: %s".formatted(node, e.getMessage()));
+      note("%s is left out: %s".formatted(node, e.getMessage()));
       return Json.MAPPER.createArrayNode();
     }
   }

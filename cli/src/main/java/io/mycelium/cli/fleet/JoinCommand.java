@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.TextFile;
@@ -28,22 +29,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Adds this machine to a fleet, and runs its node. */
 @Command(
     name = "join",
     description =
-        "Joins this machine to a fleet and runs its node. In a directory that has joined before, it starts the node; a worker first follows its member to the URL.",
-    mixinStandardHelpOptions = true)
-public final class JoinCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+        "Joins this machine to a fleet and runs its node. In a directory that has joined before, it starts the node; a worker first follows its member to the URL.")
+public final class JoinCommand extends BaseCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "URL", description = "Any node of the fleet, https://HOST:7480.")
   private String url = "";
@@ -120,20 +114,14 @@ public final class JoinCommand implements Callable<Integer> {
               .join(server, address.advertise, address.bind, worker);
       String why =
           worker || joined.worker() == null ? "" : ", a worker, because " + joined.worker();
-      spec.commandLine()
-          .getErr()
-          .println("admitted as %s%s; starting the node".formatted(joined.name(), why));
+      note("admitted as %s%s; starting the node".formatted(joined.name(), why));
       if (joined.promotable()) {
         warnUnlessPromotable();
       }
-      spec.commandLine().getErr().flush();
     }
     // The machine is a member now, so its warden keeps trying.
     WardenStart.run(
-        new WardenProgram.Settings(root, 0, HttpPorts.CHOSEN_BY_SYSTEM),
-        detach,
-        true,
-        spec.commandLine());
+        new WardenProgram.Settings(root, 0, HttpPorts.CHOSEN_BY_SYSTEM), detach, true, line());
     return ExitCodes.DONE;
   }
 
@@ -141,11 +129,9 @@ public final class JoinCommand implements Callable<Integer> {
     try {
       JoinClient.requireMemberSoftware();
     } catch (WardenException e) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "warning: the token is --promotable, but this worker can't become a member: "
-                  + e.getMessage());
+      note(
+          "warning: the token is --promotable, but this worker can't become a member: "
+              + e.getMessage());
     }
   }
 
@@ -164,8 +150,7 @@ public final class JoinCommand implements Callable<Integer> {
     if (worker && !fleet.isWorker()) {
       WorkerArchive.refuseMember(root);
       // The fleet may have promoted the worker, and its start script must go on working.
-      spec.commandLine()
-          .getErr()
+      err()
           .printf(
               "note: %s belongs to a member, which never becomes a worker; it starts as a member%n",
               root);
@@ -195,11 +180,6 @@ public final class JoinCommand implements Callable<Integer> {
     }
   }
 
-  private void note(String text) {
-    spec.commandLine().getErr().println(text);
-    spec.commandLine().getErr().flush();
-  }
-
   private void prepareRestart(FleetDirectory fleet) {
     Path root = fleet.root();
     WardenStart.requireStopped(root);
@@ -225,7 +205,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   private Optional<JoinToken> token() {
     if (token != null && tokenFile != null) {
-      throw new ParameterException(spec.commandLine(), "give --token or --token-file, not both");
+      throw usage("give --token or --token-file, not both");
     }
     try {
       String text =

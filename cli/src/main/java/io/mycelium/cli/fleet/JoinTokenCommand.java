@@ -1,10 +1,9 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.routes.MachinesApi;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import java.time.Duration;
@@ -13,18 +12,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The tokens with which machines join. */
 @Command(
     name = "join-token",
-    description = "Creates, lists and revokes the tokens with which machines join.",
-    mixinStandardHelpOptions = true)
-public final class JoinTokenCommand implements Runnable {
+    description = "Creates, lists and revokes the tokens with which machines join.")
+public final class JoinTokenCommand extends CommandGroup {
 
   private static final Duration USUAL_ABSENCE = Duration.ofMinutes(10);
 
@@ -41,13 +36,8 @@ public final class JoinTokenCommand implements Runnable {
           "creator",
           "forget-after-seconds");
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: create, list or revoke");
+  public JoinTokenCommand() {
+    super("create, list or revoke");
   }
 
   /** What a new token allows. */
@@ -106,11 +96,8 @@ public final class JoinTokenCommand implements Runnable {
     }
   }
 
-  @Command(
-      name = "create",
-      description = "Prints a new join token. It is shown only once.",
-      mixinStandardHelpOptions = true)
-  int create(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Mixin Limits limits) {
+  @Command(name = "create", description = "Prints a new join token. It is shown only once.")
+  int create(@Mixin FleetCommand verb, @Mixin Limits limits) {
     // A version without workers refuses the field, even if it is false.
     var order =
         new JoinTokenOrder(
@@ -121,33 +108,22 @@ public final class JoinTokenCommand implements Runnable {
             limits.worker ? true : null,
             limits.promotable ? true : null,
             limits.forgetAfterSeconds());
-    JsonNode token = fleet.client().json(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
-    return print(output.done(token, Names.fact(token, "token")));
+    JsonNode token = verb.ask(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
+    return verb.done(token, Names.fact(token, "token"));
   }
 
-  @Command(
-      name = "list",
-      description = "Lists the join tokens, without their secrets.",
-      mixinStandardHelpOptions = true)
-  int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    return print(
-        output.list(fleet.client().json(MachinesApi.LIST_JOIN_TOKENS.at()).path("items"), COLUMNS));
+  @Command(name = "list", description = "Lists the join tokens, without their secrets.")
+  int list(@Mixin FleetCommand verb) {
+    return verb.list(MachinesApi.LIST_JOIN_TOKENS.at(), COLUMNS);
   }
 
   @Command(
       name = "revoke",
-      description = "Deletes a join token. The machines that it has admitted stay.",
-      mixinStandardHelpOptions = true)
+      description = "Deletes a join token. The machines that it has admitted stay.")
   int revoke(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "ID", description = "As 'join-token list' shows it.") String id) {
-    JsonNode token = fleet.client().json(MachinesApi.REVOKE_JOIN_TOKEN.at(id));
-    return print(output.done(token, "revoked join token " + id));
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
+    JsonNode token = verb.ask(MachinesApi.REVOKE_JOIN_TOKEN.at(id));
+    return verb.done(token, "revoked join token " + id);
   }
 }

@@ -1,15 +1,13 @@
 package io.mycelium.cli.fleet;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.release.RevokedNode;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
@@ -33,29 +31,18 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Takes the worker of this directory out of its fleet. */
 @Command(
     name = "leave",
     description =
-        "Drains this worker, removes it from its fleet for good, and stops it. Needs no token, and deletes no file.",
-    mixinStandardHelpOptions = true)
-public final class LeaveCommand implements Callable<Integer> {
+        "Drains this worker, removes it from its fleet for good, and stops it. Needs no token, and deletes no file.")
+public final class LeaveCommand extends FleetCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration LOG_PATIENCE = Duration.ofSeconds(20);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
   private static final int MAX_NAMED = 5;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Option(
       names = "--timeout",
@@ -81,19 +68,14 @@ public final class LeaveCommand implements Callable<Integer> {
           Unfinished.of(
               "%s may be drained or stopped, but has not finished leaving".formatted(name),
               "To go on, repeat the command.");
-      try (Unfinished.Hook _ = unfinished.onExit(spec.commandLine().getErr())) {
+      try (Unfinished.Hook _ = unfinished.onExit(err())) {
         leave(here, name);
       }
     }
     String done =
         "%s has left the fleet; %s still has the data of its components, and can be deleted"
             .formatted(name, here.root());
-    spec.commandLine()
-        .getOut()
-        .println(
-            output.done(
-                Json.MAPPER.valueToTree(new Resource(name, Map.of("state", "left"))), done));
-    spec.commandLine().getOut().flush();
+    done(new Resource(name, Map.of("state", "left")), done);
     // The warden goes last: in a container, its end also ends this command.
     Optional<WardenClient> warden = WardenClient.find(here.root());
     if (warden.isPresent()) {
@@ -153,7 +135,7 @@ public final class LeaveCommand implements Callable<Integer> {
   private void drain(LeaveClient members, String name) {
     say("draining " + name);
     String id = UUID.randomUUID().toString();
-    ProgressLines progress = new ProgressLines(spec.commandLine().getErr(), "");
+    ProgressLines progress = new ProgressLines(err(), "");
     DrainWork work = members.drain(id, timeout);
     for (; work.isRunning(); work = members.drain(id, timeout)) {
       if (!work.lines().isEmpty()) {
@@ -232,6 +214,6 @@ public final class LeaveCommand implements Callable<Integer> {
   }
 
   private void say(String text) {
-    spec.commandLine().getErr().printf("%s%n", TerminalText.line(text)).flush();
+    err().printf("%s%n", TerminalText.line(text)).flush();
   }
 }

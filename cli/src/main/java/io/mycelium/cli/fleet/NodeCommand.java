@@ -1,26 +1,20 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Orders to the warden about one node of this machine. */
 @Command(
     name = "node-process",
     description =
         "Stops or kills a node's process on this machine, holds it down, or lets it"
-            + " start again.",
-    mixinStandardHelpOptions = true)
-public final class NodeCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+            + " start again.")
+public final class NodeCommand extends BaseCommand implements Callable<Integer> {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 
@@ -47,7 +41,6 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    spec.commandLine().getOut().println(fleet.warden().order(VERBS.getOrDefault(order, ""), name));
-    return ExitCodes.DONE;
+    return print(fleet.warden().order(VERBS.getOrDefault(order, ""), name));
   }
 }

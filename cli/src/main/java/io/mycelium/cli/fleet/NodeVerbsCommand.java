@@ -1,21 +1,16 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.NodeRemoveCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.task.NodeData;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.fleet.routes.NodesApi;
-import java.util.Objects;
-import java.util.TreeSet;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Which nodes of the fleet take tasks. Processes of this machine are another verb's matter. */
 @Command(
@@ -26,28 +21,15 @@ import picocli.CommandLine.Spec;
       RoleCommands.Promote.class,
       RoleCommands.Demote.class,
       RoleCommands.ShowReadiness.class
-    },
-    mixinStandardHelpOptions = true)
-public final class NodeVerbsCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "missing command: " + String.join(", ", new TreeSet<>(spec.subcommands().keySet())));
-  }
+    })
+public final class NodeVerbsCommand extends CommandGroup {
 
   @Command(
       name = "drain",
       description =
-          "Stops placing new tasks on a node; running tasks continue unless they are moved.",
-      mixinStandardHelpOptions = true)
+          "Stops placing new tasks on a node; running tasks continue unless they are moved.")
   int drain(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Mixin DrainOptions running)
       throws InterruptedException {
@@ -56,42 +38,36 @@ public final class NodeVerbsCommand implements Runnable {
             "The drain of %s goes on if the fleet has accepted it".formatted(node),
             "To return to it, repeat the command.\nTo undo it: mycelium node resume "
                 + FleetOptions.word(node)
-                + fleet.asOptions());
-    try (Unfinished.Hook _ = unfinished.onExit(spec.commandLine().getErr())) {
+                + verb.fleet.asOptions());
+    try (Unfinished.Hook _ = unfinished.onExit(err())) {
       running.drain(
-          fleet.nodeId(node),
-          new DrainFollower(fleet.client(), output, spec.commandLine()),
-          dataOn(fleet, node, "drain"));
+          verb.fleet.nodeId(node),
+          new DrainFollower(verb.fleet.client(), verb.output, line()),
+          dataOn(verb, node));
     }
     return ExitCodes.DONE;
   }
 
-  @Command(
-      name = "resume",
-      description = "Resumes placing tasks on a node.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "resume", description = "Resumes placing tasks on a node.")
   int resume(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node)
       throws InterruptedException {
     Unfinished unfinished =
         Unfinished.of(
             "The fleet goes on resuming %s if it has accepted that".formatted(node),
             "To return to it, repeat the command.");
-    try (Unfinished.Hook _ = unfinished.onExit(spec.commandLine().getErr())) {
-      new DrainFollower(fleet.client(), output, spec.commandLine())
+    try (Unfinished.Hook _ = unfinished.onExit(err())) {
+      new DrainFollower(verb.fleet.client(), verb.output, line())
           .followAndNote(
-              NodesApi.RESUME_NODE.at(fleet.nodeId(node)),
-              dataOn(fleet, node, "resume"),
+              NodesApi.RESUME_NODE.at(verb.fleet.nodeId(node)),
+              dataOn(verb, node),
               NodeData.Step.RESUME);
     }
     return ExitCodes.DONE;
   }
 
-  /** Only the verb's own specification knows the names of nodes. */
-  private NodeData dataOn(FleetOptions fleet, String node, String verb) {
-    CommandLine command = Objects.requireNonNull(spec.subcommands().get(verb));
-    return new NodeData(fleet.client(), fleet.nodeId(node), command.getCommandSpec());
+  private static NodeData dataOn(FleetCommand verb, String node) {
+    return new NodeData(verb.fleet.client(), verb.fleet.nodeId(node), verb.spec());
   }
 }

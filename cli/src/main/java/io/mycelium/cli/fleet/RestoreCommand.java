@@ -1,17 +1,11 @@
 package io.mycelium.cli.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.journal.StoppedNodes;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.backup.JournalRestore;
@@ -21,37 +15,24 @@ import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Makes a fleet directory of a backup. */
 @Command(
     name = "restore",
-    description = "Restores a backup into a new fleet directory; start the fleet with 'up'.",
-    mixinStandardHelpOptions = true)
-public final class RestoreCommand implements Callable<Integer> {
+    description = "Restores a backup into a new fleet directory; start the fleet with 'up'.")
+public final class RestoreCommand extends FleetCommand implements Callable<Integer> {
   private static final String REPEATED_WORK =
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
   private static final String RETURNING_WORKERS =
       "; any worker that has left or was removed since the backup can return, so remove it again with 'mycelium node remove'";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "FILE", description = "A file written by 'backup'.")
   private Path file = Path.of("");
@@ -71,12 +52,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    PrintWriter err = spec.commandLine().getErr();
-    String done = Ticker.during(this::restore, new ProgressLines(err, "restore: "));
-    JsonNode made =
-        Json.MAPPER.valueToTree(new Resource(fleet.data().toString(), Map.of("holds", done)));
-    spec.commandLine().getOut().println(output.done(made, "restored " + done));
-    return ExitCodes.DONE;
+    String done = withProgress("restore: ", this::restore);
+    Resource made = new Resource(fleet.data().toString(), Map.of("holds", done));
+    return done(made, "restored " + done);
   }
 
   private String restore(Consumer<String> status) {

@@ -1,12 +1,11 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.RoleClient;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
 import java.time.Duration;
@@ -15,11 +14,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The subcommands of {@code node} that concern the role of sclerotium. */
 final class RoleCommands {
@@ -28,13 +24,7 @@ final class RoleCommands {
   private RoleCommands() {}
 
   /** What a promotion and a demotion have in common. */
-  abstract static class Change implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Mixin final FleetOptions fleet = new FleetOptions();
-    @Mixin private final OutputOptions output = new OutputOptions();
+  abstract static class Change extends FleetCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "NODE", description = NODE)
     private String node = "";
@@ -68,7 +58,7 @@ final class RoleCommands {
                 .formatted(failure.isEmpty() ? "" : ": " + failure, node));
       }
       String changes = output.display().message(changes(before, after, item));
-      spec.commandLine().getOut().println(output.done(item, changes));
+      done(item, changes);
       if (!RoleClient.witnessMajorityRuns(after)) {
         note(
             "most witnesses of the release log are not running, so they can't follow; start"
@@ -102,18 +92,12 @@ final class RoleCommands {
               .formatted(asked.path("name").asText(), Names.fact(asked, "kind"))
           : String.join("; ", lines);
     }
-
-    private void note(String text) {
-      spec.commandLine().getErr().println(text);
-      spec.commandLine().getErr().flush();
-    }
   }
 
   /** {@code node promote}. */
   @Command(
       name = "promote",
-      description = "Makes a ready node a sclerotium, in place of another if the fleet has enough.",
-      mixinStandardHelpOptions = true)
+      description = "Makes a ready node a sclerotium, in place of another if the fleet has enough.")
   static final class Promote extends Change {
     @Option(
         names = "--replace",
@@ -138,8 +122,7 @@ final class RoleCommands {
   /** {@code node demote}. */
   @Command(
       name = "demote",
-      description = "Makes a sclerotium a rhizomorph; a ready node takes over, if there is one.",
-      mixinStandardHelpOptions = true)
+      description = "Makes a sclerotium a rhizomorph; a ready node takes over, if there is one.")
   static final class Demote extends Change {
     @Override
     JsonNode start(RoleClient roles, String id) {
@@ -155,18 +138,10 @@ final class RoleCommands {
   /** {@code node readiness}. */
   @Command(
       name = "readiness",
-      description = "Shows whether a node, or each node, is ready for promotion, or why not.",
-      mixinStandardHelpOptions = true)
-  static final class ShowReadiness implements Callable<Integer> {
+      description = "Shows whether a node, or each node, is ready for promotion, or why not.")
+  static final class ShowReadiness extends FleetCommand implements Callable<Integer> {
     private static final List<String> COLUMNS =
         List.of("node", "kind", "term", "witness", "ready", "change", "reason");
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Mixin private final FleetOptions fleet = new FleetOptions();
-    @Mixin private final OutputOptions output = new OutputOptions();
 
     @Parameters(paramLabel = "NODE", arity = "0..1", description = NODE)
     private @Nullable String node;
@@ -178,8 +153,7 @@ final class RoleCommands {
           node == null
               ? output.report(client.roles(), COLUMNS)
               : output.one(client.readiness(fleet.nodeId(node)));
-      spec.commandLine().getOut().println(text);
-      return ExitCodes.DONE;
+      return print(text);
     }
   }
 }

@@ -2,13 +2,13 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.BundledComponents;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.UnconfinedNodes;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -32,7 +32,6 @@ import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.warden.StartWait;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,10 +50,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * Shows the health of a fleet on one screen. It asks in parallel, so a frozen node delays little.
@@ -62,20 +58,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description =
-        "Shows the fleet's health and its problems on one screen; exits with 1 unless its nodes are healthy.",
-    mixinStandardHelpOptions = true)
-public final class StatusCommand implements Callable<Integer> {
+        "Shows the fleet's health and its problems on one screen; exits with 1 unless its nodes are healthy.")
+public final class StatusCommand extends FleetCommand implements Callable<Integer> {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(6);
   private static final int MAX_PROBLEMS_SHOWN = 6;
   private static final List<String> COLUMNS =
       List.of("name", "state", "instances", "disk-free", "age", "address");
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Option(
       names = "--strict",
@@ -97,7 +85,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     print();
     boolean fails = strict && (unlisted || status.failsStrictly());
-    return status.problems().isEmpty() && !fails ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(status.problems().isEmpty() && !fails);
   }
 
   /** A worker has no API. It is ready only while it holds its lease or is offline. */
@@ -134,23 +122,24 @@ public final class StatusCommand implements Callable<Integer> {
         .filter(node -> node.isReady() && node.isRunning())
         .forEach(
             node ->
-                readiness.put(node.name(), ask(fleet.clientOf(node), NodesApi.GET_READINESS.at())));
+                readiness.put(
+                    node.name(), askSoon(fleet.clientOf(node), NodesApi.GET_READINESS.at())));
     Map<String, CompletableFuture<JsonNode>> answers = new LinkedHashMap<>();
     Optional<CompletableFuture<JsonNode>> components = Optional.empty();
     Optional<CompletableFuture<List<Problem>>> listed = Optional.empty();
     if (fleet.isRemote() || !readiness.isEmpty()) {
       ApiClient client = fleet.client();
-      listed = Optional.of(ask(() -> ProblemReport.ask(client)));
-      components = Optional.of(ask(fleet.client(), ResourcesApi.all(ResourceKind.COMPONENTS)));
+      listed = Optional.of(askSoon(() -> ProblemReport.ask(client)));
+      components = Optional.of(askSoon(fleet.client(), ResourcesApi.all(ResourceKind.COMPONENTS)));
       for (ResourceKind kind :
           List.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS)) {
-        answers.put(kind.path(), ask(fleet.client(), ResourcesApi.all(kind)));
+        answers.put(kind.path(), askSoon(fleet.client(), ResourcesApi.all(kind)));
       }
-      answers.put("witnesses", ask(fleet.client(), ReleasesApi.LIST_WITNESSES.at()));
+      answers.put("witnesses", askSoon(fleet.client(), ReleasesApi.LIST_WITNESSES.at()));
     }
     fleet.context().ifPresent(context -> status.fact("context", context.name()));
     if (fleet.isRemote()) {
-      failure(ask(fleet.client(), NodesApi.GET_READINESS.at())).ifPresent(status::problem);
+      failure(askSoon(fleet.client(), NodesApi.GET_READINESS.at())).ifPresent(status::problem);
     }
     local.forEach(node -> localNode(node, readiness.get(node.name())));
     answers.forEach(this::take);
@@ -231,7 +220,7 @@ public final class StatusCommand implements Callable<Integer> {
     for (JsonNode node : nodes) {
       String name = Names.fact(node, "name");
       if (status.isUp(name) && node.at("/facts/memory-total-bytes").asLong(1) == 0) {
-        failure(ask(() -> readinessOf(node.path("name").asText())))
+        failure(askSoon(() -> readinessOf(node.path("name").asText())))
             .ifPresent(why -> status.notReady(name, why));
       }
     }
@@ -265,11 +254,11 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static CompletableFuture<JsonNode> ask(ApiClient client, Call<?, ?> call) {
-    return ask(() -> client.json(call));
+  private static CompletableFuture<JsonNode> askSoon(ApiClient client, Call<?, ?> call) {
+    return askSoon(() -> client.json(call));
   }
 
-  private static <T> CompletableFuture<T> ask(Supplier<T> question) {
+  private static <T> CompletableFuture<T> askSoon(Supplier<T> question) {
     return CompletableFuture.supplyAsync(question, Thread::startVirtualThread)
         .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -289,7 +278,6 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private void print() {
-    PrintWriter out = spec.commandLine().getOut();
     JsonNode json = status.json();
     if (!output.isForPrograms()
         && !status.listed().isEmpty()
@@ -297,31 +285,29 @@ public final class StatusCommand implements Callable<Integer> {
         && json.path("facts") instanceof ObjectNode facts) {
       facts.put("health", facts.path("health").asText() + " nodes, but see the problems below");
     }
-    out.println(output.one(json));
+    show(json);
     if (output.isForPrograms()) {
       return;
     }
     if (!json.path("items").isEmpty()) {
-      out.println("\n" + output.list(json.path("items"), COLUMNS));
+      print("\n" + output.list(json.path("items"), COLUMNS));
     }
     if (!status.notes().isEmpty()) {
-      out.println("\nNotes:");
+      print("\nNotes:");
     }
-    status.notes().forEach(note -> out.println("  " + TerminalText.line(note)));
+    status.notes().forEach(note -> print("  " + TerminalText.line(note)));
     List<String> problems = status.problems();
     if (!problems.isEmpty() || !status.listed().isEmpty()) {
-      out.println("\nProblems:");
+      print("\nProblems:");
     }
     problems.stream()
         .limit(MAX_PROBLEMS_SHOWN)
-        .forEach(
-            problem -> out.println("  " + TerminalText.line(output.display().message(problem))));
+        .forEach(problem -> print("  " + TerminalText.line(output.display().message(problem))));
     if (problems.size() > MAX_PROBLEMS_SHOWN) {
-      out.println(
-          "  and %d more; -o json lists all".formatted(problems.size() - MAX_PROBLEMS_SHOWN));
+      print("  and %d more; -o json lists all".formatted(problems.size() - MAX_PROBLEMS_SHOWN));
     }
     Display display = output.display();
     ProblemReport.lines(status.listed(), display.now())
-        .forEach(line -> out.println("  " + TerminalText.line(display.message(line))));
+        .forEach(line -> print("  " + TerminalText.line(display.message(line))));
   }
 }

@@ -2,11 +2,12 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.Version;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
@@ -28,21 +29,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of the API's tokens: their names are the "who" of the log. */
-@Command(
-    name = "token",
-    description = "Creates, lists and revokes API tokens.",
-    mixinStandardHelpOptions = true)
-public final class TokenCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+@Command(name = "token", description = "Creates, lists and revokes API tokens.")
+public final class TokenCommand extends CommandGroup {
 
   /** The options that limit a token; they need a running node. */
   static final class Limits {
@@ -60,18 +52,15 @@ public final class TokenCommand implements Runnable {
     private @Nullable String components;
   }
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: create, list or revoke");
+  public TokenCommand() {
+    super("create, list or revoke");
   }
 
   @Command(
       name = "create",
-      description = "Creates a token and prints it, once; use it as MYCELIUM_TOKEN.",
-      mixinStandardHelpOptions = true)
+      description = "Creates a token and prints it, once; use it as MYCELIUM_TOKEN.")
   int create(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(
               paramLabel = "NAME",
               description = "The token's name, which the event log records as the principal.")
@@ -84,18 +73,17 @@ public final class TokenCommand implements Runnable {
           Role role,
       @Mixin Limits limits) {
     if (limits.ttl != null || limits.components != null) {
-      return createLimited(fleet, output, name, role, limits);
+      return createLimited(verb.fleet, verb.output, name, role, limits);
     }
     String token =
-        file(fleet)
+        file(verb.fleet)
             .map(file -> file.create(name, role, new SecureRandom()))
             .orElseGet(
                 () ->
                     Names.fact(
-                        fleet.client().json(SecurityApi.CREATE_TOKEN.at(name).query("role", role)),
-                        "token"));
-    Optional<String> unshared = whyNotShared(fleet);
-    if (file(fleet)
+                        verb.ask(SecurityApi.CREATE_TOKEN.at(name).query("role", role)), "token"));
+    Optional<String> unshared = whyNotShared(verb.fleet);
+    if (file(verb.fleet)
         .filter(
             file ->
                 file.all().stream().noneMatch(each -> each.sha256().equals(ApiToken.hash(token))))
@@ -104,7 +92,7 @@ public final class TokenCommand implements Runnable {
           "another machine has created a token '%s' first; revoke it or choose another name"
               .formatted(name));
     }
-    int code = done(output, new Resource(name, Map.of("token", token)), token);
+    int code = done(verb.output, new Resource(name, Map.of("token", token)), token);
     if (unshared.isPresent()) {
       throw new UndecidedException(
           "the token is valid on this machine only, since %s; the others accept it once a node runs here again"
@@ -136,51 +124,40 @@ public final class TokenCommand implements Runnable {
     return done(output, new Resource(name, Map.of("token", token)), token);
   }
 
-  @Command(
-      name = "list",
-      description = "Lists the tokens and logins, with their roles and limits.",
-      mixinStandardHelpOptions = true)
-  int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+  @Command(name = "list", description = "Lists the tokens and logins, with their roles and limits.")
+  int list(@Mixin FleetCommand verb) {
     JsonNode items =
-        file(fleet)
+        file(verb.fleet)
             .map(file -> file.all().stream().map(each -> SecurityApi.shown(each.principal())))
             .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
-            .orElseGet(() -> fleet.client().json(SecurityApi.LIST_TOKENS.at()).path("items"));
-    spec.commandLine()
-        .getOut()
-        .println(output.list(items, List.of("name", "role", "components", "expires")));
-    return ExitCodes.DONE;
+            .orElseGet(() -> verb.ask(SecurityApi.LIST_TOKENS.at()).path("items"));
+    return verb.list(items, List.of("name", "role", "components", "expires"));
   }
 
   @Command(
       name = "revoke",
-      description = "Revokes a token on all machines within seconds, and ends its open requests.",
-      mixinStandardHelpOptions = true)
-  int revoke(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME") String name) {
-    Optional<FleetTokens> file = file(fleet);
+      description = "Revokes a token on all machines within seconds, and ends its open requests.")
+  int revoke(@Mixin FleetCommand verb, @Parameters(paramLabel = "NAME") String name) {
+    Optional<FleetTokens> file = file(verb.fleet);
     if (file.isEmpty()) {
-      fleet.client().json(SecurityApi.REVOKE_TOKEN.at(name));
-    } else if (!file.get().isBeingRevoked(name) || !mayHaveOtherMachines(fleet)) {
+      verb.ask(SecurityApi.REVOKE_TOKEN.at(name));
+    } else if (!file.get().isBeingRevoked(name) || !mayHaveOtherMachines(verb.fleet)) {
       file.get().revoke(name);
     }
-    Optional<String> unshared = whyNotShared(fleet);
+    Optional<String> unshared = whyNotShared(verb.fleet);
     if (unshared.isPresent()) {
       throw new UndecidedException(
           "'%s' is revoked on this machine only, since %s; it works on the others until a node runs here again, so repeat the command on a machine whose node runs"
               .formatted(name, unshared.get()));
     }
     return done(
-        output,
+        verb.output,
         new Resource(name, Map.of("revoked", true)),
         "revoked %s; any jobs and schedules of it start no further tasks".formatted(name));
   }
 
   private int done(OutputOptions output, Resource resource, String sentence) {
-    spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(resource), sentence));
-    return ExitCodes.DONE;
+    return print(output.done(Json.MAPPER.valueToTree(resource), sentence));
   }
 
   /** The machine's copy, which needs no token and no running node; empty for a remote fleet. */

@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.PublicKeys;
 import io.mycelium.cli.journal.AcceptRestoreCommand;
@@ -24,23 +25,16 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Starts a fleet on this machine. */
 @Command(
     name = "up",
     description =
         "Starts a fleet on this machine, creating it on first use. Adopts nodes that are"
-            + " still running after their warden died.",
-    mixinStandardHelpOptions = true)
-public final class UpCommand implements Callable<Integer> {
+            + " still running after their warden died.")
+public final class UpCommand extends BaseCommand implements Callable<Integer> {
   private static final int FIRST_NODES = 3;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 
@@ -118,9 +112,7 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (journal != null && MachineStart.movesToRestored(data, journal)) {
       var _ = StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal));
-      spec.commandLine()
-          .getErr()
-          .println("this machine accepts the restored journal at " + journal);
+      note("this machine accepts the restored journal at " + journal);
     }
     if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
       foundUnderRoot(data);
@@ -133,7 +125,7 @@ public final class UpCommand implements Callable<Integer> {
             FleetDirectory.open(data)
                 .orElseThrow()
                 .admit(each, InstantSource.system(), new SecureRandom()));
-    WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
+    WardenStart.run(settings, detach, before.isPresent(), line());
     return ExitCodes.DONE;
   }
 
@@ -147,7 +139,7 @@ public final class UpCommand implements Callable<Integer> {
     }
     foundUnderRoot(settings.root());
     machine.write(settings.root());
-    WardenStart.run(settings, detach, true, spec.commandLine());
+    WardenStart.run(settings, detach, true, line());
   }
 
   /** The advertised address of this start, if the machine has one. */

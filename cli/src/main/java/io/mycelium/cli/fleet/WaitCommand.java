@@ -1,11 +1,9 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.fleet.api.ResourceKind;
@@ -20,27 +18,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Waits until a fact has a value. */
-@Command(
-    name = "wait",
-    description = "Waits until a field of a resource has the given value.",
-    mixinStandardHelpOptions = true)
-public final class WaitCommand implements Callable<Integer> {
+@Command(name = "wait", description = "Waits until a field of a resource has the given value.")
+public final class WaitCommand extends FleetCommand implements Callable<Integer> {
   private static final long POLL_MS = 200;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Mixin private final KindParameter what = new KindParameter();
 
@@ -66,8 +50,7 @@ public final class WaitCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     int equals = condition.indexOf('=');
     if (equals < 1) {
-      throw new ParameterException(
-          spec.commandLine(), "--for '%s' is not FACT=VALUE".formatted(condition));
+      throw usage("--for '%s' is not FACT=VALUE".formatted(condition));
     }
     String fact = condition.substring(0, equals);
     String wanted = condition.substring(equals + 1);
@@ -85,14 +68,12 @@ public final class WaitCommand implements Callable<Integer> {
           seen = Names.fact(item, fact);
           open = unfinished(item);
           if (seen.equalsIgnoreCase(wanted) || output.display().message(seen).equals(wanted)) {
-            spec.commandLine().getOut().println(output.done(item, has(fact, seen)));
-            return ExitCodes.DONE;
+            return done(item, has(fact, seen));
           }
         }
       }
       if (!shown.equals(seen)) {
-        spec.commandLine().getErr().println("wait: " + has(fact, seen));
-        spec.commandLine().getErr().flush();
+        note("wait: " + has(fact, seen));
         shown = seen;
       }
     } while (!never.await(POLL_MS, TimeUnit.MILLISECONDS) && System.nanoTime() < end);

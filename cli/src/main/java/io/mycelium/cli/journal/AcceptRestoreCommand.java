@@ -1,10 +1,6 @@
 package io.mycelium.cli.journal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.backup.JournalRestore;
@@ -20,24 +16,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Lets a machine run on a journal that was restored from a backup. */
 @Command(
     name = "accept-restore",
     description =
-        "Lets this machine's stopped nodes run on a journal that was restored from a backup, though they have seen a later one.",
-    mixinStandardHelpOptions = true)
-public final class AcceptRestoreCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+        "Lets this machine's stopped nodes run on a journal that was restored from a backup, though they have seen a later one.")
+public final class AcceptRestoreCommand extends FleetCommand implements Callable<Integer> {
 
   @Option(
       names = "--journal",
@@ -49,9 +35,8 @@ public final class AcceptRestoreCommand implements Callable<Integer> {
   public Integer call() {
     Path data = fleet.data();
     String done = StoppedNodes.during(data, () -> accept(data, journal));
-    JsonNode made = Json.MAPPER.valueToTree(new Resource(data.toString(), Map.of("result", done)));
-    spec.commandLine().getOut().println(output.done(made, done));
-    return ExitCodes.DONE;
+    Resource made = new Resource(data.toString(), Map.of("result", done));
+    return done(made, done);
   }
 
   /**

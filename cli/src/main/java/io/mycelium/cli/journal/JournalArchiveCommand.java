@@ -4,20 +4,14 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.TaskArchiver;
 import io.mycelium.cli.audit.LocalLog;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.TimeConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.machine.identity.LockFile;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -26,11 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Moves finished tasks out of the store, whether the fleet is up or down. */
 @Command(
@@ -38,15 +28,8 @@ import picocli.CommandLine.Spec;
     description =
         "Moves finished tasks from the store into files in the fleet directory's archive folder,"
             + " where 'audit' still reads them.",
-    footer = TimeConverter.HELP,
-    mixinStandardHelpOptions = true)
-final class JournalArchiveCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+    footer = TimeConverter.HELP)
+final class JournalArchiveCommand extends FleetCommand implements Callable<Integer> {
 
   @Option(
       names = "--before",
@@ -58,21 +41,18 @@ final class JournalArchiveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (spec.findOption("--url").getValue() != null) {
-      throw new ParameterException(
-          spec.commandLine(),
+    if (spec().findOption("--url").getValue() != null) {
+      throw usage(
           "archiving needs the fleet directory, not --url or MYCELIUM_URL; name it with --data");
     }
-    PrintWriter err = spec.commandLine().getErr();
-    TaskArchiver.Moved moved = Ticker.during(this::run, new ProgressLines(err, ""));
+    TaskArchiver.Moved moved = withProgress("", this::run);
     List<String> files = moved.files().stream().map(Path::toString).toList();
     Resource result = new Resource("archive", Map.of("tasks", moved.tasks(), "files", files));
     String sentence =
         files.isEmpty()
             ? "no task in the store ended before " + before
             : "archived %d tasks in %s".formatted(moved.tasks(), String.join(", ", files));
-    spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(result), sentence));
-    return ExitCodes.DONE;
+    return done(result, sentence);
   }
 
   private TaskArchiver.Moved run(Consumer<String> status) {

@@ -1,10 +1,11 @@
 package io.mycelium.cli.keys;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.PublicKeys;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.statement.StatementWords;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
@@ -13,30 +14,23 @@ import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.fleet.operator.RefusedException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs by which people decide together whose keys count. */
-@Command(addMethodSubcommands = false)
-public abstract sealed class KeyStatementsCommand permits KeysCommand {
+public abstract sealed class KeyStatementsCommand extends CommandGroup permits KeysCommand {
   private static final String THRESHOLD = "--threshold";
 
   final PrivateKeys keys;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  CommandSpec spec;
-
-  KeyStatementsCommand(PrivateKeys keys) {
+  KeyStatementsCommand(String choices, PrivateKeys keys) {
+    super(choices);
     this.keys = keys;
   }
 
@@ -44,10 +38,9 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       name = "sign",
       description =
           "Shows a statement written by --draft and who still has to sign it, and adds a"
-              + " signature.",
-      mixinStandardHelpOptions = true)
+              + " signature.")
   public int sign(
-      @Mixin OutputOptions output,
+      @Mixin OutputCommand verb,
       @Parameters(paramLabel = "FILE") Path file,
       @Option(names = "--key", paramLabel = "KEY", required = true) Path key,
       @Option(
@@ -55,9 +48,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
               description = "Signs without asking for confirmation; read 'keys show FILE' first.")
           boolean yes) {
     StatementDraft draft = Statements.read(file);
-    PrintWriter err = spec.commandLine().getErr();
-    StatementWords.of(draft).forEach(err::println);
-    err.flush();
+    StatementWords.of(draft).forEach(this::note);
     if (!yes && !keys.agrees("sign this? type yes:")) {
       throw new RefusedException("not signed; pass --yes to sign without a terminal");
     }
@@ -68,17 +59,11 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
             ? "signed; the statement has enough signatures: mycelium keys submit " + file
             : "signed; pass %s to the next signer\n%s"
                 .formatted(file, String.join("\n", StatementWords.missing(signed)));
-    return print(output.done(SigningOptions.resource(signed, file), next));
+    return verb.done(SigningOptions.resource(signed, file), next);
   }
 
-  @Command(
-      name = "submit",
-      description = "Submits a fully signed draft to the release log.",
-      mixinStandardHelpOptions = true)
-  public int submit(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "FILE") Path file) {
+  @Command(name = "submit", description = "Submits a fully signed draft to the release log.")
+  public int submit(@Mixin FleetCommand verb, @Parameters(paramLabel = "FILE") Path file) {
     StatementDraft draft = Statements.read(file);
     if (!draft.isComplete()) {
       throw new RefusedException(
@@ -86,18 +71,17 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
               .formatted(file, String.join("; ", StatementWords.missing(draft))));
     }
     return print(
-        SigningOptions.done(output, draft.statement(), Statements.send(fleet, draft.signed())));
+        SigningOptions.done(
+            verb.output, draft.statement(), Statements.send(verb.fleet, draft.signed())));
   }
 
   @Command(
       name = "revoke",
       description =
           "Revokes a compromised publisher key: it can no longer sign, and releases that"
-              + " only it signed are stopped at once. Signed by the fleet's root.",
-      mixinStandardHelpOptions = true)
+              + " only it signed are stopped at once. Signed by the fleet's root.")
   public int revoke(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "KEY", description = "The key's id, or its public key file.")
           String revoked,
@@ -105,7 +89,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
           String reason) {
     try {
       var statement = new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason);
-      return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
+      return print(by.tell(verb.fleet, verb.output, statement, keys, rootKey(verb.fleet)));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -115,19 +99,17 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       name = "revoke-node",
       description =
           "Revokes a compromised node key: the node is permanently excluded from the fleet."
-              + " Signed by the fleet's root.",
-      mixinStandardHelpOptions = true)
+              + " Signed by the fleet's root.")
   public int revokeNode(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     try {
-      NodeId id = new NodeId(fleet.nodeId(node));
+      NodeId id = new NodeId(verb.fleet.nodeId(node));
       var statement = new ReleaseStatement.RevokeNode(id, reason);
-      return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
+      return print(by.tell(verb.fleet, verb.output, statement, keys, rootKey(verb.fleet)));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -137,30 +119,27 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       name = "appoint-witnesses",
       description =
           "Names the nodes that witness the release log, after a majority of them was lost"
-              + " for good. Signed by the fleet's root.",
-      mixinStandardHelpOptions = true)
+              + " for good. Signed by the fleet's root.")
   public int appointWitnesses(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(
               paramLabel = "NODE",
               arity = "0..*",
               description = "Running nodes (default: the running sclerotia).")
           @Nullable List<String> nodes) {
-    ReleaseStatement statement = WitnessAppointments.of(fleet, nodes == null ? List.of() : nodes);
-    return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
+    ReleaseStatement statement =
+        WitnessAppointments.of(verb.fleet, nodes == null ? List.of() : nodes);
+    return print(by.tell(verb.fleet, verb.output, statement, keys, rootKey(verb.fleet)));
   }
 
   @Command(
       name = "rotate",
       description =
           "Changes the fleet's root keys. Writes the draft FILE, which a threshold of both"
-              + " the current and the new keys must sign.",
-      mixinStandardHelpOptions = true)
+              + " the current and the new keys must sign.")
   public int rotate(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(
               paramLabel = "PUB",
               arity = "1..*",
@@ -176,7 +155,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       @Mixin WitnessOptions witnesses) {
     try {
       List<PublicKeySet> people = root.stream().map(PublicKeys::read).toList();
-      ReleaseLog log = Statements.log(fleet);
+      ReleaseLog log = Statements.log(verb.fleet);
       RootOfTrust now = log.root();
       KeyGroup next = NextGroup.of(THRESHOLD, threshold, now.root().threshold(), people);
       RootOfTrust named =
@@ -190,7 +169,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       StatementDraft draft = Statements.draft(log, new ReleaseStatement.Rotate(named), file);
       List<String> words = new ArrayList<>(StatementWords.of(draft));
       words.add("Each signer runs: mycelium keys sign %s --key KEY".formatted(file));
-      return print(output.done(SigningOptions.resource(draft, file), String.join("\n", words)));
+      return verb.done(SigningOptions.resource(draft, file), String.join("\n", words));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -198,10 +177,5 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
 
   static @Nullable Path rootKey(FleetOptions fleet) {
     return fleet.rootKeyFile();
-  }
-
-  final int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

@@ -1,11 +1,14 @@
 package io.mycelium.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.LocalNames;
 import io.mycelium.cli.client.PublicKeys;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.StatementWords;
 import io.mycelium.distribution.release.StatementDraft;
 import io.mycelium.distribution.trust.GroupKey;
@@ -33,40 +36,32 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** The verbs of keys. */
 @Command(
     name = "keys",
     description =
-        "Generates, shows, rotates and revokes keys, and collects signatures for" + " statements.",
-    mixinStandardHelpOptions = true)
-public final class KeysCommand extends KeyStatementsCommand implements Runnable {
+        "Generates, shows, rotates and revokes keys, and collects signatures for" + " statements.")
+public final class KeysCommand extends KeyStatementsCommand {
   private static final String SECRET = ".key";
   private static final String PUBLIC = ".pub";
   private static final long POLL_MS = 200;
 
   public KeysCommand(PrivateKeys keys) {
-    super(keys);
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "missing command: generate, show, nodes, renew, sign, submit, rotate, revoke or"
-            + " revoke-node, appoint-witnesses");
+    super(
+        "generate, show, nodes, renew, sign, submit, rotate, revoke or"
+            + " revoke-node, appoint-witnesses",
+        keys);
   }
 
   @Command(
       name = "generate",
       description =
           "Generates a publisher key: NAME.key, readable only by its owner, and NAME.pub."
-              + " NAME.key is encrypted if the environment variable MYCELIUM_PASSPHRASE is set.",
-      mixinStandardHelpOptions = true)
+              + " NAME.key is encrypted if the environment variable MYCELIUM_PASSPHRASE is set.")
   int generate(
-      @Mixin OutputOptions output,
+      @Mixin OutputCommand verb,
       @Parameters(paramLabel = "NAME") Path name,
       @Option(
               names = "--encrypt",
@@ -96,7 +91,7 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
             "nodes read the key of a group without a passphrase or token: leave out --encrypt and --token, and unset %s; the file is readable by its owner alone"
                 .formatted(KeyFiles.PASSPHRASE_VARIABLE));
       }
-      return group(output, secret, open);
+      return group(verb.output, secret, open);
     }
     SigningKey key = SigningKey.generate(new SecureRandom());
     try {
@@ -109,36 +104,32 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
     } catch (IOException e) {
       throw new RefusedException("the key can't be written: " + RefusedException.reason(e), e);
     }
-    return made(output, "key " + key.id(), key.id(), secret);
+    return made(verb.output, "key " + key.id(), key.id(), secret);
   }
 
   @Command(
       name = "show",
       description =
           "Shows the key in a key file, or the statement and signers in a file written"
-              + " by --draft.",
-      mixinStandardHelpOptions = true)
-  int show(@Mixin OutputOptions output, @Parameters(paramLabel = "FILE") Path file) {
+              + " by --draft.")
+  int show(@Mixin OutputCommand verb, @Parameters(paramLabel = "FILE") Path file) {
     try {
       if (!KeyFiles.isKey(file)) {
         StatementDraft draft = Statements.read(file);
-        return print(
-            output.done(
-                SigningOptions.resource(draft, file), String.join("\n", StatementWords.of(draft))));
+        return verb.done(
+            SigningOptions.resource(draft, file), String.join("\n", StatementWords.of(draft)));
       }
       boolean secret = KeyFiles.isPrivate(file);
       Optional<KeyId> group = KeyFiles.groupId(file);
       KeyId id = group.orElseGet(() -> secret ? keys.read(file).id() : PublicKeys.read(file).id());
-      JsonNode shown =
-          Json.MAPPER.valueToTree(
-              new Resource(
-                  id.hex(), Map.of("key", id.hex(), "secret", secret, "group", group.isPresent())));
+      Resource shown =
+          new Resource(
+              id.hex(), Map.of("key", id.hex(), "secret", secret, "group", group.isPresent()));
       String what =
           (secret ? "secret" : "public") + (group.isPresent() ? " key of group " : " key ");
-      return print(output.done(shown, what + id));
+      return verb.done(shown, what + id);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
   }
 
@@ -146,12 +137,11 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
       name = "nodes",
       description =
           "Lists this machine's nodes with their keys and certificate expiry dates. A start"
-              + " renews certificates that expire soon.",
-      mixinStandardHelpOptions = true)
-  int nodes(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+              + " renews certificates that expire soon.")
+  int nodes(@Mixin FleetCommand verb) {
     FleetDirectory directory =
-        FleetDirectory.open(fleet.data())
-            .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()));
+        FleetDirectory.open(verb.fleet.data())
+            .orElseThrow(() -> new RefusedException("there is no fleet in " + verb.fleet.data()));
     List<Resource> nodes =
         new TreeMap<>(directory.nodeIds())
             .entrySet().stream()
@@ -167,7 +157,7 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
                                 "until",
                                 directory.identity(node.getKey()).end().toString())))
                 .toList();
-    return print(output.list(Json.MAPPER.valueToTree(nodes), List.of("node", "key", "until")));
+    return verb.list(nodes, List.of("node", "key", "until"));
   }
 
   @Command(
@@ -175,11 +165,9 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
       description =
           "Gives a node on this machine a new key: the node stops, and a new node with the"
               + " same name replaces it. The data of its components moves to the folder"
-              + " 'retired'; the other nodes keep running.",
-      mixinStandardHelpOptions = true)
+              + " 'retired'; the other nodes keep running.")
   int renew(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = "For example node-2.") String name,
       @Option(
               names = "--timeout",
@@ -189,28 +177,26 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
               defaultValue = "120")
           Duration limit)
       throws InterruptedException {
-    String old = LocalNames.inTheFleet(fleet.data(), ResourceKind.NODES, name);
-    fleet.warden().order("replace", name);
+    String old = LocalNames.inTheFleet(verb.fleet.data(), ResourceKind.NODES, name);
+    verb.fleet.warden().order("replace", name);
     long end = System.nanoTime() + limit.toNanos();
     CountDownLatch never = new CountDownLatch(1);
     while (System.nanoTime() < end && !never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
-      WardenState.NodeState now = state(fleet, name);
+      WardenState.NodeState now = state(verb.fleet, name);
       if (now.isReady() && !now.node().equals(old)) {
-        WitnessAppointments.handOver(fleet, keys, old, now.node(), limit)
-            .ifPresent(spec.commandLine().getErr()::println);
-        Path retired = FleetDirectory.retired(fleet.data(), name);
+        WitnessAppointments.handOver(verb.fleet, keys, old, now.node(), limit)
+            .ifPresent(this::note);
+        Path retired = FleetDirectory.retired(verb.fleet.data(), name);
         if (Files.exists(retired)) {
-          spec.commandLine()
-              .getErr()
+          err()
               .printf(
                   "note: the data of replaced nodes is in the numbered folders of %s, the latest last; 'mycelium volume recover --from-file' takes a volume from there%n",
                   retired)
               .flush();
         }
-        JsonNode renewed =
-            Json.MAPPER.valueToTree(
-                new Resource(name, Map.of("node", name, "key", now.node(), "old-key", old)));
-        return print(output.done(renewed, "%s has key %s".formatted(name, now.node())));
+        Resource renewed =
+            new Resource(name, Map.of("node", name, "key", now.node(), "old-key", old));
+        return verb.done(renewed, "%s has key %s".formatted(name, now.node()));
       }
       if (now.isHeld()) {
         throw new RefusedException("%s can't run: %s".formatted(name, now.problem()));

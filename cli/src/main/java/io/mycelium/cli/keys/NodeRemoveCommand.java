@@ -2,9 +2,8 @@ package io.mycelium.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.Unfinished;
@@ -24,28 +23,19 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Has the fleet remove a node: a worker on an admin's word, any other on the root's statement. */
 @Command(
     name = "remove",
     description =
-        "Takes a node out of the fleet for good; its tasks start again elsewhere. An admin's token removes a worker; any other node, and a worker with --key or --draft, is revoked by the fleet's root.",
-    mixinStandardHelpOptions = true)
-public final class NodeRemoveCommand implements Callable<Integer> {
+        "Takes a node out of the fleet for good; its tasks start again elsewhere. An admin's token removes a worker; any other node, and a worker with --key or --draft, is revoked by the fleet's root.")
+public final class NodeRemoveCommand extends FleetCommand implements Callable<Integer> {
 
   private final PrivateKeys keys;
   private List<String> notes = List.of();
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final SigningOptions by = new SigningOptions();
 
   @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.")
@@ -74,18 +64,16 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     try {
       if (!by.isGiven()) {
         JsonNode answer = follow(fleet.client(), id, new RemovalOrder(force, false, ""));
-        print(
-            output.done(
-                answer,
-                "the worker %s is removed; its key is refused, and its name is free"
-                    .formatted(node)));
+        done(
+            answer,
+            "the worker %s is removed; its key is refused, and its name is free".formatted(node));
         return note();
       }
       // With --key this only finds out whether the node has the route.
       var _ = follow(fleet.client(), id, new RemovalOrder(force || !by.isDraft(), true, ""));
     } catch (RefusedException e) {
       if (ApiError.NOT_FOUND.caused(e)) {
-        new OlderRemoval(fleet, id, spec)
+        new OlderRemoval(fleet, id, spec())
             .run(force, by.isDraft(), () -> revoke(id, signed -> Statements.send(fleet, signed)));
         return ExitCodes.DONE;
       }
@@ -145,13 +133,13 @@ public final class NodeRemoveCommand implements Callable<Integer> {
         Unfinished.of(
             "The %s of %s goes on if the fleet has accepted it".formatted(what, node),
             "To return to it, repeat the command.");
-    try (Unfinished.Hook _ = unfinished.onExit(spec.commandLine().getErr())) {
+    try (Unfinished.Hook _ = unfinished.onExit(err())) {
       return poll(client, id, order);
     }
   }
 
   private JsonNode poll(ApiClient client, NodeId id, RemovalOrder order) {
-    ProgressLines progress = new ProgressLines(spec.commandLine().getErr(), "");
+    ProgressLines progress = new ProgressLines(err(), "");
     while (true) {
       JsonNode answer = client.json(RemovalApi.REMOVE_NODE.at(id.value()).body(order));
       DrainWork work = Records.read(answer.at("/facts/work"), DrainWork.class);
@@ -169,16 +157,9 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     }
   }
 
-  private void print(String text) {
-    spec.commandLine().getOut().printf("%s%n", text).flush();
-  }
-
   private int note() {
     for (String note : notes) {
-      spec.commandLine()
-          .getErr()
-          .printf("note: %s%n", TerminalText.line(output.display().named(note)))
-          .flush();
+      err().printf("note: %s%n", TerminalText.line(output.display().named(note))).flush();
     }
     return ExitCodes.DONE;
   }

@@ -3,6 +3,7 @@ package io.mycelium.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
@@ -41,8 +42,7 @@ public final class Statements {
       }
       return StatementDraft.decode(Files.readAllBytes(file));
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
   }
 
@@ -50,8 +50,7 @@ public final class Statements {
     try {
       Files.write(file, draft.encoded(), how);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be written: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("written", file, e);
     }
   }
 

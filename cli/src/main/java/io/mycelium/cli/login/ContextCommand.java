@@ -1,11 +1,9 @@
 package io.mycelium.cli.login;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Context;
 import io.mycelium.cli.client.Contexts;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import java.net.URI;
 import java.util.ArrayList;
@@ -13,38 +11,27 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists and chooses the contexts that {@code login} has stored. */
 @Command(
     name = "context",
-    description = "Lists the fleets you are logged in to, and switches between them.",
-    mixinStandardHelpOptions = true)
-public final class ContextCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    description = "Lists the fleets you are logged in to, and switches between them.")
+public final class ContextCommand extends CommandGroup {
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: list or use");
+  public ContextCommand() {
+    super("list or use");
   }
 
-  @Command(name = "list", description = "Lists the contexts.", mixinStandardHelpOptions = true)
-  int list(@Mixin OutputOptions output) {
+  @Command(name = "list", description = "Lists the contexts.")
+  int list(@Mixin OutputCommand verb) {
     Contexts contexts = Contexts.ofUser();
     List<Resource> items = new ArrayList<>();
     items.add(shown(Contexts.LOCAL, List.of(), contexts));
     for (Context each : contexts.all()) {
       items.add(shown(each.name(), each.urls(), contexts));
     }
-    spec.commandLine()
-        .getOut()
-        .println(output.list(Json.MAPPER.valueToTree(items), List.of("name", "current", "urls")));
-    return ExitCodes.DONE;
+    return verb.list(items, List.of("name", "current", "urls"));
   }
 
   private static Resource shown(String name, List<URI> urls, Contexts contexts) {
@@ -52,20 +39,14 @@ public final class ContextCommand implements Runnable {
         name, Map.of("name", name, "current", name.equals(contexts.current()), "urls", urls));
   }
 
-  @Command(
-      name = "use",
-      description = "Makes a context the current one.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "use", description = "Makes a context the current one.")
   int use(
-      @Mixin OutputOptions output,
+      @Mixin OutputCommand verb,
       @Parameters(paramLabel = "NAME", description = "A context, or local for the fleet directory.")
           String name) {
     Contexts contexts = Contexts.ofUser();
     contexts.use(name);
-    JsonNode current = Json.MAPPER.valueToTree(new Resource(name, Map.of("current", true)));
-    spec.commandLine()
-        .getOut()
-        .println(output.done(current, "the current context is " + contexts.current()));
-    return ExitCodes.DONE;
+    Resource current = new Resource(name, Map.of("current", true));
+    return verb.done(current, "the current context is " + contexts.current());
   }
 }

@@ -3,15 +3,14 @@ package io.mycelium.cli.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Context;
 import io.mycelium.cli.client.Contexts;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.TokenText;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.TextFile;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
@@ -39,26 +38,15 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Checks a server and a token, and stores them as a context. */
 @Command(
     name = "login",
-    description = "Stores a fleet's URL and a token as a context, which later commands use.",
-    mixinStandardHelpOptions = true)
-public final class LoginCommand implements Callable<Integer> {
+    description = "Stores a fleet's URL and a token as a context, which later commands use.")
+public final class LoginCommand extends OutputCommand implements Callable<Integer> {
   private static final int MAX_FILE_BYTES = 16 << 10;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "URL", description = "Any node's API, for example https://HOST:7480.")
   private String address = "";
@@ -100,7 +88,7 @@ public final class LoginCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (oidc && tokenFile != null) {
-      throw new ParameterException(spec.commandLine(), "give --oidc or --token-file, not both");
+      throw usage("give --oidc or --token-file, not both");
     }
     URI url = url();
     String chosen =
@@ -112,9 +100,7 @@ public final class LoginCommand implements Callable<Integer> {
     String token =
         oidc
             ? BrowserLogin.token(
-                ApiClient.ofAny(List.of(url), "none", authority),
-                callbackPort,
-                spec.commandLine().getErr())
+                ApiClient.ofAny(List.of(url), "none", authority), callbackPort, err())
             : token();
     ApiClient client = ApiClient.ofAny(List.of(url), token, authority);
     JsonNode who = client.json(SecurityApi.GET_PRINCIPAL.at());
@@ -129,26 +115,21 @@ public final class LoginCommand implements Callable<Integer> {
     Map<String, Object> facts =
         Map.of(
             "fleet", fleet.path("name").asText(), "token", who.path("name").asText(), "role", role);
-    spec.commandLine()
-        .getOut()
-        .println(
-            output.done(
-                Json.MAPPER.valueToTree(new Resource(chosen, facts)),
-                "logged in to fleet %s as %s (%s)%s; the current context is %s"
-                    .formatted(
-                        facts.get("fleet"),
-                        facts.get("token"),
-                        role,
-                        who.has("expires") ? " until " + who.path("expires").asText() : "",
-                        chosen)));
-    return ExitCodes.DONE;
+    return done(
+        new Resource(chosen, facts),
+        "logged in to fleet %s as %s (%s)%s; the current context is %s"
+            .formatted(
+                facts.get("fleet"),
+                facts.get("token"),
+                role,
+                who.has("expires") ? " until " + who.path("expires").asText() : "",
+                chosen));
   }
 
   private URI url() {
     String typed = address.contains("://") ? address.strip() : "https://" + address.strip();
     if (typed.contains("@") || !FleetOptions.isAddress(typed)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "'%s' is not a URL like https://HOST:7480"
               .formatted(address.replaceAll("[^/]*@", "...@")));
     }
@@ -166,7 +147,7 @@ public final class LoginCommand implements Callable<Integer> {
   /** The digest to pin; empty if the system trusts the server. No token is sent before this. */
   private String authority(URI url) {
     if (caFile != null && caDigest != null) {
-      throw new ParameterException(spec.commandLine(), "give --ca-file or --ca-digest, not both");
+      throw usage("give --ca-file or --ca-digest, not both");
     }
     if (url.getScheme().equals("http")) {
       return "";
@@ -222,8 +203,7 @@ public final class LoginCommand implements Callable<Integer> {
   private String digest(String typed) {
     String hex = typed.strip().toLowerCase(Locale.ROOT).replaceAll("^sha256:|^.*=|:", "");
     if (!NodeNames.ID.matcher(hex).matches()) {
-      throw new ParameterException(
-          spec.commandLine(), "--ca-digest '%s' is not 64 hexadecimal digits".formatted(typed));
+      throw usage("--ca-digest '%s' is not 64 hexadecimal digits".formatted(typed));
     }
     return hex;
   }
@@ -272,8 +252,7 @@ public final class LoginCommand implements Callable<Integer> {
       }
       return bytes;
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
   }
 }

@@ -9,4 +9,9 @@ public final class ExitCodes {
   public static final int FAILED = 1;
 
   private ExitCodes() {}
+
+  /** The code of a command that has printed its outcome. */
+  public static int of(boolean succeeded) {
+    return succeeded ? DONE : FAILED;
+  }
 }

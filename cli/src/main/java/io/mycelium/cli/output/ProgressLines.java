@@ -1,9 +1,11 @@
 package io.mycelium.cli.output;
 
+import io.mycelium.fleet.operator.Ticker;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Prints the progress of long work. Without a terminal, a line is printed only when it changes. */
 public final class ProgressLines implements Consumer<String> {
@@ -15,6 +17,11 @@ public final class ProgressLines implements Consumer<String> {
   public ProgressLines(PrintWriter err, String prefix) {
     this.err = err;
     this.prefix = prefix;
+  }
+
+  /** Does long work, and prints its status after the prefix once a second. */
+  public static <T> T during(PrintWriter err, String prefix, Function<Consumer<String>, T> work) {
+    return Ticker.during(work, new ProgressLines(err, prefix));
   }
 
   @Override

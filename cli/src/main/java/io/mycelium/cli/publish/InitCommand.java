@@ -1,12 +1,11 @@
 package io.mycelium.cli.publish;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.bundle.IgnoreRules;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
@@ -21,19 +20,15 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Writes the folder of a new program. */
 @Command(
     name = "init",
     description =
-        "Writes a folder with a small example program, ready for 'publish'. It overwrites nothing.",
-    mixinStandardHelpOptions = true)
-public final class InitCommand implements Callable<Integer> {
+        "Writes a folder with a small example program, ready for 'publish'. It overwrites nothing.")
+public final class InitCommand extends OutputCommand implements Callable<Integer> {
   private static final String DESCRIPTION =
       """
       # version: 1.0.0   # without it, each change is published as the next patch version
@@ -72,12 +67,6 @@ public final class InitCommand implements Callable<Integer> {
       .vscode/
       """;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final OutputOptions output = new OutputOptions();
-
   @Parameters(paramLabel = "DIR", description = "The folder; it is created if necessary.")
   private Path folder = Path.of("");
 
@@ -106,8 +95,7 @@ public final class InitCommand implements Callable<Integer> {
           "component: %s\n%s".formatted(component, DESCRIPTION),
           StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be written: %s".formatted(folder, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("written", folder, e);
     }
     String sentence =
         "Wrote %s%s. Next:%n  mycelium publish %s%n  mycelium run %s main"
@@ -119,8 +107,7 @@ public final class InitCommand implements Callable<Integer> {
                 FleetOptions.word(folder.toString()),
                 component);
     Resource written = new Resource(component.value(), Map.of("folder", folder.toString()));
-    spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(written), sentence));
-    return ExitCodes.DONE;
+    return done(written, sentence);
   }
 
   private static void writeIfAbsent(Path file, String text, List<String> written)

@@ -1,5 +1,6 @@
 package io.mycelium.cli.publish;
 
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.fleet.operator.RefusedException;
@@ -64,8 +65,7 @@ public final class MavenBuild {
       }
       return PreparedBundle.read(bundle);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be built: %s".formatted(module, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("built", module, e);
     }
   }
 

@@ -3,15 +3,14 @@ package io.mycelium.cli.publish;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.ComponentId;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
-import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.UnconfinedNodes;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.release.ReleaseCommand;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Layout;
@@ -27,7 +26,6 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.ComponentFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.io.IOException;
@@ -41,30 +39,19 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Takes a component from its folder into the release log in one step. */
 @Command(
     name = "publish",
     description =
-        "Bundles, signs and publishes the folder of a program, or builds and publishes a Maven module. It is safe to repeat.",
-    mixinStandardHelpOptions = true)
-public final class PublishCommand implements Callable<Integer> {
+        "Bundles, signs and publishes the folder of a program, or builds and publishes a Maven module. It is safe to repeat.")
+public final class PublishCommand extends FleetCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int MAX_POLLS = 60;
 
   private final PrivateKeys keys;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       paramLabel = "DIR",
@@ -106,8 +93,7 @@ public final class PublishCommand implements Callable<Integer> {
       }
       return ExitCodes.DONE;
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be published: %s".formatted(folder, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("published", folder, e);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -204,7 +190,7 @@ public final class PublishCommand implements Callable<Integer> {
                 earlier.isPresent() ? " already" : "",
                 build.files(),
                 build.files() == 1 ? "file" : "files");
-    spec.commandLine().getOut().println(SigningOptions.done(output, sentence, answer));
+    print(SigningOptions.done(output, sentence, answer));
   }
 
   /** Also for a release that the log has, since the first run may not have stored its bundle. */
@@ -297,21 +283,15 @@ public final class PublishCommand implements Callable<Integer> {
   }
 
   private <T> T during(String what, Step<T> step) {
-    return Ticker.during(
+    return withProgress(
+        "publish: ",
         status -> {
           status.accept(what);
           try {
             return step.run(status);
           } catch (IOException e) {
-            throw new RefusedException(
-                "%s can't be published: %s".formatted(folder, RefusedException.reason(e)), e);
+            throw Refusals.cannotBe("published", folder, e);
           }
-        },
-        new ProgressLines(spec.commandLine().getErr(), "publish: "));
-  }
-
-  private void note(String line) {
-    spec.commandLine().getErr().println(line);
-    spec.commandLine().getErr().flush();
+        });
   }
 }

@@ -1,11 +1,9 @@
 package io.mycelium.cli.release;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.BundledComponents;
-import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.Statements;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.Release;
@@ -14,7 +12,6 @@ import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.RefusedException;
@@ -32,31 +29,21 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Publishes the first-party components under a new key that is never stored. */
 @Command(
     name = "install-bundled",
     description =
         "Signs and publishes the components that come with this installation. Versions that the"
-            + " fleet already has are skipped.",
-    mixinStandardHelpOptions = true)
-final class InstallBundledCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+            + " fleet already has are skipped.")
+final class InstallBundledCommand extends FleetCommand implements Callable<Integer> {
 
   @ParentCommand
   @SuppressWarnings("NullAway.Init")
   private ReleaseCommand release;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Option(
       names = "--key",
@@ -90,11 +77,7 @@ final class InstallBundledCommand implements Callable<Integer> {
         }
       }
       List<Resource> items = bundles.stream().map(each -> shown(log, each)).toList();
-      spec.commandLine()
-          .getOut()
-          .println(
-              output.list(Json.MAPPER.valueToTree(items), List.of("release", "state", "note")));
-      return ExitCodes.DONE;
+      return list(items, List.of("release", "state", "note"));
     } catch (IOException e) {
       throw new RefusedException(
           "the components in %s can't be installed: %s".formatted(home, RefusedException.reason(e)),
@@ -148,7 +131,7 @@ final class InstallBundledCommand implements Callable<Integer> {
   private void install(PreparedBundle bundle, SigningKey root, SigningKey publisher)
       throws IOException {
     ComponentId component = bundle.declaration().component();
-    Consumer<String> status = new ProgressLines(spec.commandLine().getErr(), component + ": ");
+    Consumer<String> status = new ProgressLines(err(), component + ": ");
     ReleaseStatement delegation =
         new ReleaseStatement.Delegate(
             new NamePattern(component.value()), publisher.publicKeys(), 1);

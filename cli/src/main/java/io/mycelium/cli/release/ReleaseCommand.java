@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.bundle.SignedBy;
 import io.mycelium.cli.client.BundleTransfer;
 import io.mycelium.cli.client.FleetOptions;
@@ -12,9 +13,8 @@ import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.PublisherKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
-import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.statement.PublishedPins;
 import io.mycelium.distribution.Digest;
@@ -25,11 +25,9 @@ import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,11 +35,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of the release log. Statements are signed here; the API only carries them. */
 @Command(
@@ -53,36 +48,24 @@ import picocli.CommandLine.Spec;
       ReleaseProofCommand.class,
       ReleaseWitnessCommand.class,
       InstallBundledCommand.class
-    },
-    mixinStandardHelpOptions = true)
-public final class ReleaseCommand extends ReleaseRulesCommand implements Runnable {
+    })
+public final class ReleaseCommand extends ReleaseRulesCommand {
   private final PrivateKeys keys;
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
   public ReleaseCommand(PrivateKeys keys) {
-    this.keys = keys;
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "missing command: publish, yank, revoke, delegate, bound, policy, pin, unpin,"
+    super(
+        "publish, yank, revoke, delegate, bound, policy, pin, unpin,"
             + " check, preheat, mirror, export, import, proof, witness or install-bundled");
+    this.keys = keys;
   }
 
   @Command(
       name = "delegate",
       description =
           "Allows a publisher to sign components whose names match a pattern. Signed by"
-              + " the fleet's root.",
-      mixinStandardHelpOptions = true)
+              + " the fleet's root.")
   int delegate(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "PATTERN") String pattern,
       @Parameters(paramLabel = "PUB") Path publisher,
@@ -95,10 +78,10 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
               defaultValue = "1")
           int threshold) {
     return say(
-        fleet,
-        output,
+        verb.fleet,
+        verb.output,
         by,
-        fleet.rootKeyFile(),
+        verb.fleet.rootKeyFile(),
         () ->
             new ReleaseStatement.Delegate(
                 new NamePattern(pattern), PublicKeys.read(publisher), threshold));
@@ -108,11 +91,9 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       name = "bound",
       description =
           "Limits the versions of the matching components that may run, whatever is"
-              + " published. Signed by the directors.",
-      mixinStandardHelpOptions = true)
+              + " published. Signed by the directors.")
   int bound(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "PATTERN") String pattern,
       @Parameters(
@@ -120,49 +101,47 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
               description = "A version range such as [1.2.0,2.0.0); * removes the bound.")
           String range) {
     return say(
-        fleet,
-        output,
+        verb.fleet,
+        verb.output,
         by,
-        fleet.rootKeyFile(),
+        verb.fleet.rootKeyFile(),
         () ->
             new ReleaseStatement.Bound(
                 // Not what nodes say of it: a number that is too high would come true one day.
                 new NamePattern(pattern),
                 VersionRange.parse(range),
-                Statements.log(fleet).head().lastIndex()));
+                Statements.log(verb.fleet).head().lastIndex()));
   }
 
   @Command(
       name = "publish",
-      description = "Publishes a bundle and copies or uploads it to the fleet.",
-      mixinStandardHelpOptions = true)
+      description = "Publishes a bundle and copies or uploads it to the fleet.")
   int publish(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "FILE") Path file,
       @Option(
               names = "--key",
               paramLabel = "KEY",
               description = "A key that has signed the bundle (default: that of 'publish').")
           @Nullable Path named) {
-    Path key = named != null ? named : usualKey(fleet);
+    Path key = named != null ? named : usualKey(verb.fleet);
     SigningKey publisher = keys.read(key);
-    PrintWriter err = spec.commandLine().getErr();
     JsonNode answer =
-        Ticker.during(
+        withProgress(
+            "publish: ",
             status ->
                 publish(
-                    fleet,
+                    verb.fleet,
                     file,
                     key,
                     publisher,
                     status,
-                    warning -> err.println("warning: " + warning)),
-            new ProgressLines(err, "publish: "));
+                    warning -> note("warning: " + warning)));
     int machines = answer.at("/facts/machines").asInt(1);
     String stored = machines == 1 ? "one machine has it" : machines + " machines have it";
     return print(
-        SigningOptions.done(output, "%s is published, and %s.".formatted(file, stored), answer));
+        SigningOptions.done(
+            verb.output, "%s is published, and %s.".formatted(file, stored), answer));
   }
 
   private static Path usualKey(FleetOptions fleet) {
@@ -202,8 +181,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
           ? new BundleTransfer(fleet.client(), status).withSecondCopy(manifest.manifest(), answer)
           : answer;
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be published: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("published", file, e);
     }
   }
 
@@ -211,19 +189,17 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       name = "yank",
       description =
           "Withdraws a release from new tasks. Running tasks have 'drain-deadline' (10"
-              + " minutes) to finish, then they are placed again.",
-      mixinStandardHelpOptions = true)
+              + " minutes) to finish, then they are placed again.")
   int yank(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return withdraw(
-        fleet,
-        output,
+        verb.fleet,
+        verb.output,
         by,
         component,
         id -> new ReleaseStatement.Yank(id, Version.parse(version), reason));
@@ -231,19 +207,17 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
 
   @Command(
       name = "revoke",
-      description = "Revokes a dangerous release: it is stopped at once on every node.",
-      mixinStandardHelpOptions = true)
+      description = "Revokes a dangerous release: it is stopped at once on every node.")
   int revoke(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return withdraw(
-        fleet,
-        output,
+        verb.fleet,
+        verb.output,
         by,
         component,
         id -> new ReleaseStatement.Revoke(id, Version.parse(version), reason));
@@ -260,11 +234,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       int code = print(by.tellAsPublisher(fleet, output, statement.apply(id), keys, id));
       if (!by.isDraft()) {
         AffectedServices.of(fleet, id)
-            .forEach(
-                line ->
-                    spec.commandLine()
-                        .getErr()
-                        .println(TerminalText.line(output.display().named(line))));
+            .forEach(line -> note(TerminalText.line(output.display().named(line))));
       }
       return code;
     } catch (IllegalArgumentException e) {
@@ -307,10 +277,5 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       place.giveBack();
       throw e;
     }
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

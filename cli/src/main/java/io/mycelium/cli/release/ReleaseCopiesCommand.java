@@ -1,11 +1,14 @@
 package io.mycelium.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.MavenTarget;
 import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.distribution.bundle.ContentLayout;
@@ -26,11 +29,9 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ReleasesApi.PreheatBody;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,28 +44,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of {@code release} that copy releases as they are; they need no key. */
-@Command(addMethodSubcommands = false)
-public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
+public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits ReleaseRulesCommand {
   private static final String WHICH = "Only the bundles of these components.";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec copiesSpec;
+  ReleaseCopiesCommand(String choices) {
+    super(choices);
+  }
 
-  @Command(
-      name = "mirror",
-      description = "Copies the bundles of the releases to a trusted source.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "mirror", description = "Copies the bundles of the releases to a trusted source.")
   public int mirror(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin SourceOptions source,
       @Option(
               names = "--to",
@@ -80,8 +74,8 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     try (BundleTarget target = target(source.of(address))) {
       int done =
           with(
-              fleet,
-              output,
+              verb.fleet,
+              verb.output,
               releases -> {
                 List<Release> chosen =
                     FleetReleases.usable(releases.log(), chosen(components)).stream()
@@ -92,7 +86,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                 return Map.of(
                     "to", Addresses.shown(address), "bundles", chosen.size(), "new-bundles", added);
               });
-      leftOut.forEach(copiesSpec.commandLine().getErr()::println);
+      leftOut.forEach(this::note);
       return exitCode(missing, done);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
@@ -101,19 +95,17 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
 
   @Command(
       name = "export",
-      description = "Writes the release log and the bundles to a folder for offline transfer.",
-      mixinStandardHelpOptions = true)
+      description = "Writes the release log and the bundles to a folder for offline transfer.")
   public int export(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "FOLDER") Path folder,
       @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
           @Nullable Set<String> components) {
     List<String> missing = new ArrayList<>();
     int done =
         with(
-            fleet,
-            output,
+            verb.fleet,
+            verb.output,
             releases -> {
               ReleaseLog log = releases.log();
               List<Release> chosen =
@@ -140,19 +132,15 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
 
   @Command(
       name = "import",
-      description = "Imports a folder that 'export' wrote in another part of the same fleet.",
-      mixinStandardHelpOptions = true)
-  public int importFrom(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "FOLDER") Path folder) {
+      description = "Imports a folder that 'export' wrote in another part of the same fleet.")
+  public int importFrom(@Mixin FleetCommand verb, @Parameters(paramLabel = "FOLDER") Path folder) {
     List<String> refused = new ArrayList<>();
     int done =
         with(
-            fleet,
-            output,
+            verb.fleet,
+            verb.output,
             releases -> {
-              ReleaseLog log = read(folder, fleet.root());
+              ReleaseLog log = read(folder, verb.fleet.root());
               List<Release> brought =
                   FleetReleases.usable(log, Set.of()).stream()
                       .filter(release -> FleetReleases.isIn(folder, release))
@@ -180,7 +168,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
 
   /** The exit code of a verb that has gone on after failures, which are said now. */
   private int exitCode(List<String> failures, int done) {
-    failures.forEach(copiesSpec.commandLine().getErr()::println);
+    failures.forEach(this::note);
     return failures.isEmpty() ? done : ExitCodes.FAILED;
   }
 
@@ -188,11 +176,9 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
       name = "preheat",
       description =
           "Downloads a release's bundle to nodes in each zone before a task needs it,"
-              + " without loading it.",
-      mixinStandardHelpOptions = true)
+              + " without loading it.")
   public int preheat(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(
@@ -209,17 +195,16 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
           int copies,
       @Mixin TaskWaiting waiting)
       throws InterruptedException {
-    ApiClient client = fleet.client();
+    ApiClient client = verb.fleet.client();
     PreheatBody order = new PreheatBody(version, zones == null ? List.of() : zones, copies);
     JsonNode ordered = client.json(ReleasesApi.PREHEAT_RELEASE.at(component).body(order));
-    PrintWriter err = copiesSpec.commandLine().getErr();
-    ordered.path("facts").path("shortages").forEach(shortage -> err.println(shortage.asText()));
+    ordered.path("facts").path("shortages").forEach(shortage -> note(shortage.asText()));
     Preheat preheat = new Preheat(client, ordered);
     if (waiting.isWanted()) {
-      preheat.await(waiting.limit(), new ProgressLines(err, ""));
+      preheat.await(waiting.limit(), new ProgressLines(err(), ""));
     }
-    copiesSpec.commandLine().getOut().println(output.list(preheat.items(), Preheat.COLUMNS));
-    return !waiting.isWanted() || preheat.isDone() ? ExitCodes.DONE : ExitCodes.FAILED;
+    verb.list(preheat.items(), Preheat.COLUMNS);
+    return ExitCodes.of(!waiting.isWanted() || preheat.isDone());
   }
 
   /** Parsed here, because picocli would print a malformed address with its password. */
@@ -227,7 +212,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     try {
       return Addresses.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(copiesSpec.commandLine(), "--to: " + e.getMessage(), e);
+      throw new ParameterException(line(), "--to: " + e.getMessage(), e);
     }
   }
 
@@ -261,8 +246,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
               .formatted(file, e.getMessage()),
           e);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
   }
 
@@ -272,12 +256,9 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
 
   private int with(
       FleetOptions fleet, OutputOptions output, Function<FleetReleases, Map<String, Object>> work) {
-    PrintWriter err = copiesSpec.commandLine().getErr();
     Map<String, Object> done =
-        Ticker.during(
-            status -> work.apply(new FleetReleases(fleet, status)), new ProgressLines(err, ""));
+        withProgress("", status -> work.apply(new FleetReleases(fleet, status)));
     JsonNode answer = Json.MAPPER.valueToTree(new Resource("copies", done));
-    copiesSpec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return print(output.one(answer));
   }
 }

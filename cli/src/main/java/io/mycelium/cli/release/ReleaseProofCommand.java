@@ -3,11 +3,10 @@ package io.mycelium.cli.release;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.PublicKeys;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.ProofFile;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -27,30 +26,18 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows that a release is in the release log, to people who do not have the log. */
 @Command(
     name = "proof",
     description =
         "Proves that a release is in the release log, and shows its witnesses. With -o"
-            + " json, prints a proof that anyone can check offline with --verify.",
-    mixinStandardHelpOptions = true)
-final class ReleaseProofCommand implements Callable<Integer> {
+            + " json, prints a proof that anyone can check offline with --verify.")
+final class ReleaseProofCommand extends FleetCommand implements Callable<Integer> {
   /** A proof with a release of the largest size and as many delegations as one may have. */
   private static final long MAX_BYTES = 64L << 20;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "COMPONENT", index = "0", arity = "0..1")
   private @Nullable String component;
@@ -87,17 +74,13 @@ final class ReleaseProofCommand implements Callable<Integer> {
     Resource checked = ProofFile.check(proof, first.id(), trusted());
     // Whoever wants the file gets the file; people get what it is worth.
     boolean isFile = file == null && output.isForPrograms();
-    spec.commandLine()
-        .getOut()
-        .println(output.one(isFile ? proof : Json.MAPPER.valueToTree(checked)));
-    return ExitCodes.DONE;
+    return show(isFile ? proof : Json.MAPPER.valueToTree(checked));
   }
 
   private Set<String> trusted() {
     if (witnesses == null) {
       if (file != null) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usage(
             "name a node or an external witness that you trust with --witness: without one,"
                 + " any publisher could forge a release log");
       }
@@ -114,8 +97,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
 
   private JsonNode made(PublicKeySet first) {
     if (component == null || version == null) {
-      throw new ParameterException(
-          spec.commandLine(), "missing release: give COMPONENT and VERSION, or --verify FILE");
+      throw usage("missing release: give COMPONENT and VERSION, or --verify FILE");
     }
     ApiClient client = fleet.client();
     ReleaseLog log = FleetReleases.log(client, first);
@@ -137,8 +119,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
       }
       return Json.MAPPER.readTree(TextFile.read(file));
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("read", file, e);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.mycelium.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.Call;
@@ -15,26 +15,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of {@code release} that say which versions are used; they need no key. */
 public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
     permits ReleaseCommand {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec rulesSpec;
+  ReleaseRulesCommand(String choices) {
+    super(choices);
+  }
 
   @Command(
       name = "policy",
       description =
-          "Sets a component's update policy: how far and when it is updated automatically.",
-      mixinStandardHelpOptions = true)
+          "Sets a component's update policy: how far and when it is updated automatically.")
   public int policy(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(
               paramLabel = "POLICY",
@@ -56,16 +52,12 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
           @Nullable String from) {
     PolicyBody order =
         new PolicyBody(policy, windows == null ? List.of() : windows, from == null ? "" : from);
-    return post(fleet, output, ReleasesApi.SET_UPDATE_POLICY.at(component).body(order));
+    return post(verb.fleet, verb.output, ReleasesApi.SET_UPDATE_POLICY.at(component).body(order));
   }
 
-  @Command(
-      name = "pin",
-      description = "Pins a component to a version: new tasks use no other.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "pin", description = "Pins a component to a version: new tasks use no other.")
   public int pin(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version,
       @Option(
@@ -73,14 +65,13 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               paramLabel = "NODE",
               description = "On this node only: an id, or a name like node-2.")
           @Nullable String node) {
-    PinBody order = new PinBody(version, id(fleet, node));
-    return post(fleet, output, ReleasesApi.PIN_VERSION.at(component).body(order));
+    PinBody order = new PinBody(version, id(verb.fleet, node));
+    return post(verb.fleet, verb.output, ReleasesApi.PIN_VERSION.at(component).body(order));
   }
 
-  @Command(name = "unpin", description = "Removes a pin.", mixinStandardHelpOptions = true)
+  @Command(name = "unpin", description = "Removes a pin.")
   public int unpin(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Option(
               names = "--on",
@@ -88,21 +79,19 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               description = "Removes the pin for this node: an id, or a name like node-2.")
           @Nullable String node) {
     return post(
-        fleet,
-        output,
-        ReleasesApi.UNPIN_VERSION.at(component).body(new UnpinBody(id(fleet, node))));
+        verb.fleet,
+        verb.output,
+        ReleasesApi.UNPIN_VERSION.at(component).body(new UnpinBody(id(verb.fleet, node))));
   }
 
   @Command(
       name = "check",
       description =
           "Lists loaded or cached components that have a newer version, with the update"
-              + " decision for each.",
-      mixinStandardHelpOptions = true)
-  public int check(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    JsonNode items = fleet.client().json(ResourcesApi.all(ResourceKind.UPDATES)).path("items");
-    rulesSpec.commandLine().getOut().println(output.list(items, ResourceKind.UPDATES.columns()));
-    return ExitCodes.DONE;
+              + " decision for each.")
+  public int check(@Mixin FleetCommand verb) {
+    JsonNode items = verb.ask(ResourcesApi.all(ResourceKind.UPDATES)).path("items");
+    return verb.list(items, ResourceKind.UPDATES.columns());
   }
 
   private static String id(FleetOptions fleet, @Nullable String node) {
@@ -111,7 +100,6 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
 
   private int post(FleetOptions fleet, OutputOptions output, Call<?, ?> call) {
     JsonNode answer = fleet.client().json(call);
-    rulesSpec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return print(output.one(answer));
   }
 }

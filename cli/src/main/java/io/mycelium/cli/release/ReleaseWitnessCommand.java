@@ -1,11 +1,9 @@
 package io.mycelium.cli.release;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.keys.PrivateKeys;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.TreeHead;
@@ -14,7 +12,6 @@ import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
@@ -27,11 +24,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Signs how far the release log goes, outside of the fleet. What it has signed the last time is all
@@ -42,17 +36,9 @@ import picocli.CommandLine.Spec;
     description =
         "Verifies the whole release log, from any machine, and signs its head as an"
             + " external witness. The fleet's root names the witnesses with 'keys rotate"
-            + " --witness'.",
-    mixinStandardHelpOptions = true)
-public final class ReleaseWitnessCommand implements Callable<Integer> {
+            + " --witness'.")
+public final class ReleaseWitnessCommand extends FleetCommand implements Callable<Integer> {
   private final PrivateKeys keys;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       paramLabel = "FILE",
@@ -94,9 +80,8 @@ public final class ReleaseWitnessCommand implements Callable<Integer> {
     facts.put("index", log.head().lastIndex());
     facts.put("head", log.head().root().hex());
     facts.put("at", now.toString());
-    JsonNode signed = Json.MAPPER.valueToTree(new Resource(witness.id().hex(), facts));
-    spec.commandLine().getOut().println(output.one(signed));
-    return ExitCodes.DONE;
+    Resource signed = new Resource(witness.id().hex(), facts);
+    return show(signed);
   }
 
   private WitnessedHead before(KeyId fleetId, SigningKey witness) {
@@ -139,8 +124,7 @@ public final class ReleaseWitnessCommand implements Callable<Integer> {
     try {
       DurableFile.replace(file, signed);
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be written: %s".formatted(file, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("written", file, e);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.mycelium.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ReleasesApi.RolloutBody;
@@ -11,27 +11,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** How a version comes to the whole fleet: first to canaries, then to all, and back if it fails. */
 @Command(
     name = "rollout",
     description =
         "Rolls out a version to canary nodes and then to all nodes, or rolls it back on"
-            + " failures.",
-    mixinStandardHelpOptions = true)
-public final class RolloutCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+            + " failures.")
+public final class RolloutCommand extends CommandGroup {
 
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: start, status or abort");
+  public RolloutCommand() {
+    super("start, status or abort");
   }
 
   /** Options of {@code start}. */
@@ -93,11 +85,9 @@ public final class RolloutCommand implements Runnable {
   @Command(
       name = "start",
       description =
-          "Starts a rollout; the component needs an update policy that limits its version.",
-      mixinStandardHelpOptions = true)
+          "Starts a rollout; the component needs an update policy that limits its version.")
   int start(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin StartOptions options,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version) {
@@ -106,7 +96,7 @@ public final class RolloutCommand implements Runnable {
             version,
             options.canaries == null
                 ? List.of()
-                : options.canaries.stream().map(node -> fleet.nodeId(node)).toList(),
+                : options.canaries.stream().map(node -> verb.fleet.nodeId(node)).toList(),
             options.count,
             options.errorBudget,
             text(options.windowLimit),
@@ -114,37 +104,24 @@ public final class RolloutCommand implements Runnable {
             text(options.soak),
             text(options.watch),
             options.plan);
-    return show(output, fleet.client().json(ReleasesApi.START_ROLLOUT.at(component).body(order)));
+    return show(verb.output, verb.ask(ReleasesApi.START_ROLLOUT.at(component).body(order)));
   }
 
   private static String text(@Nullable Duration duration) {
     return duration == null ? "" : duration.toString();
   }
 
-  @Command(
-      name = "status",
-      description = "Shows the last rollout of a component.",
-      mixinStandardHelpOptions = true)
-  int status(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "COMPONENT") String component) {
-    return show(output, fleet.client().json(ReleasesApi.GET_ROLLOUT.at(component)));
+  @Command(name = "status", description = "Shows the last rollout of a component.")
+  int status(@Mixin FleetCommand verb, @Parameters(paramLabel = "COMPONENT") String component) {
+    return show(verb.output, verb.ask(ReleasesApi.GET_ROLLOUT.at(component)));
   }
 
-  @Command(
-      name = "abort",
-      description = "Aborts a component's rollout and rolls back.",
-      mixinStandardHelpOptions = true)
-  int abort(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "COMPONENT") String component) {
-    return show(output, fleet.client().json(ReleasesApi.ABORT_ROLLOUT.at(component)));
+  @Command(name = "abort", description = "Aborts a component's rollout and rolls back.")
+  int abort(@Mixin FleetCommand verb, @Parameters(paramLabel = "COMPONENT") String component) {
+    return show(verb.output, verb.ask(ReleasesApi.ABORT_ROLLOUT.at(component)));
   }
 
   private int show(OutputOptions output, JsonNode answer) {
-    spec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return print(output.one(answer));
   }
 }

@@ -1,31 +1,19 @@
 package io.mycelium.cli.resident;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Adds a resident. */
 @Command(
     name = "add",
-    description = "Keeps an operation of a component running on each selected node.",
-    mixinStandardHelpOptions = true)
-final class ResidentAddCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+    description = "Keeps an operation of a component running on each selected node.")
+final class ResidentAddCommand extends FleetCommand implements Callable<Integer> {
 
   @Mixin private final RuleOptions rule = new RuleOptions();
 
@@ -59,8 +47,6 @@ final class ResidentAddCommand implements Callable<Integer> {
       rule.option("offline", offline);
     }
     ResidentBody body = rule.body(on, replace, batch);
-    JsonNode answer = fleet.client().json(TasksApi.ADD_RESIDENT.at().body(body));
-    spec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return show(TasksApi.ADD_RESIDENT.at().body(body));
   }
 }

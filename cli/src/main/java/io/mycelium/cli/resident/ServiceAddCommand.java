@@ -1,31 +1,20 @@
 package io.mycelium.cli.resident;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Adds a service. */
 @Command(
     name = "add",
-    description = "Keeps healthy replicas of an operation behind one port of every member.",
-    mixinStandardHelpOptions = true)
-final class ServiceAddCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    description = "Keeps healthy replicas of an operation behind one port of every member.")
+final class ServiceAddCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final RuleOptions rule = new RuleOptions();
 
   @Option(
@@ -93,8 +82,6 @@ final class ServiceAddCommand implements Callable<Integer> {
             connections,
             idle,
             drainTimeout);
-    JsonNode answer = fleet.client().json(ServicesApi.ADD_SERVICE.at().body(body));
-    spec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return show(ServicesApi.ADD_SERVICE.at().body(body));
   }
 }

@@ -1,59 +1,44 @@
 package io.mycelium.cli.resident;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.task.ServiceLogsCommand;
 import io.mycelium.fleet.routes.ServicesApi;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of services. */
 @Command(
     name = "service",
     description = "Keeps healthy replicas of a component behind one port.",
-    mixinStandardHelpOptions = true,
     subcommands = {ServiceAddCommand.class, ServiceLogsCommand.class})
-public final class ServiceVerbsCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+public final class ServiceVerbsCommand extends CommandGroup {
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: add, logs, restart, rollback, update or remove");
+  public ServiceVerbsCommand() {
+    super("add, logs, restart, rollback, update or remove");
   }
 
   @Command(
       name = "restart",
       description =
-          "Replaces all replicas without a gap, so that they get changed secrets. If the new ones fail, the old ones stay.",
-      mixinStandardHelpOptions = true)
+          "Replaces all replicas without a gap, so that they get changed secrets. If the new ones fail, the old ones stay.")
   int restart(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin ReplacementOptions replacement,
       @Parameters(paramLabel = "NAME", description = "The service's whole name.") String name) {
     return replacement.follow(
-        Replacement.RESTART, ServicesApi.RESTART_SERVICE.at(name), fleet, output);
+        Replacement.RESTART, ServicesApi.RESTART_SERVICE.at(name), verb.fleet, verb.output);
   }
 
   @Command(
       name = "rollback",
       description =
-          "Returns a service to the version and task that it ran before, until a newer version or 'service update'.",
-      mixinStandardHelpOptions = true)
+          "Returns a service to the version and task that it ran before, until a newer version or 'service update'.")
   int rollback(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin ReplacementOptions replacement,
       @Parameters(paramLabel = "NAME", description = "The service's whole name.") String name,
       @Option(
@@ -64,34 +49,28 @@ public final class ServiceVerbsCommand implements Runnable {
     return replacement.follow(
         Replacement.ROLLBACK,
         ServicesApi.ROLL_BACK_SERVICE.at(name).query("to", version),
-        fleet,
-        output);
+        verb.fleet,
+        verb.output);
   }
 
   @Command(
       name = "update",
-      description = "Ends a rollback: the service runs what its rule asks for again.",
-      mixinStandardHelpOptions = true)
+      description = "Ends a rollback: the service runs what its rule asks for again.")
   int update(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Mixin ReplacementOptions replacement,
       @Parameters(paramLabel = "NAME", description = "The service's whole name.") String name) {
     return replacement.follow(
-        Replacement.UPDATE, ServicesApi.UPDATE_SERVICE.at(name), fleet, output);
+        Replacement.UPDATE, ServicesApi.UPDATE_SERVICE.at(name), verb.fleet, verb.output);
   }
 
   @Command(
       name = "remove",
       description =
-          "Closes a service's port, and removes the service when its replicas have ended.",
-      mixinStandardHelpOptions = true)
+          "Closes a service's port, and removes the service when its replicas have ended.")
   int remove(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = "The service's whole name.") String name) {
-    JsonNode answer = fleet.client().json(ServicesApi.REMOVE_SERVICE.at(name));
-    spec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
+    return verb.show(ServicesApi.REMOVE_SERVICE.at(name));
   }
 }

@@ -3,9 +3,9 @@ package io.mycelium.cli.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
@@ -23,40 +23,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** A client of the certificate routes of {@code security-services}. */
 @Command(
     name = "certificate",
-    addMethodSubcommands = false,
-    description = "Issues, renews and revokes short-lived certificates for workloads.",
-    mixinStandardHelpOptions = true)
-public final class CertificateCommand implements Runnable {
+    description = "Issues, renews and revokes short-lived certificates for workloads.")
+public final class CertificateCommand extends CommandGroup {
 
   private static final String ROUTES = "/certificates";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "missing command: init, root, grant, grants, issue, renew, revoke, list or crl");
+  public CertificateCommand() {
+    super("init, root, grant, grants, issue, renew, revoke, list or crl");
   }
 
   @Command(
       name = "init",
-      description = "Creates the authority for workloads. Needs the role admin.",
-      mixinStandardHelpOptions = true)
+      description = "Creates the authority for workloads. Needs the role admin.")
   int init(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Option(
               names = "--domain",
               description = "The only domain that it can certify (default: ${DEFAULT-VALUE}).",
@@ -64,7 +50,7 @@ public final class CertificateCommand implements Runnable {
           String domain,
       @Option(names = "--replace", description = "Replaces the authority, with a new root.")
           boolean replace) {
-    ApiClient client = fleet.client();
+    ApiClient client = verb.fleet.client();
     // Fails before a secret is made if the component can't be loaded.
     var _ = get(client, "/grants");
     SecureRandom random = new SecureRandom();
@@ -82,28 +68,22 @@ public final class CertificateCommand implements Runnable {
       }
       throw e;
     }
-    return print(
-        output.done(
-            answer,
-            "created the authority for %s; 'mycelium certificate root' prints what clients trust"
-                .formatted(answer.path("name").asText())));
+    return verb.done(
+        answer,
+        "created the authority for %s; 'mycelium certificate root' prints what clients trust"
+            .formatted(answer.path("name").asText()));
   }
 
-  @Command(
-      name = "root",
-      description = "Prints the root certificate, which clients trust.",
-      mixinStandardHelpOptions = true)
-  int root(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    return printPem(output, get(fleet.client(), "/root"));
+  @Command(name = "root", description = "Prints the root certificate, which clients trust.")
+  int root(@Mixin FleetCommand verb) {
+    return printPem(verb.output, get(verb.fleet.client(), "/root"));
   }
 
   @Command(
       name = "grant",
-      description = "Sets the names that a token may get certificates for. Needs the role admin.",
-      mixinStandardHelpOptions = true)
+      description = "Sets the names that a token may get certificates for. Needs the role admin.")
   int grant(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(index = "0", paramLabel = "TOKEN", description = "The token's name.")
           String token,
       @Parameters(
@@ -112,7 +92,7 @@ public final class CertificateCommand implements Runnable {
               paramLabel = "NAME",
               description = "A name, *.SUFFIX or *. Without any, the grant is removed.")
           @Nullable List<String> names) {
-    ApiClient client = fleet.client();
+    ApiClient client = verb.fleet.client();
     List<String> granted = Objects.requireNonNullElse(names, List.of());
     if (!granted.isEmpty()
         && client.json(SecurityApi.LIST_TOKENS.at()).findValuesAsText("name").stream()
@@ -121,26 +101,23 @@ public final class CertificateCommand implements Runnable {
       throw new RefusedException("no token has this name; see 'mycelium token list'");
     }
     JsonNode answer = post(client, "/grants", Map.of("token", token, "names", granted));
-    return print(
-        output.done(
-            answer,
-            "token %s may get certificates for %s"
-                .formatted(token, granted.isEmpty() ? "no name" : String.join(", ", granted))));
+    return verb.done(
+        answer,
+        "token %s may get certificates for %s"
+            .formatted(token, granted.isEmpty() ? "no name" : String.join(", ", granted)));
   }
 
-  @Command(name = "grants", description = "Lists the grants.", mixinStandardHelpOptions = true)
-  int grants(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    JsonNode items = get(fleet.client(), "/grants").path("items");
-    return print(output.list(items, List.of("token", "names")));
+  @Command(name = "grants", description = "Lists the grants.")
+  int grants(@Mixin FleetCommand verb) {
+    JsonNode items = get(verb.fleet.client(), "/grants").path("items");
+    return verb.list(items, List.of("token", "names"));
   }
 
   @Command(
       name = "issue",
-      description = "Prints a certificate for the key of a request, and the intermediate.",
-      mixinStandardHelpOptions = true)
+      description = "Prints a certificate for the key of a request, and the intermediate.")
   int issue(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(index = "0", paramLabel = "NAME") String name,
       @Parameters(
               index = "1",
@@ -150,62 +127,48 @@ public final class CertificateCommand implements Runnable {
       @Option(names = "--lifetime", description = "Such as 1h; at most 7d (default: 1d).")
           @Nullable Duration lifetime) {
     Map<String, Object> input = Map.of("name", name, "request", Documents.read(request));
-    return printPem(output, post(fleet.client(), "/issue", with(lifetime, input)));
+    return printPem(verb.output, post(verb.fleet.client(), "/issue", with(lifetime, input)));
   }
 
   @Command(
       name = "renew",
-      description = "Prints a new certificate for the name and key of a valid one.",
-      mixinStandardHelpOptions = true)
+      description = "Prints a new certificate for the name and key of a valid one.")
   int renew(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "CERTIFICATE") Path certificate,
       @Option(names = "--lifetime", description = "At most 7d (default: that of the old one).")
           @Nullable Duration lifetime) {
     Map<String, Object> input = Map.of("certificate", Documents.read(certificate));
-    return printPem(output, post(fleet.client(), "/renew", with(lifetime, input)));
+    return printPem(verb.output, post(verb.fleet.client(), "/renew", with(lifetime, input)));
   }
 
-  @Command(
-      name = "revoke",
-      description = "Revokes a certificate and all others for its key.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "revoke", description = "Revokes a certificate and all others for its key.")
   int revoke(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "CERTIFICATE", description = "A file or a serial number.")
           String certificate) {
     Map<String, Object> input =
         certificate.matches("[\\p{XDigit}:]{16,}")
             ? Map.of("serial", certificate)
             : Map.of("certificate", Documents.read(Path.of(certificate)));
-    JsonNode answer = post(fleet.client(), "/revoke", input);
+    JsonNode answer = post(verb.fleet.client(), "/revoke", input);
     List<String> serials = answer.at("/facts/serials").valueStream().map(JsonNode::asText).toList();
-    return print(
-        output.done(
-            answer,
-            "revoked this key of %s, with its certificates %s"
-                .formatted(Names.fact(answer, "workload"), String.join(", ", serials))));
+    return verb.done(
+        answer,
+        "revoked this key of %s, with its certificates %s"
+            .formatted(Names.fact(answer, "workload"), String.join(", ", serials)));
   }
 
-  @Command(
-      name = "list",
-      description = "Lists the certificates that have not expired.",
-      mixinStandardHelpOptions = true)
-  int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    return print(
-        output.list(
-            get(fleet.client(), "").path("items"),
-            List.of("serial", "workload", "state", "expires", "principal")));
+  @Command(name = "list", description = "Lists the certificates that have not expired.")
+  int list(@Mixin FleetCommand verb) {
+    return verb.list(
+        get(verb.fleet.client(), "").path("items"),
+        List.of("serial", "workload", "state", "expires", "principal"));
   }
 
-  @Command(
-      name = "crl",
-      description = "Prints the revocation lists, valid for a day.",
-      mixinStandardHelpOptions = true)
-  int crl(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    return printPem(output, get(fleet.client(), "/crl"));
+  @Command(name = "crl", description = "Prints the revocation lists, valid for a day.")
+  int crl(@Mixin FleetCommand verb) {
+    return printPem(verb.output, get(verb.fleet.client(), "/crl"));
   }
 
   private static Map<String, Object> with(@Nullable Duration lifetime, Map<String, Object> input) {
@@ -226,10 +189,5 @@ public final class CertificateCommand implements Runnable {
 
   private int printPem(OutputOptions output, JsonNode answer) {
     return print(output.done(answer, Names.fact(answer, "pem").stripTrailing()));
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

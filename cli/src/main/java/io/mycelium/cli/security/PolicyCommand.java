@@ -1,10 +1,10 @@
 package io.mycelium.cli.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.SecurityApi;
 import java.nio.file.Path;
@@ -13,11 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Tests, sets, shows and clears the security policy. */
 @Command(
@@ -26,29 +23,20 @@ import picocli.CommandLine.Spec;
     footer =
         "%nA policy has one rule a line, and the first that matches decides:%n"
             + "  deny task no-vms: principal.name == 'ci' && component.name == 'vm-manager'%n"
-            + "  deny load dmz-isolated: node.zone == 'dmz' && tier == 'layer'",
-    mixinStandardHelpOptions = true)
-public final class PolicyCommand implements Runnable {
+            + "  deny load dmz-isolated: node.zone == 'dmz' && tier == 'layer'")
+public final class PolicyCommand extends CommandGroup {
 
   private static final String FILE = "The rules; - for standard input.";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: test, set, show, history or clear");
+  public PolicyCommand() {
+    super("test, set, show, history or clear");
   }
 
   @Command(
       name = "test",
-      description = "Shows which recent tasks the rules would have denied, and changes nothing.",
-      mixinStandardHelpOptions = true)
+      description = "Shows which recent tasks the rules would have denied, and changes nothing.")
   int test(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "FILE", description = FILE) Path file,
       @Option(
               names = "--tasks",
@@ -57,48 +45,37 @@ public final class PolicyCommand implements Runnable {
               defaultValue = "1000")
           int tasks) {
     Map<String, Object> input = Map.of("rules", Documents.read(file), "tasks", tasks);
-    JsonNode report = Documents.post(fleet.client(), "/policy/test", input);
-    return print(
-        output.report(
-            report, List.of("task", "principal", "action", "component", "rule", "error")));
+    JsonNode report = Documents.post(verb.fleet.client(), "/policy/test", input);
+    return verb.report(
+        report, List.of("task", "principal", "action", "component", "rule", "error"));
   }
 
-  @Command(
-      name = "set",
-      description = "Replaces the policy. Needs the role admin.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "set", description = "Replaces the policy. Needs the role admin.")
   int set(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "FILE", description = FILE) Path file) {
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "FILE", description = FILE) Path file) {
     String rules = Documents.read(file);
-    JsonNode answer = fleet.client().json(SecurityApi.SET_SECURITY_POLICY.at().body(rules));
+    JsonNode answer = verb.ask(SecurityApi.SET_SECURITY_POLICY.at().body(rules));
     String state = isChanged(answer) ? " is in force" : " already has these rules";
-    return print(output.done(answer, "security policy " + Names.fact(answer, "version") + state));
+    return verb.done(answer, "security policy " + Names.fact(answer, "version") + state);
   }
 
   @Command(
       name = "clear",
-      description = "Removes the policy, even if security-services is down. Needs the role admin.",
-      mixinStandardHelpOptions = true)
-  int clear(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    JsonNode answer = fleet.client().json(SecurityApi.CLEAR_SECURITY_POLICY.at());
-    return print(
-        output.done(
-            answer,
-            isChanged(answer) ? "cleared the security policy" : "no security policy is set"));
+      description = "Removes the policy, even if security-services is down. Needs the role admin.")
+  int clear(@Mixin FleetCommand verb) {
+    JsonNode answer = verb.ask(SecurityApi.CLEAR_SECURITY_POLICY.at());
+    return verb.done(
+        answer, isChanged(answer) ? "cleared the security policy" : "no security policy is set");
   }
 
   @Command(
       name = "show",
-      description = "Prints the rules in force, or those of an earlier version.",
-      mixinStandardHelpOptions = true)
+      description = "Prints the rules in force, or those of an earlier version.")
   int show(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "VERSION", arity = "0..1") @Nullable Long version) {
     JsonNode shown =
-        versions(fleet)
+        versions(verb.fleet)
             .valueStream()
             .filter(each -> version == null || each.at("/facts/version").asLong() == version)
             .reduce((_, later) -> later)
@@ -110,15 +87,12 @@ public final class PolicyCommand implements Runnable {
                             ? "no security policy is set"
                             : "there are no rules of version %d; see 'mycelium policy history'"
                                 .formatted(version)));
-    return print(output.done(shown, Names.fact(shown, "rules").stripTrailing()));
+    return verb.done(shown, Names.fact(shown, "rules").stripTrailing());
   }
 
-  @Command(
-      name = "history",
-      description = "Lists who set or cleared the policy, and when.",
-      mixinStandardHelpOptions = true)
-  int history(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    return print(output.list(versions(fleet), List.of("version", "change", "principal", "at")));
+  @Command(name = "history", description = "Lists who set or cleared the policy, and when.")
+  int history(@Mixin FleetCommand verb) {
+    return verb.list(versions(verb.fleet), List.of("version", "change", "principal", "at"));
   }
 
   private static JsonNode versions(FleetOptions fleet) {
@@ -127,10 +101,5 @@ public final class PolicyCommand implements Runnable {
 
   private static boolean isChanged(JsonNode answer) {
     return answer.at("/facts/changed").asBoolean();
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

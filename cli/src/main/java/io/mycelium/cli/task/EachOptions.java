@@ -3,13 +3,13 @@ package io.mycelium.cli.task;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
 import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import java.io.IOException;
@@ -91,7 +91,7 @@ final class EachOptions {
   }
 
   int parallel() {
-    return RunInput.refusing(
+    return Refusals.ofIllegal(
         () ->
             JobsApi.checkedParallel(
                 Objects.requireNonNullElse(parallel, JobsApi.DEFAULT_PARALLEL)));
@@ -113,10 +113,11 @@ final class EachOptions {
 
   /** Uploads the items with progress, and returns the digests of their pages. */
   List<String> store(ApiClient client, Items items) {
-    return Ticker.during(
+    return ProgressLines.during(
+        spec.commandLine().getErr(),
+        "",
         status ->
-            new JobClient(client).store(items.stream().apply(new FileTransfers(client), status)),
-        new ProgressLines(spec.commandLine().getErr(), ""));
+            new JobClient(client).store(items.stream().apply(new FileTransfers(client), status)));
   }
 
   private static Items files(FileGlob found, byte[] input) {

@@ -8,7 +8,6 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Task;
-import io.mycelium.fleet.operator.Ticker;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,12 +110,13 @@ final class FileOptions {
 
   private static String download(ApiClient client, Task task, OutputFolder into, PrintWriter err) {
     List<NamedFile> outputs = task.outputs();
-    return Ticker.during(
+    return ProgressLines.during(
+        err,
+        "",
         status -> {
           into.fetch(outputs, new FileTransfers(client).of(task.id()), status);
           return "Fetched %s into %s".formatted(listed(outputs), into.root());
-        },
-        new ProgressLines(err, ""));
+        });
   }
 
   private static String listed(List<NamedFile> outputs) {

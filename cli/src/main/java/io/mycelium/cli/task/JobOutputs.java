@@ -9,7 +9,6 @@ import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.runtime.exec.StdoutFile;
@@ -58,8 +57,7 @@ final class JobOutputs {
     Unfinished incomplete = Unfinished.fetch(folder, "job output " + job.job(), fleet);
     int refused =
         incomplete.during(
-            err,
-            () -> Ticker.during(status -> fetchAll(job, status, err), new ProgressLines(err, "")));
+            err, () -> ProgressLines.during(err, "", status -> fetchAll(job, status, err)));
     List<String> notices = new ArrayList<>();
     missing.forEach(
         (why, names) ->

@@ -7,6 +7,7 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
@@ -15,7 +16,6 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.fleet.routes.TasksApi;
@@ -66,7 +66,7 @@ final class JobReport {
         ? STAMP.format(InstantSource.system().instant())
             + "-"
             + UUID.randomUUID().toString().substring(0, 6)
-        : RunInput.refusing(() -> new JobName(chosen)).value();
+        : Refusals.ofIllegal(() -> new JobName(chosen)).value();
   }
 
   JobClient jobs() {
@@ -104,7 +104,7 @@ final class JobReport {
     if (job.succeeded() > 0) {
       err.println(TerminalText.line("To fetch the results: " + fetchCommand(job)));
     }
-    return job.hasSucceeded() ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(job.hasSucceeded());
   }
 
   /** The job after its end. */
@@ -117,8 +117,7 @@ final class JobReport {
   /** Refuses to continue a job that has results of a version which a new job would not run. */
   void requireCurrent(JobFacts job, String range) {
     ResultVersions made =
-        Ticker.during(
-            status -> versions(job, range, job.succeeded(), status), new ProgressLines(err, ""));
+        ProgressLines.during(err, "", status -> versions(job, range, job.succeeded(), status));
     if (made.isOutdated()) {
       RefusedException refusal =
           new RefusedException(

@@ -1,8 +1,8 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.FleetClient;
@@ -11,54 +11,40 @@ import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of jobs. */
 @Command(
     name = "job",
     description = "Follows, cancels and retries jobs, and gets their outputs.",
-    footer = "%n'mycelium run --each' starts a job, and 'mycelium get jobs' lists them.",
-    mixinStandardHelpOptions = true)
-public final class JobVerbsCommand implements Runnable {
+    footer = "%n'mycelium run --each' starts a job, and 'mycelium get jobs' lists them.")
+public final class JobVerbsCommand extends CommandGroup {
   private static final String NAME = "The job's whole name.";
   private static final String WAIT =
       "Waits for the job's end, and fails unless every item succeeded.";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: status, items, output, cancel or retry");
+  public JobVerbsCommand() {
+    super("status, items, output, cancel or retry");
   }
 
   @Command(
       name = "status",
-      description = "Shows a job's progress, and its first failures with their logs.",
-      mixinStandardHelpOptions = true)
+      description = "Shows a job's progress, and its first failures with their logs.")
   int status(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
-    JobReport report = new JobReport(spec, fleet, output);
+    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
     JobFacts job = report.jobs().status(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.show(job);
   }
 
   @Command(
       name = "items",
-      description = "Prints a line for each item of a job: its state, task and name.",
-      mixinStandardHelpOptions = true)
+      description = "Prints a line for each item of a job: its state, task and name.")
   int items(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(
               names = "--state",
@@ -66,25 +52,23 @@ public final class JobVerbsCommand implements Runnable {
               defaultValue = "",
               description = "Only those that are waiting, running, succeeded or failed.")
           String state) {
-    new JobClient(fleet.client())
+    new JobClient(verb.fleet.client())
         .items(name, state)
         .map(
             item ->
-                output.each(
+                verb.output.each(
                     Json.MAPPER.valueToTree(Resource.of(item.item(), item)),
                     _ -> "%-9s  %s  %s".formatted(item.state(), item.task(), item.item())))
-        .forEach(spec.commandLine().getOut()::println);
+        .forEach(this::print);
     return ExitCodes.DONE;
   }
 
   @Command(
       name = "output",
       description = "Fetches the result and the output files of each item that has succeeded.",
-      footer = "%nThe exit status is 0 only if the outputs of every item were fetched.",
-      mixinStandardHelpOptions = true)
+      footer = "%nThe exit status is 0 only if the outputs of every item were fetched.")
   int output(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(
               names = "--output-dir",
@@ -94,42 +78,30 @@ public final class JobVerbsCommand implements Runnable {
           Path folder,
       @Option(names = "--overwrite", description = FileOptions.OVERWRITE) boolean overwrite,
       @Option(names = "--wait", description = "Waits for the job's end first.") boolean wait) {
-    JobReport report = new JobReport(spec, fleet, output);
+    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
     OutputFolder into = new OutputFolder(folder, overwrite);
     JobFacts now = report.jobs().status(name);
     into.create();
     JobFacts job = wait ? report.ended(now, JobReport.NO_LIMIT, into) : now;
     JobOutputs.Fetched fetched =
-        new JobOutputs(new FleetClient(fleet.client()), fleet, into)
-            .fetch(job, spec.commandLine().getErr());
-    spec.commandLine()
-        .getOut()
-        .println(output.done(Json.MAPPER.valueToTree(Resource.of(name, job)), fetched.sentence()));
+        new JobOutputs(new FleetClient(verb.fleet.client()), verb.fleet, into).fetch(job, err());
+    verb.done(Resource.of(name, job), fetched.sentence());
     return fetched.exitCode();
   }
 
-  @Command(
-      name = "cancel",
-      description = "Cancels a job's open tasks, and starts no others.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "cancel", description = "Cancels a job's open tasks, and starts no others.")
   int cancel(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    JobReport report = new JobReport(spec, fleet, output);
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
     return report.started(report.jobs().cancel(name));
   }
 
-  @Command(
-      name = "retry",
-      description = "Runs the items of an ended job that have not succeeded.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "retry", description = "Runs the items of an ended job that have not succeeded.")
   int retry(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
+      @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
-    JobReport report = new JobReport(spec, fleet, output);
+    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
     JobFacts job = report.jobs().retry(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.started(job);
   }

@@ -7,7 +7,6 @@ import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -35,8 +34,7 @@ public record LocalInputs(SortedMap<String, Path> files) {
   List<NamedFile> upload(ApiClient client, PrintWriter progress) {
     return files.isEmpty()
         ? List.of()
-        : Ticker.during(
-            status -> upload(new FileTransfers(client), status), new ProgressLines(progress, ""));
+        : ProgressLines.during(progress, "", status -> upload(new FileTransfers(client), status));
   }
 
   /**

@@ -1,36 +1,24 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Searches the logs of all listed tasks. */
-@Command(
-    name = "logs",
-    description = "Searches the logs of tasks on all nodes.",
-    mixinStandardHelpOptions = true)
-public final class LogsCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+@Command(name = "logs", description = "Searches the logs of tasks on all nodes.")
+public final class LogsCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final LogOptions lines = new LogOptions();
 
   @Option(
@@ -55,17 +43,16 @@ public final class LogsCommand implements Callable<Integer> {
     Instant since = lines.since();
     var _ =
         new FleetClient(fleet.client()).searchLogs(component, text, since).allMatch(this::print);
-    PrintWriter err = spec.commandLine().getErr();
     unread.forEach(
         (node, attempts) ->
-            err.println(
+            note(
                 TerminalText.line(
                     "mycelium: %s did not answer, and no other node has the logs of %d of its attempts; see 'mycelium get nodes'"
                         .formatted(output.display().named(node), attempts))));
     if (!found && unread.isEmpty()) {
-      err.println("No log lines found.");
+      note("No log lines found.");
     }
-    return unread.isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(unread.isEmpty());
   }
 
   private boolean print(Resource line) {
@@ -74,8 +61,7 @@ public final class LogsCommand implements Callable<Integer> {
       return true;
     }
     found = true;
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(
+    print(
         output.each(
             Json.MAPPER.valueToTree(line),
             json ->
@@ -85,6 +71,6 @@ public final class LogsCommand implements Callable<Integer> {
                         line.text("task"),
                         line.text("attempt"),
                         line.text("line"))));
-    return !out.checkError();
+    return !out().checkError();
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mycelium.api.FileNames;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
@@ -88,8 +89,7 @@ record OutputFolder(Path root, boolean overwrite) {
         AtomicFile.replaceShared(target, draft -> Files.write(draft, content));
       }
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be written: %s".formatted(target, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("written", target, e);
     }
   }
 
@@ -142,8 +142,7 @@ record OutputFolder(Path root, boolean overwrite) {
     try {
       Files.createDirectories(folder.toAbsolutePath());
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be created: %s".formatted(folder, RefusedException.reason(e)), e);
+      throw Refusals.cannotBe("created", folder, e);
     }
   }
 }

@@ -14,7 +14,6 @@ import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.TaskStatusFacts.LogFile;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.exec.TerminalLine;
@@ -91,13 +90,14 @@ public record ResultPrinter(CommandLine command, FleetOptions fleet, ApiClient c
     FileTransfers transfers = new FileTransfers(client).of(task.id());
     try {
       var _ =
-          Ticker.during(
+          ProgressLines.during(
+              command.getErr(),
+              "",
               status -> {
                 TransferProgress progress = new TransferProgress(status, "the result", 0, 1);
                 out.writeExactly(target -> transfers.stream(file, target, progress));
                 return file;
-              },
-              new ProgressLines(command.getErr(), ""));
+              });
     } catch (RefusedException e) {
       throw new RefusedException(
           "the printed result is incomplete or damaged: %s. To get it again: %s"

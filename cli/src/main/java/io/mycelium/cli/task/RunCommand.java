@@ -2,12 +2,12 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
@@ -17,7 +17,6 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,25 +28,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs one operation of a component and prints its result. */
 @Command(
     name = "run",
     description = "Runs an operation of a component, waits, and prints the result.",
-    footer = "%n'mycelium describe component NAME' lists the operations and their inputs.",
-    mixinStandardHelpOptions = true)
-public final class RunCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    footer = "%n'mycelium describe component NAME' lists the operations and their inputs.")
+public final class RunCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskOptions scheduling = new TaskOptions();
 
@@ -105,32 +95,28 @@ public final class RunCommand implements Callable<Integer> {
       return runJob();
     }
     if (job != null || detach) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--job and --detach need --each or --each-line; for one task, use 'task submit'");
+      throw usage("--job and --detach need --each or --each-line; for one task, use 'task submit'");
     }
     if (webhook != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--notify is for jobs and schedules; add --each or --each-line");
+      throw usage("--notify is for jobs and schedules; add --each or --each-line");
     }
     ApiClient client = fleet.client();
     TaskSubmission task = files.upload(client, task(inputs(client).apply(fields)));
     FleetClient tasks = new FleetClient(client);
-    PrintWriter err = spec.commandLine().getErr();
     Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
     Unfinished unfinished = Unfinished.task(task.id(), fleet, files.outputFolder().orElse(null));
-    JsonNode ended = new TaskWaiting(limit, spec).run(client, task, unfinished, err);
+    JsonNode ended = new TaskWaiting(limit, spec()).run(client, task, unfinished, err());
     ResultVersions made = ResultVersions.of(new Task(ended), tasks, versions);
     if (earlier.isPresent()) {
       requireCurrent(new Task(ended), made);
-      err.println(earlier.get());
+      note(earlier.get());
     }
     boolean succeeded = Names.fact(ended, "state").equals("succeeded");
     boolean hasFiles = true;
     if (output.isForPrograms()) {
-      spec.commandLine().getOut().println(output.one(ended));
+      show(ended);
     } else if (succeeded) {
-      hasFiles = new ResultPrinter(spec.commandLine(), fleet, client).print(new Task(ended));
+      hasFiles = new ResultPrinter(line(), fleet, client).print(new Task(ended));
     }
     try {
       files.finish(
@@ -144,7 +130,7 @@ public final class RunCommand implements Callable<Integer> {
         throw e;
       }
       // The task's own failure must not be hidden.
-      err.println(TerminalText.block(String.valueOf(e.getMessage()), 2));
+      note(TerminalText.block(String.valueOf(e.getMessage()), 2));
     }
     if (!succeeded && !output.isForPrograms()) {
       throw new RefusedException(
@@ -156,7 +142,7 @@ public final class RunCommand implements Callable<Integer> {
                   ResidentProblems.of(component, client),
                   TaskOutputCommand.whereItsOutputIs(new Task(ended), fleet)));
     }
-    return succeeded ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(succeeded);
   }
 
   /**
@@ -179,13 +165,10 @@ public final class RunCommand implements Callable<Integer> {
 
   private int runJob() {
     if (id != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--id names one task; name a job with --job");
+      throw usage("--id names one task; name a job with --job");
     }
     if (detach && files.wantsOutputs()) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "give --detach or --output-dir; 'mycelium job output' fetches outputs later");
+      throw usage("give --detach or --output-dir; 'mycelium job output' fetches outputs later");
     }
     String name = JobReport.name(job);
     ApiClient client = fleet.client();
@@ -199,21 +182,20 @@ public final class RunCommand implements Callable<Integer> {
             List.of(),
             each.store(client, items),
             webhook);
-    JobReport report = new JobReport(spec, fleet, output);
-    PrintWriter err = spec.commandLine().getErr();
+    JobReport report = new JobReport(spec(), fleet, output);
     OutputFolder folder = files.outputFolder().orElse(null);
     Optional<JobFacts> earlier =
         job == null ? Optional.empty() : EarlierWork.find(() -> report.jobs().status(name));
     JobFacts submitted =
-        Unfinished.job(name, fleet, folder).submitting(err, () -> report.jobs().submit(body));
+        Unfinished.job(name, fleet, folder).submitting(err(), () -> report.jobs().submit(body));
     if (earlier.isPresent()) {
       report.requireCurrent(submitted, versions);
-      err.println(EarlierWork.notice(earlier.get()));
+      note(EarlierWork.notice(earlier.get()));
     }
     if (detach && !submitted.hasEnded()) {
       return report.started(submitted);
     }
-    boolean limited = spec.commandLine().getParseResult().hasMatchedOption("--timeout");
+    boolean limited = line().getParseResult().hasMatchedOption("--timeout");
     return report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, folder);
   }
 

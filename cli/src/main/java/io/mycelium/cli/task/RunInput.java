@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.json.Json;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.bundle.OperationInput;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,24 +35,15 @@ final class RunInput {
         client
             .json(
                 ResourcesApi.one(
-                    ResourceKind.COMPONENTS, refusing(() -> new ComponentId(component))))
+                    ResourceKind.COMPONENTS, Refusals.ofIllegal(() -> new ComponentId(component))))
             .at("/facts/operations");
     // The operations are those of the latest release, and say nothing about another.
     return fields ->
-        refusing(
+        Refusals.ofIllegal(
             () ->
                 versions.equals("*")
                     ? of(operations, operation, fields)
                     : of(Optional.empty(), fields));
-  }
-
-  /** The value; a wrong argument becomes a refusal. */
-  static <T> T refusing(Supplier<T> value) {
-    try {
-      return value.get();
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
   }
 
   /**

@@ -4,16 +4,13 @@ import io.mycelium.actors.schedule.CronLine;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.ScheduleRule;
 import io.mycelium.api.TaskId;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.ScheduleClient;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import java.nio.file.Path;
@@ -26,25 +23,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Adds a schedule. */
 @Command(
     name = "add",
     description = "Adds a schedule, and shows its next times.",
     footer =
-        "%nFiles and lines are read now; add the schedule with --replace when they change. --at and --after do not apply.",
-    mixinStandardHelpOptions = true)
-final class ScheduleAddCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+        "%nFiles and lines are read now; add the schedule with --replace when they change. --at and --after do not apply.")
+final class ScheduleAddCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final TaskOptions scheduling = new TaskOptions();
   @Mixin private final EachOptions each = new EachOptions();
 
@@ -114,8 +103,8 @@ final class ScheduleAddCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var _ = RunInput.refusing(() -> new ScheduleName(name));
-    CronLine line = RunInput.refusing(() -> CronLine.parse(cron, timeZone));
+    var _ = Refusals.ofIllegal(() -> new ScheduleName(name));
+    CronLine line = Refusals.ofIllegal(() -> CronLine.parse(cron, timeZone));
     boolean isJob = each.isJob();
     ApiClient client = fleet.client();
     Function<List<String>, byte[]> inputs = RunInput.reader(client, component, versions, operation);
@@ -135,16 +124,13 @@ final class ScheduleAddCommand implements Callable<Integer> {
             List.of(),
             items == null ? List.of() : each.store(client, items),
             webhook);
-    spec.commandLine()
-        .getOut()
-        .println(ScheduleVerbsCommand.shown(output, new ScheduleClient(client).add(body)));
-    return ExitCodes.DONE;
+    return print(ScheduleVerbsCommand.shown(output, new ScheduleClient(client).add(body)));
   }
 
   private TaskTemplate template(ApiClient client, byte[] input) {
     TaskSubmission task =
         scheduling.apply(
-            RunInput.refusing(
+            Refusals.ofIllegal(
                 () ->
                     new TaskSubmission(
                         new TaskId(name),
@@ -162,8 +148,6 @@ final class ScheduleAddCommand implements Callable<Integer> {
     LocalInputs files = LocalInputs.of(paths);
     return TaskTemplate.of(
         task.withFiles(
-            Ticker.during(
-                status -> files.upload(new FileTransfers(client), status),
-                new ProgressLines(spec.commandLine().getErr(), ""))));
+            withProgress("", status -> files.upload(new FileTransfers(client), status))));
   }
 }

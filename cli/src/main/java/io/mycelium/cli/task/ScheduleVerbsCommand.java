@@ -2,6 +2,8 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -18,10 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The verbs of schedules. */
 @Command(
@@ -29,80 +28,50 @@ import picocli.CommandLine.Spec;
     description = "Runs tasks and jobs at the times of a cron line.",
     footer =
         "%n'mycelium get schedules' lists them, and 'mycelium describe schedule NAME' shows the runs.",
-    mixinStandardHelpOptions = true,
     subcommands = ScheduleAddCommand.class)
-public final class ScheduleVerbsCommand implements Runnable {
+public final class ScheduleVerbsCommand extends CommandGroup {
   private static final String NAME = "The schedule's whole name.";
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "missing command: add, pause, resume, trigger or remove");
+  public ScheduleVerbsCommand() {
+    super("add, pause, resume, trigger or remove");
   }
 
-  @Command(
-      name = "pause",
-      description = "Lets no further run become due.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "pause", description = "Lets no further run become due.")
   int pause(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    ScheduleFacts paused = new ScheduleClient(fleet.client()).pause(name);
-    print(shown(output, paused));
-    sayWhatGoesOn(paused, paused.runs(), fleet, output);
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    ScheduleFacts paused = new ScheduleClient(verb.fleet.client()).pause(name);
+    print(shown(verb.output, paused));
+    sayWhatGoesOn(paused, paused.runs(), verb.fleet, verb.output);
     return ExitCodes.DONE;
   }
 
-  @Command(
-      name = "resume",
-      description = "Continues a paused schedule with its next time.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "resume", description = "Continues a paused schedule with its next time.")
   int resume(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    return print(shown(output, new ScheduleClient(fleet.client()).resume(name)));
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return print(shown(verb.output, new ScheduleClient(verb.fleet.client()).resume(name)));
   }
 
-  @Command(
-      name = "trigger",
-      description = "Adds a run now, also while the schedule is paused.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "trigger", description = "Adds a run now, also while the schedule is paused.")
   int trigger(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    ScheduleRunFacts run = new ScheduleClient(fleet.client()).trigger(name);
-    print(
-        output.done(
-            json(run.run(), run),
-            "Run %s: %s%s"
-                .formatted(
-                    run.run(), run.state(), run.reason().isEmpty() ? "" : "; " + run.reason())));
-    describe(fleet, name).ifPresent(known -> sayWhatGoesOn(known, List.of(run), fleet, output));
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    ScheduleRunFacts run = new ScheduleClient(verb.fleet.client()).trigger(name);
+    verb.done(
+        json(run.run(), run),
+        "Run %s: %s%s"
+            .formatted(run.run(), run.state(), run.reason().isEmpty() ? "" : "; " + run.reason()));
+    describe(verb.fleet, name)
+        .ifPresent(known -> sayWhatGoesOn(known, List.of(run), verb.fleet, verb.output));
     return run.state().equals("failed") ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 
-  @Command(
-      name = "remove",
-      description = "Removes a schedule; runs that have started go on.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "remove", description = "Removes a schedule; runs that have started go on.")
   int remove(
-      @Mixin FleetOptions fleet,
-      @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    Optional<ScheduleFacts> schedule = describe(fleet, name);
-    RemovedScheduleFacts removed = new ScheduleClient(fleet.client()).remove(name);
-    print(
-        output.done(
-            json(removed.schedule(), removed),
-            "Schedule %s is removed.".formatted(removed.schedule())));
-    schedule.ifPresent(known -> sayWhatGoesOn(known, known.runs(), fleet, output));
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    Optional<ScheduleFacts> schedule = describe(verb.fleet, name);
+    RemovedScheduleFacts removed = new ScheduleClient(verb.fleet.client()).remove(name);
+    verb.done(
+        json(removed.schedule(), removed), "Schedule %s is removed.".formatted(removed.schedule()));
+    schedule.ifPresent(known -> sayWhatGoesOn(known, known.runs(), verb.fleet, verb.output));
     return ExitCodes.DONE;
   }
 
@@ -127,7 +96,7 @@ public final class ScheduleVerbsCommand implements Runnable {
                 schedule.items() == 0
                     ? Unfinished.task(new TaskId(run.run()), fleet)
                     : Unfinished.job(run.run(), fleet))
-        .forEach(notice -> notice.print(spec.commandLine().getErr()));
+        .forEach(notice -> notice.print(err()));
   }
 
   /** The schedule's state with its next times. */
@@ -144,10 +113,5 @@ public final class ScheduleVerbsCommand implements Runnable {
 
   private static JsonNode json(String name, ApiRecord facts) {
     return Json.MAPPER.valueToTree(Resource.of(name, facts));
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

@@ -1,9 +1,8 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Outages;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.FeedPage;
@@ -17,34 +16,23 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ServicesApi.ListedReplicaFacts;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows what the replicas of a service have logged. */
 @Command(
     name = "logs",
     description =
-        "Shows the logs of a service's replicas, also of the last 20 that have stopped or failed.",
-    mixinStandardHelpOptions = true)
-public final class ServiceLogsCommand implements Callable<Integer> {
+        "Shows the logs of a service's replicas, also of the last 20 that have stopped or failed.")
+public final class ServiceLogsCommand extends FleetCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final LogOptions lines = new LogOptions();
 
   @Parameters(paramLabel = "NAME", description = "The service's whole name.")
@@ -66,13 +54,12 @@ public final class ServiceLogsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (tail != null && tail < 0) {
-      throw new ParameterException(
-          spec.commandLine(), "--tail is %d; give 0 or more lines".formatted(tail));
+      throw usage("--tail is %d; give 0 or more lines".formatted(tail));
     }
     ServiceLog log = new ServiceLog(new LogQuery(0, 0, tail, lines.since()), follow);
     ApiClient first = fleet.client();
     boolean goesOn = read(log, first, new ServiceClient(first).replicas(service)) && follow;
-    Outages outages = new Outages(fleet, this::note);
+    Outages outages = new Outages(fleet, this::warn);
     while (goesOn) {
       Polling.pause(POLL);
       goesOn = outages.ask(client -> readOn(log, client)).orElse(true);
@@ -88,7 +75,7 @@ public final class ServiceLogsCommand implements Callable<Integer> {
         throw e;
       }
       var _ = read(log, client, List.of());
-      note("service %s was removed".formatted(service));
+      warn("service %s was removed".formatted(service));
       return false;
     }
   }
@@ -107,7 +94,7 @@ public final class ServiceLogsCommand implements Callable<Integer> {
       return page;
     } catch (RefusedException e) {
       if (ApiError.FORBIDDEN.caused(e)) {
-        note("the log of %s is left out: %s".formatted(task, e.getMessage()));
+        warn("the log of %s is left out: %s".formatted(task, e.getMessage()));
       } else if (!ApiError.NOT_FOUND.caused(e)) {
         throw e;
       }
@@ -116,15 +103,14 @@ public final class ServiceLogsCommand implements Callable<Integer> {
   }
 
   private boolean print(Resource line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(
+    print(
         output.each(
             Json.MAPPER.valueToTree(line),
             json -> "%s%s: %s".formatted(lines.time(json), line.text("task"), line.text("line"))));
-    return !out.checkError();
+    return !out().checkError();
   }
 
-  private void note(String text) {
-    spec.commandLine().getErr().printf("%s%n", TerminalText.line("mycelium: " + text)).flush();
+  private void warn(String text) {
+    err().printf("%s%n", TerminalText.line("mycelium: " + text)).flush();
   }
 }

@@ -1,36 +1,21 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
-import io.mycelium.fleet.api.Json;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.TasksApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Erases a task. It takes no prefix of an id, since a mistake can't be undone. */
 @Command(
     name = "erase",
     description =
-        "Destroys the input, result, files and logs of an ended task for good. The task must have been submitted with tasks.erasable on.",
-    mixinStandardHelpOptions = true)
-final class TaskEraseCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+        "Destroys the input, result, files and logs of an ended task for good. The task must have been submitted with tasks.erasable on.")
+final class TaskEraseCommand extends FleetCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "TASK", description = "Its whole id.")
   private String task = "";
@@ -39,7 +24,8 @@ final class TaskEraseCommand implements Callable<Integer> {
   public Integer call() {
     ApiClient client = fleet.client();
     Resource answer =
-        Ticker.during(
+        withProgress(
+            "",
             status -> {
               Resource next = client.send(TasksApi.ERASE_TASK.at(task));
               while (!next.as(TasksApi.ErasureFacts.class).done()) {
@@ -49,8 +35,7 @@ final class TaskEraseCommand implements Callable<Integer> {
                 next = client.send(TasksApi.ERASE_TASK.at(task));
               }
               return next;
-            },
-            new ProgressLines(spec.commandLine().getErr(), ""));
+            });
     TasksApi.ErasureFacts facts = answer.as(TasksApi.ErasureFacts.class);
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -67,9 +52,6 @@ final class TaskEraseCommand implements Callable<Integer> {
                 lines.add(
                     "%s did not answer, and deletes its copies when it is back"
                         .formatted(fleet.names().nameOfId().getOrDefault(node, node))));
-    spec.commandLine()
-        .getOut()
-        .println(output.done(Json.MAPPER.valueToTree(answer), String.join("\n", lines)));
-    return ExitCodes.DONE;
+    return done(answer, String.join("\n", lines));
   }
 }

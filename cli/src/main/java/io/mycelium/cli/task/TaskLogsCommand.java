@@ -2,10 +2,10 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.ResourceKind;
@@ -14,28 +14,17 @@ import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows what a task has logged. */
-@Command(name = "logs", description = "Shows a task's log.", mixinStandardHelpOptions = true)
-final class TaskLogsCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-
-  @Mixin private final OutputOptions output = new OutputOptions();
+@Command(name = "logs", description = "Shows a task's log.")
+final class TaskLogsCommand extends FleetCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "TASK")
   private String task = "";
@@ -62,8 +51,7 @@ final class TaskLogsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if ((attempt != null && attempt < 1) || (tail != null && tail < 0)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           tail != null && tail < 0
               ? "--tail is %d; give 0 or more lines".formatted(tail)
               : "--attempt is %d; attempts are counted from 1".formatted(attempt));
@@ -87,18 +75,17 @@ final class TaskLogsCommand implements Callable<Integer> {
     Supplier<Boolean> printing =
         () -> {
           client.follow(TasksApi.logOf(id, query), this::print);
-          return !spec.commandLine().getOut().checkError();
+          return !out().checkError();
         };
     if (new FleetClient(client).task(id).filter(known -> !known.hasEnded()).isEmpty()) {
       var _ = printing.get();
       return;
     }
-    PrintWriter err = spec.commandLine().getErr();
     Unfinished unfinished =
         Unfinished.task(
             id, "task logs %s --follow".formatted(FleetOptions.word(id.value())), fleet);
-    if (!unfinished.during(err, printing)) {
-      unfinished.print(err);
+    if (!unfinished.during(err(), printing)) {
+      unfinished.print(err());
     }
   }
 
@@ -113,8 +100,7 @@ final class TaskLogsCommand implements Callable<Integer> {
 
   private boolean print(JsonNode line) {
     isUnreachable = Names.fact(line, "notice").equals(LogLineFacts.UNREACHABLE);
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(output.each(line, one -> lines.time(one) + Names.fact(one, "line")));
-    return !out.checkError();
+    print(output.each(line, one -> lines.time(one) + Names.fact(one, "line")));
+    return !out().checkError();
   }
 }

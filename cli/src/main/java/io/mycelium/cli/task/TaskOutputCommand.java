@@ -1,47 +1,35 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.TaskStatusFacts;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Fetches the output files of a task, or prints its result. */
 @Command(
     name = "output",
     description = "Fetches the output files of a task that has ended; continues a broken download.",
-    footer = "%nThe exit status is 1 unless the task has succeeded, or --stdout has printed all.",
-    mixinStandardHelpOptions = true)
-final class TaskOutputCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+    footer = "%nThe exit status is 1 unless the task has succeeded, or --stdout has printed all.")
+final class TaskOutputCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
 
   @Parameters(paramLabel = "TASK")
@@ -79,7 +67,6 @@ final class TaskOutputCommand implements Callable<Integer> {
     checkOptions();
     ApiClient client = fleet.client();
     Task task = find(client);
-    PrintWriter err = spec.commandLine().getErr();
     OutputFolder into = new OutputFolder(folder, overwrite);
     if (!task.hasEnded() && (attempt == null || attempt >= lastAttempt(task))) {
       Unfinished unfinished =
@@ -98,7 +85,7 @@ final class TaskOutputCommand implements Callable<Integer> {
                 "task %s is %s, and has no outputs before its end"
                     .formatted(task.id(), task.state())));
       }
-      task = new Task(waiting.await(client, task.id(), unfinished, err));
+      task = new Task(waiting.await(client, task.id(), unfinished, err()));
     }
     if (Names.fact(task.json(), "content").equals("erased")) {
       throw new RefusedException(
@@ -111,12 +98,12 @@ final class TaskOutputCommand implements Callable<Integer> {
     ResultVersions made = ResultVersions.of(task, new FleetClient(client), "*");
     made.sentence()
         .filter(_ -> made.isOutdated() || !(result || stdout || output.isForPrograms()))
-        .ifPresent(err::println);
+        .ifPresent(this::note);
     if (result || stdout) {
       return printResult(client, task);
     }
-    String done = FileOptions.fetch(client, fleet, task, into, err);
-    spec.commandLine().getOut().println(output.done(task.json(), done));
+    String done = FileOptions.fetch(client, fleet, task, into, err());
+    done(task.json(), done);
     if (!task.hasSucceeded()) {
       throw new RefusedException(
           "task %s %s: %s\n%s"
@@ -127,7 +114,7 @@ final class TaskOutputCommand implements Callable<Integer> {
                   whereItsOutputIs(task, fleet)));
     }
     if (task.outputs().isEmpty() && !output.isForPrograms()) {
-      err.println(TerminalText.line(whereItsOutputIs(task, fleet)));
+      note(TerminalText.line(whereItsOutputIs(task, fleet)));
     }
     return ExitCodes.DONE;
   }
@@ -135,17 +122,15 @@ final class TaskOutputCommand implements Callable<Integer> {
   private void checkOptions() {
     if ((result || stdout)
         && (output.isForPrograms() || overwrite || !folder.equals(Path.of(".")))) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "%s prints the bytes alone; leave out -o, --output-dir and --overwrite, and add >FILE"
               .formatted(result ? "--result" : "--stdout"));
     }
     if (result && stdout) {
-      throw new ParameterException(spec.commandLine(), "give either --result or --stdout");
+      throw usage("give either --result or --stdout");
     }
     if (attempt != null && (!stdout || attempt < 1)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           stdout
               ? "--attempt is %d; attempts are counted from 1".formatted(attempt)
               : "--attempt needs --stdout; only the last attempt has a result and files");
@@ -162,20 +147,19 @@ final class TaskOutputCommand implements Callable<Integer> {
           "task %s has had %d attempts; see 'mycelium describe task %s'"
               .formatted(task.id(), lastAttempt(task), task.id()));
     }
-    PrintWriter err = spec.commandLine().getErr();
     Duration limit =
         waiting.isWanted() || waiting.limit().compareTo(StoredStdout.PATIENCE) < 0
             ? waiting.limit()
             : StoredStdout.PATIENCE;
     TaskStatusFacts.LogFile file =
-        Ticker.during(
+        withProgress(
+            "",
             status -> {
               status.accept("Waiting for the node to store the standard output");
               return new StoredStdout(wanted, fleet).await(task, () -> find(client), limit);
-            },
-            new ProgressLines(err, ""));
-    err.printf("Attempt %d did not succeed, so its output may be partial.%n", wanted).flush();
-    new ResultPrinter(spec.commandLine(), fleet, client).printStdout(task, file);
+            });
+    err().printf("Attempt %d did not succeed, so its output may be partial.%n", wanted).flush();
+    new ResultPrinter(line(), fleet, client).printStdout(task, file);
     return ExitCodes.DONE;
   }
 
@@ -190,8 +174,8 @@ final class TaskOutputCommand implements Callable<Integer> {
           "the result of task %s can't be read; 'mycelium describe task %s' shows what is left of it"
               .formatted(task.id(), task.id()));
     }
-    if (new ResultPrinter(spec.commandLine(), fleet, client).print(task)) {
-      spec.commandLine().getErr().println(FileOptions.notFetched(task, fleet));
+    if (new ResultPrinter(line(), fleet, client).print(task)) {
+      note(FileOptions.notFetched(task, fleet));
     }
     return ExitCodes.DONE;
   }

@@ -2,19 +2,19 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.TasksApi;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -23,11 +23,8 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs the work of an ended task again, and compares the outcomes. */
 @Command(
@@ -35,15 +32,8 @@ import picocli.CommandLine.Spec;
     description =
         "Runs the same release on the same inputs as a new task, and says whether the outputs are equal.",
     footer =
-        "%nThe exit status is 0 only if the new task succeeds with the same result and output files.",
-    mixinStandardHelpOptions = true)
-final class TaskRerunCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
+        "%nThe exit status is 0 only if the new task succeeds with the same result and output files.")
+final class TaskRerunCommand extends FleetCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "TASK")
   private String name = "";
@@ -66,28 +56,28 @@ final class TaskRerunCommand implements Callable<Integer> {
     ApiClient client = fleet.client();
     String whole = Names.whole(client, ResourceKind.TASKS, name);
     String newId = Objects.requireNonNullElseGet(id, () -> "task-" + UUID.randomUUID());
-    PrintWriter err = spec.commandLine().getErr();
     Optional<String> earlier =
         Optional.ofNullable(id)
             .flatMap(
                 given ->
                     EarlierWork.task(
-                        new FleetClient(client), RunInput.refusing(() -> new TaskId(given))));
+                        new FleetClient(client), Refusals.ofIllegal(() -> new TaskId(given))));
     TaskId accepted =
         new TaskId(client.send(TasksApi.RERUN_TASK.at(whole).query("id", newId)).name());
     Task first = new Task(client.json(ResourcesApi.one(ResourceKind.TASKS, whole)));
-    earlier.ifPresent(err::println);
+    earlier.ifPresent(this::note);
     String resume =
         "task rerun %s --id %s".formatted(FleetOptions.word(whole), FleetOptions.word(newId));
     Unfinished unfinished = Unfinished.task(accepted, resume, fleet);
-    Task second = new Task(new TaskWaiting(limit, spec).await(client, accepted, unfinished, err));
+    Task second =
+        new Task(new TaskWaiting(limit, spec()).await(client, accepted, unfinished, err()));
     List<String> differences = RunDifferences.between(first, second);
     ObjectNode answer = second.json().deepCopy();
     ObjectNode facts = answer.withObjectProperty("facts");
     facts.put("rerun-of", whole).put("equal", differences.isEmpty());
     differences.forEach(facts.putArray("differences")::add);
-    spec.commandLine().getOut().println(output.done(answer, text(whole, second, differences)));
-    return second.hasSucceeded() && differences.isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
+    done(answer, text(whole, second, differences));
+    return ExitCodes.of(second.hasSucceeded() && differences.isEmpty());
   }
 
   private static String text(String first, Task second, List<String> differences) {

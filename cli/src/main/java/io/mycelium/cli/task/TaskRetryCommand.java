@@ -2,32 +2,21 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.TasksApi;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs a failed or cancelled task again. */
-@Command(
-    name = "retry",
-    description = "Runs a failed or cancelled task again, under the same id.",
-    mixinStandardHelpOptions = true)
-final class TaskRetryCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+@Command(name = "retry", description = "Runs a failed or cancelled task again, under the same id.")
+final class TaskRetryCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
 
   @Parameters(paramLabel = "TASK")
@@ -40,14 +29,13 @@ final class TaskRetryCommand implements Callable<Integer> {
         client.json(TasksApi.RETRY_TASK.at(Names.whole(client, ResourceKind.TASKS, task)));
     TaskId whole = new TaskId(answer.path("name").asText());
     if (waiting.isWanted()) {
-      answer =
-          waiting.await(client, whole, Unfinished.task(whole, fleet), spec.commandLine().getErr());
+      answer = waiting.await(client, whole, Unfinished.task(whole, fleet), err());
     }
-    spec.commandLine().getOut().println(output.one(answer));
+    show(answer);
     if (!waiting.isWanted() && !output.isForPrograms()) {
-      Unfinished.task(whole, fleet).print(spec.commandLine().getErr());
+      Unfinished.task(whole, fleet).print(err());
     }
     boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
-    return good ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(good);
   }
 }

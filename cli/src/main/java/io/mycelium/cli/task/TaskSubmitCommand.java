@@ -2,10 +2,9 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
@@ -13,7 +12,6 @@ import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
-import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -23,20 +21,13 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Submits a task and, if told so, waits for its outcome. */
-@Command(name = "submit", description = "Submits a task.", mixinStandardHelpOptions = true)
-final class TaskSubmitCommand implements Callable<Integer> {
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
+@Command(name = "submit", description = "Submits a task.")
+final class TaskSubmitCommand extends FleetCommand implements Callable<Integer> {
 
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
   @Mixin private final TaskOptions scheduling = new TaskOptions();
@@ -81,19 +72,18 @@ final class TaskSubmitCommand implements Callable<Integer> {
     TaskSubmission task = files.upload(client, scheduling.apply(task(), fleet));
     boolean waits = waiting.isWanted() || files.wantsOutputs();
     if (!task.options().containsKey("node") && !output.isForPrograms()) {
-      fleet.nodeHint("run the task there").ifPresent(spec.commandLine().getErr()::println);
+      fleet.nodeHint("run the task there").ifPresent(this::note);
     }
-    PrintWriter err = spec.commandLine().getErr();
     FleetClient tasks = new FleetClient(client);
     Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
     Unfinished unfinished = Unfinished.task(task.id(), fleet, files.outputFolder().orElse(null));
     JsonNode answer =
         waits
-            ? waiting.run(client, task, unfinished, err)
+            ? waiting.run(client, task, unfinished, err())
             : unfinished.submitting(
-                err, () -> client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task))));
-    earlier.ifPresent(err::println);
-    spec.commandLine().getOut().println(output.one(answer, trace));
+                err(), () -> client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task))));
+    earlier.ifPresent(this::note);
+    print(output.one(answer, trace));
     if (waits) {
       Task ended = new Task(answer);
       boolean isForPeople = !output.isForPrograms();
@@ -101,13 +91,13 @@ final class TaskSubmitCommand implements Callable<Integer> {
           isForPeople ? ResultVersions.of(ended, tasks, versions) : ResultVersions.UNKNOWN;
       files.finish(client, fleet, ended, made, true);
       if (isForPeople && !ended.hasSucceeded()) {
-        err.println(TerminalText.line(TaskOutputCommand.whereItsOutputIs(ended, fleet)));
+        note(TerminalText.line(TaskOutputCommand.whereItsOutputIs(ended, fleet)));
       }
     } else if (!output.isForPrograms() && !new Task(answer).hasEnded()) {
-      unfinished.print(err);
+      unfinished.print(err());
     }
     boolean good = !waits || Names.fact(answer, "state").equals("succeeded");
-    return good ? ExitCodes.DONE : ExitCodes.FAILED;
+    return ExitCodes.of(good);
   }
 
   private TaskSubmission task() {
@@ -121,7 +111,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
           inputBytes(),
           Map.of());
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+      throw new ParameterException(line(), String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.declared.Rows;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.Protocol;
@@ -17,7 +16,6 @@ import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,18 +24,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Reads and writes a machine's serial console, line by line. */
-@Command(
-    name = "console",
-    description = "Prints the latest output of a machine's serial console.",
-    mixinStandardHelpOptions = true)
-public final class VmConsoleCommand implements Callable<Integer> {
+@Command(name = "console", description = "Prints the latest output of a machine's serial console.")
+public final class VmConsoleCommand extends FleetCommand implements Callable<Integer> {
   /** The verb of the declared commands to which this one is added. */
   public static final String VERB = "vm";
 
@@ -45,13 +37,6 @@ public final class VmConsoleCommand implements Callable<Integer> {
 
   /** Colours and cursor movements, which would otherwise be printed in escaped form. */
   private static final Pattern CONTROLS = Pattern.compile("\\r|\\e(\\[[0-9;?]*[A-Za-z]|c)");
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final FleetOptions fleet = new FleetOptions();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(paramLabel = "NAME", description = "The machine.")
   private String name = "";
@@ -106,7 +91,7 @@ public final class VmConsoleCommand implements Callable<Integer> {
         machine = machines.ofTask(Names.fact(first, "task"))) {
       try {
         ApiClient host = fleet.clientOfNode(Names.fact(machine, "node"));
-        while (!spec.commandLine().getOut().checkError()) {
+        while (!out().checkError()) {
           exchange(host, path);
           Polling.pause(POLL);
         }
@@ -124,13 +109,12 @@ public final class VmConsoleCommand implements Callable<Integer> {
     }
     JsonNode page = host.get(path + "?after=" + Protocol.encode(cursor));
     cursor = page.path("next").asText();
-    PrintWriter out = spec.commandLine().getOut();
     String text = page.path("text").asText();
     if (!output.isForPrograms()) {
-      out.print(TerminalText.block(CONTROLS.matcher(text).replaceAll(""), 0));
+      out().print(TerminalText.block(CONTROLS.matcher(text).replaceAll(""), 0));
     } else if (!follow || !text.isEmpty()) {
-      out.println(output.each(page, _ -> text));
+      print(output.each(page, _ -> text));
     }
-    out.flush();
+    out().flush();
   }
 }
