@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.instance.ComponentEvent.LeaseExpired;
 import io.mycelium.actors.instance.ComponentEvent.LeaseGranted;
 import io.mycelium.actors.instance.ComponentEvent.LeaseReleased;
@@ -62,6 +63,13 @@ final class InstanceEffects {
     this.writer = writer;
     this.deferring = deferring;
     this.replacing = new Replacing(id.component(), ports.releases(), deferring);
+  }
+
+  /** Stores the drafted events, and then carries them out. */
+  Decision.Proceed<ComponentEvent, ComponentState> persist(PendingEvents draft) {
+    List<ComponentEvent> events = draft.events();
+    return Decision.<ComponentEvent, ComponentState>persistAll(events)
+        .thenRun(after -> carryOut(events, after));
   }
 
   Waiting waiting() {
