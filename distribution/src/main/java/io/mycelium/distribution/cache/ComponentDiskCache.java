@@ -3,22 +3,18 @@ package io.mycelium.distribution.cache;
 import static io.mycelium.distribution.cache.CacheException.attempt;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import io.mycelium.distribution.delta.OlderContent;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The bundles on the disk of one node, complete or on their way. One object in one process uses a
@@ -28,22 +24,11 @@ public final class ComponentDiskCache implements AutoCloseable {
   private final CacheDirectory directory;
   private final CacheLimits limits;
   private final CachePorts ports;
-  private final ChunkReuse reuse;
   private final Inventory inventory;
   private final CacheCounters counters = new CacheCounters();
   private final Evictor evictor;
-  private final SpaceAllocator room;
   private final FreshlyVerified fresh;
-
-  // Concurrent, because a download that closes leaves it without the lock of the cache: it holds
-  // its own lock then, which the cache takes second.
-  private final Map<Digest, Partial> downloads = new ConcurrentHashMap<>();
-
-  /**
-   * Held while a download becomes a complete bundle, one after the other, so that each finds those
-   * before it. It is taken before the lock of the cache.
-   */
-  private final Object completing = new Object();
+  private final Downloads downloads;
 
   /** Opens a cache that keeps all, asks the file system for space and uses the system's clock. */
   public ComponentDiskCache(Path folder, CacheLimits limits) {
@@ -65,16 +50,13 @@ public final class ComponentDiskCache implements AutoCloseable {
     this.limits = limits;
     this.ports = ports;
     Extents extents = ports.extents().apply(directory.path());
-    this.reuse = new ChunkReuse(directory, extents);
+    ChunkReuse reuse = new ChunkReuse(directory, extents);
     this.inventory = new Inventory(directory, extents, ports.keeping().releases());
     this.evictor = new Evictor(directory, inventory, ports, counters);
-    this.room =
-        new SpaceAllocator(
-            new Admission(directory.path(), limits, ports.freeSpace()),
-            inventory,
-            evictor,
-            downloads);
     this.fresh = new FreshlyVerified(ports.nanos());
+    this.downloads =
+        new Downloads(
+            this, new Downloads.Parts(directory, limits, ports, reuse, inventory, evictor, fresh));
     try {
       inventory.scan();
     } catch (IOException e) {
@@ -96,86 +78,7 @@ public final class ComponentDiskCache implements AutoCloseable {
    * @throws CacheException if it does not fit even so, or somebody fetches it already
    */
   public Partial begin(ContentLayout layout, byte[] envelope) {
-    return attempt(
-        "begin " + layout.name(),
-        () -> {
-          Partial partial = reserve(layout, envelope);
-          try {
-            fill(partial);
-            return partial;
-          } catch (IOException | CacheException e) {
-            partial.close();
-            throw e;
-          }
-        });
-  }
-
-  private synchronized Partial reserve(ContentLayout layout, byte[] envelope) throws IOException {
-    if (downloads.containsKey(layout.root())) {
-      throw new CacheException(Reason.BUSY, "%s is being fetched already".formatted(layout.name()));
-    }
-    BundleFolder folder = directory.bundle(layout.root());
-    if (folder.isComplete()) {
-      throw new CacheException(Reason.BUSY, "%s is complete already".formatted(layout.name()));
-    }
-    if (folder.exists() && !folder.layout().isLaidOutAs(layout)) {
-      folder.delete();
-      inventory.remove(layout.root());
-    }
-    boolean resumed = folder.exists();
-    ChunkSet linked =
-        resumed ? ChunkSet.none(layout.chunkCount()) : create(folder, layout, envelope);
-    inventory.add(layout, folder);
-    Partial.Environment environment =
-        new Partial.Environment(
-            limits, ports.freeSpace(), ports.nanos(), ports.behind(), this::closed);
-    Partial partial = Partial.open(layout, folder, linked, environment);
-    if (resumed) {
-      // Nobody knows any more what it had of others, but what they still have.
-      partial.accompany();
-    }
-    downloads.put(layout.root(), partial);
-    return partial;
-  }
-
-  /**
-   * Hashes what is there and copies what others have. That takes as long as the disk needs for all
-   * of it, so it is done without the lock, for which every peer would wait. A bundle that is
-   * deleted while it is read has given what it has given; the rest is fetched.
-   */
-  private void fill(Partial partial) throws IOException {
-    ContentLayout layout = partial.layout();
-    BundleFolder folder = directory.bundle(layout.root());
-    partial.recover();
-    if (partial.isAccompanied()) {
-      partial.adopt(reuse.share(layout, folder, partial.verified()));
-    }
-    synchronized (this) {
-      inventory.add(layout, folder);
-      room.makeFor(partial);
-    }
-    reuse.fill(partial);
-  }
-
-  /** What others have of it is shared first: then they may go, and it stays. */
-  private ChunkSet create(BundleFolder folder, ContentLayout layout, byte[] envelope)
-      throws IOException {
-    Set<ComponentId> components =
-        ContentRelease.components(inventory.releases(layout.root(), envelope));
-    try {
-      ChunkSet shared = reuse.begin(layout, folder);
-      List<Extent> here = inventory.extents(layout, folder.draft());
-      room.makeFor(layout, components, here);
-      folder.create(layout, envelope, ports.clock().instant(), shared.count() > 0);
-      return shared;
-    } catch (IOException | CacheException e) {
-      try {
-        folder.dropDraft();
-      } catch (IOException | UncheckedIOException later) {
-        e.addSuppressed(later);
-      }
-      throw e;
-    }
+    return downloads.begin(layout, envelope);
   }
 
   /**
@@ -189,7 +92,7 @@ public final class ComponentDiskCache implements AutoCloseable {
 
   /** The same for a bundle of a component, which may have a limit of its own. */
   public synchronized CachePlan plan(Optional<ComponentId> component, long comingBytes) {
-    return attempt("plan", () -> room.plan(component, comingBytes));
+    return attempt("plan", () -> downloads.room().plan(component, comingBytes));
   }
 
   /**
@@ -199,11 +102,8 @@ public final class ComponentDiskCache implements AutoCloseable {
    * @throws CacheException if the copy does not fit even so
    */
   public synchronized Runnable setAside(ContentLayout layout, long copyBytes) {
-    return attempt("make room for " + layout.name(), () -> room.makeForCopy(layout, copyBytes));
-  }
-
-  private void closed(Partial partial) {
-    downloads.remove(partial.layout().root(), partial);
+    return attempt(
+        "make room for " + layout.name(), () -> downloads.room().makeForCopy(layout, copyBytes));
   }
 
   /**
@@ -212,39 +112,7 @@ public final class ComponentDiskCache implements AutoCloseable {
    * @throws CacheException if chunks are missing or nothing is being downloaded
    */
   public CachedBundle complete(Digest root) {
-    synchronized (completing) {
-      Partial partial = downloads.get(root);
-      if (partial == null) {
-        throw new CacheException(Reason.ABSENT, "%s is not being fetched".formatted(root));
-      }
-      return attempt(
-          "complete " + partial.layout().name(),
-          () -> {
-            partial.finish();
-            try {
-              BundleFolder folder = directory.bundle(root);
-              boolean united = partial.isAccompanied() && reuse.unite(partial.layout(), folder);
-              folder.content(partial.layout()).protect();
-              return show(partial, folder, united);
-            } finally {
-              closed(partial);
-            }
-          });
-    }
-  }
-
-  private synchronized CachedBundle show(Partial partial, BundleFolder folder, boolean united)
-      throws IOException {
-    ContentLayout layout = partial.layout();
-    folder.markComplete();
-    downloads.values().forEach(Partial::accompany);
-    inventory.add(layout, folder);
-    // What an earlier process wrote, this one has not hashed; what another bundle has too may have
-    // been written since it was.
-    if (partial.resumedBytes() == 0 && !partial.hasAdopted() && !united) {
-      fresh.note(layout.root(), folder.content(layout).files());
-    }
-    return new CachedBundle(folder, layout, fresh);
+    return downloads.complete(root);
   }
 
   /** A complete bundle, or nothing. */
@@ -258,37 +126,12 @@ public final class ComponentDiskCache implements AutoCloseable {
 
   /** Whether a bundle is being fetched; does not wait for anything. */
   public boolean isOnItsWay(Digest root) {
-    return downloads.containsKey(root);
+    return downloads.contains(root);
   }
 
   /** What of a bundle can be given to others now, be it complete or on its way. */
   public synchronized Optional<SharedContent> share(Digest root) {
-    BundleFolder folder = directory.bundle(root);
-    Partial partial = downloads.get(root);
-    if (partial == null && !folder.isComplete()) {
-      return Optional.empty();
-    }
-    return attempt(
-        "share " + root,
-        () -> {
-          ContentLayout layout = partial == null ? folder.layout() : partial.layout();
-          return Optional.of(
-              new SharedContent(folder, layout, () -> present(folder, layout), partial));
-        });
-  }
-
-  /**
-   * What of a bundle can be given away now. One that was complete may be a download again, because
-   * the disk has changed it, or because it was deleted and is fetched anew, perhaps in other files.
-   */
-  private ChunkSet present(BundleFolder folder, ContentLayout layout) {
-    Partial partial = downloads.get(layout.root());
-    if (partial != null && partial.layout().files().equals(layout.files())) {
-      return partial.verified();
-    }
-    return partial == null && folder.isComplete()
-        ? ChunkSet.all(layout.chunkCount())
-        : ChunkSet.none(layout.chunkCount());
+    return downloads.share(root);
   }
 
   /**
@@ -429,7 +272,7 @@ public final class ComponentDiskCache implements AutoCloseable {
     if (ports.keeping().loaded().test(root)) {
       return RemoveOutcome.LOADED;
     }
-    if (downloads.containsKey(root)) {
+    if (downloads.contains(root)) {
       return RemoveOutcome.BUSY;
     }
     if (folder.isPinned()) {
@@ -454,7 +297,7 @@ public final class ComponentDiskCache implements AutoCloseable {
         attempt(
             "inspect " + root,
             () ->
-                inventory.stored(ports.keeping(), downloads::containsKey).stream()
+                inventory.stored(ports.keeping(), downloads::contains).stream()
                     .filter(stored -> stored.holding().root().equals(root))
                     .findFirst());
     long freed = freedBytes(root);
@@ -469,12 +312,7 @@ public final class ComponentDiskCache implements AutoCloseable {
   /** Ends all downloads, which can be resumed later, and releases the folder. */
   @Override
   public void close() {
-    synchronized (completing) {
-      synchronized (this) {
-        List.copyOf(downloads.values()).forEach(Partial::close);
-        directory.close();
-      }
-    }
+    downloads.close();
   }
 
   private void changeBundle(Digest root, FolderChange change) {
