@@ -2,7 +2,6 @@ package io.mycelium.runtime.process.host;
 
 import io.mycelium.api.Version;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -18,9 +17,7 @@ import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.memory.MemoryFigure;
 import io.mycelium.runtime.process.protocol.Connection;
 import io.mycelium.runtime.process.protocol.PageBuffer;
-import io.mycelium.runtime.process.protocol.ServiceParts;
 import io.mycelium.runtime.process.protocol.ToChild;
-import io.mycelium.runtime.process.protocol.ToChildCodec;
 import io.mycelium.runtime.process.protocol.ToNode;
 import io.mycelium.runtime.process.protocol.ToNodeCodec;
 import java.io.IOException;
@@ -37,7 +34,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A slot in a process of its own, as the node holds it. */
@@ -49,14 +45,14 @@ final class ProcessSlot implements LoadedSlot {
   private static final Duration ANSWER_LIMIT = LoadedSlot.DEFER_LIMIT.multipliedBy(2);
 
   /**
-   * What it is made of.
+   * The parts of a slot.
    *
-   * @param request what is loaded
+   * @param request the component to load
    * @param settings of the tier
    * @param process its process
-   * @param held what holds the process to limits
+   * @param held the limits of the process
    * @param log takes as many lines as are allowed
-   * @param mark what the child must know
+   * @param mark the secret by which the child proves that it is this process
    * @param folder the working folder of the process
    */
   record Parts(
@@ -69,21 +65,19 @@ final class ProcessSlot implements LoadedSlot {
       Path folder) {}
 
   private final Parts parts;
+  private final ChildChannel link = new ChildChannel(this::kill);
+  private final ChildRuns runs;
   private final FacilityHost lent;
   private final PortHost ports;
   private final RemoteOffers offers;
   private final ServiceHost services;
   private final PageBuffer pages = new PageBuffer();
-  private final LineBudget progress;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
-  private final Map<Long, ChildRun> runs = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<Duration>> questions = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
   private final CompletableFuture<@Nullable LoadException> loaded = new CompletableFuture<>();
   private final CompletableFuture<UnloadOutcome> outcome = new CompletableFuture<>();
   private final CompletableFuture<String> died = new CompletableFuture<>();
-  private volatile @Nullable Connection connection;
-  private volatile String broken = "";
   private volatile boolean mayDefer;
   private boolean greeted;
   private boolean unloading;
@@ -93,13 +87,12 @@ final class ProcessSlot implements LoadedSlot {
 
   ProcessSlot(Parts parts) {
     this.parts = parts;
-    this.lent = new FacilityHost(parts.request().facilities(), this::send);
+    this.lent = new FacilityHost(parts.request().facilities(), link::offer);
     ProcessTier.Settings settings = parts.settings();
-    ChildLink link = new Link();
     this.ports = new PortHost(lent, settings.calls(), link);
     this.offers = new RemoteOffers(parts.request(), settings.services(), link);
     this.services = new ServiceHost(parts.request(), settings.services(), settings.calls(), link);
-    this.progress = new LineBudget(parts.settings().nanos());
+    this.runs = new ChildRuns(link, settings.nanos());
     // The last lines of a child that has died may still be in the socket.
     var _ =
         parts
@@ -123,18 +116,16 @@ final class ProcessSlot implements LoadedSlot {
 
   private void hear(ChildSocket socket) {
     try {
+      Connection open;
       try (socket) {
-        connection =
+        open =
             new Connection(
                 socket.accept(parts.settings().limits().start(), parts.process().exit()));
+        link.connected(open);
       }
-      Connection open = connection;
-      if (open != null) {
-        open.read(this::heard);
-      }
+      open.read(this::heard);
     } catch (IOException | RuntimeException e) {
-      broken = String.valueOf(e.getMessage());
-      kill();
+      link.failed(String.valueOf(e.getMessage()));
     } finally {
       offers.withdraw();
       parts.process().killAfter(SILENT);
@@ -160,25 +151,11 @@ final class ProcessSlot implements LoadedSlot {
       }
       case ToNode.Refused(var reason, String text) ->
           loaded.complete(new LoadException(reason, text));
-      case ToNode.Progress(long run, double fraction, String message) -> {
-        ChildRun known = runs.get(run);
-        if (known != null && progress.take()) {
-          known.invocation.listener().progress(fraction, message);
-        }
-      }
-      case ToNode.Status(long run, String json) -> {
-        ChildRun known = runs.get(run);
-        if (known != null && known.statuses.take()) {
-          known.invocation.listener().status(json);
-        }
-      }
-      case ToNode.Line(long run, String text) -> line(run, text);
-      case ToNode.Ended(long run, TaskOutcome how) -> {
-        ChildRun known = runs.remove(run);
-        if (known != null) {
-          known.outcome.complete(how);
-        }
-      }
+      case ToNode.Progress(long run, double fraction, String message) ->
+          runs.progress(run, fraction, message);
+      case ToNode.Status(long run, String json) -> runs.status(run, json);
+      case ToNode.Line(long run, String text) -> runs.line(run, text);
+      case ToNode.Ended(long run, TaskOutcome how) -> runs.ended(run, how);
       case ToNode.Log(var level, String text) -> parts.log().line(level, text);
       case ToNode.Invoke call -> ports.invoke(call);
       case ToNode.Stopped() -> kill();
@@ -192,13 +169,6 @@ final class ProcessSlot implements LoadedSlot {
     }
   }
 
-  private void line(long run, String text) {
-    ChildRun known = runs.get(run);
-    if (known != null) {
-      known.invocation.listener().log(text);
-    }
-  }
-
   private void greet(ToNode frame) {
     if (!(frame instanceof ToNode.Hello(int protocol, String mark))
         || protocol != ToNodeCodec.PROTOCOL
@@ -209,7 +179,7 @@ final class ProcessSlot implements LoadedSlot {
     greeted = true;
     lent.tellSettings();
     LoadRequest request = parts.request();
-    send(
+    link.tell(
         new ToChild.Load(
             request.component(),
             request.version(),
@@ -231,50 +201,6 @@ final class ProcessSlot implements LoadedSlot {
         storage.scratchQuotaBytes(),
         storage.data().toAbsolutePath(),
         storage.dataQuotaBytes());
-  }
-
-  private void send(ToChild frame) {
-    send(new Object(), frame);
-  }
-
-  /** Sends, or ends a child that takes nothing any more. */
-  private boolean send(Object merge, ToChild frame) {
-    Connection open = connection;
-    boolean sent = open != null && open.offer(merge, ToChildCodec.encode(frame));
-    if (!sent && open != null && broken.isEmpty()) {
-      broken = "its process does not accept frames";
-      kill();
-    }
-    return sent;
-  }
-
-  /** The way of services to the child. */
-  private final class Link implements ChildLink {
-    @Override
-    public void tell(ToChild frame) {
-      send(frame);
-    }
-
-    @Override
-    public boolean tell(byte[] value, Function<byte[], ToChild> last, Duration atMost)
-        throws InterruptedException {
-      Connection open = connection;
-      return open != null
-          && open.putAll(
-              ServiceParts.frames(
-                  value,
-                  page -> ToChildCodec.encode(new ToChild.Page(page)),
-                  end -> ToChildCodec.encode(last.apply(end))),
-              atMost);
-    }
-
-    @Override
-    public void end(String why) {
-      if (broken.isEmpty()) {
-        broken = why;
-      }
-      kill();
-    }
   }
 
   private void kill() {
@@ -342,7 +268,8 @@ final class ProcessSlot implements LoadedSlot {
 
   @Override
   public RunningTask run(TaskInvocation invocation) {
-    ChildRun run = new ChildRun(numbers.incrementAndGet(), invocation);
+    long number = numbers.incrementAndGet();
+    RunningTask run;
     synchronized (this) {
       if (unloading || gone) {
         throw new RejectedExecutionException(
@@ -355,11 +282,11 @@ final class ProcessSlot implements LoadedSlot {
             "slot %s runs %d tasks, limit %d"
                 .formatted(name(), runs.size(), LoadedComponent.MAX_RUNNING_TASKS));
       }
-      runs.put(run.number, run);
+      run = runs.add(number, invocation);
     }
-    send(
+    link.tell(
         new ToChild.Run(
-            run.number,
+            number,
             invocation.task(),
             invocation.attempt(),
             invocation.operation(),
@@ -384,7 +311,7 @@ final class ProcessSlot implements LoadedSlot {
       }
       questions.put(question, answer);
     }
-    send(new ToChild.Defer(question, next));
+    link.tell(new ToChild.Defer(question, next));
     try {
       return answer.get(ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException silent) {
@@ -414,7 +341,7 @@ final class ProcessSlot implements LoadedSlot {
       heldBytes = parts.process().memoryBytes();
     }
     offers.withdraw();
-    send(new ToChild.Stop());
+    link.tell(new ToChild.Stop());
     parts.process().killAfter(deadline);
     return outcome;
   }
@@ -432,6 +359,7 @@ final class ProcessSlot implements LoadedSlot {
       gone = true;
     }
     String how = parts.process().howItEnded();
+    String broken = link.broken();
     String reason = broken.isEmpty() ? how : how + "; " + broken;
     offers.close(expected ? "it was withdrawn before it answered" : reason);
     services.close();
@@ -439,9 +367,7 @@ final class ProcessSlot implements LoadedSlot {
     parts.held().close();
     deleteFiles();
     loaded.complete(new LoadException(LoadException.Reason.PROCESS_FAILED, name() + ": " + reason));
-    String ofRuns = expected ? "the task did not end when its component was unloaded" : reason;
-    List.copyOf(runs.values()).forEach(run -> run.outcome.complete(new TaskOutcome.Failed(ofRuns)));
-    runs.clear();
+    runs.failAll(expected ? "the task did not end when its component was unloaded" : reason);
     questions.values().forEach(question -> question.complete(Duration.ZERO));
     long millis = TimeUnit.NANOSECONDS.toMillis(parts.settings().nanos().getAsLong() - unloadNanos);
     outcome.complete(
@@ -460,33 +386,6 @@ final class ProcessSlot implements LoadedSlot {
         FileTree.delete(each);
       } catch (IOException e) {
         parts.log().line(NodeFacilities.Level.ERROR, "%s can't be deleted: %s".formatted(each, e));
-      }
-    }
-  }
-
-  /** One attempt in the child. */
-  private final class ChildRun implements RunningTask {
-    private final long number;
-    private final TaskInvocation invocation;
-    private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
-
-    /** One budget for each run, so that no other run can make it lose its last status. */
-    private final LineBudget statuses = new LineBudget(parts.settings().nanos());
-
-    ChildRun(long number, TaskInvocation invocation) {
-      this.number = number;
-      this.invocation = invocation;
-    }
-
-    @Override
-    public CompletableFuture<TaskOutcome> outcome() {
-      return outcome;
-    }
-
-    @Override
-    public void cancel() {
-      if (!outcome.isDone()) {
-        send(new ToChild.Cancel(number));
       }
     }
   }

@@ -1,0 +1,95 @@
+package io.mycelium.runtime.process.host;
+
+import io.mycelium.runtime.LineBudget;
+import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.process.protocol.ToChild;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/** The attempts that run in one child, by number. Reports about any other number are dropped. */
+final class ChildRuns {
+  private final ChildLink link;
+  private final LongSupplier nanos;
+  private final LineBudget progress;
+  private final Map<Long, Run> runs = new ConcurrentHashMap<>();
+
+  ChildRuns(ChildLink link, LongSupplier nanos) {
+    this.link = link;
+    this.nanos = nanos;
+    this.progress = new LineBudget(nanos);
+  }
+
+  int size() {
+    return runs.size();
+  }
+
+  RunningTask add(long number, TaskInvocation invocation) {
+    Run run = new Run(number, invocation);
+    runs.put(number, run);
+    return run;
+  }
+
+  void progress(long number, double fraction, String message) {
+    Run known = runs.get(number);
+    if (known != null && progress.take()) {
+      known.invocation.listener().progress(fraction, message);
+    }
+  }
+
+  void status(long number, String json) {
+    Run known = runs.get(number);
+    if (known != null && known.statuses.take()) {
+      known.invocation.listener().status(json);
+    }
+  }
+
+  void line(long number, String text) {
+    Run known = runs.get(number);
+    if (known != null) {
+      known.invocation.listener().log(text);
+    }
+  }
+
+  void ended(long number, TaskOutcome how) {
+    Run known = runs.remove(number);
+    if (known != null) {
+      known.outcome.complete(how);
+    }
+  }
+
+  void failAll(String reason) {
+    List.copyOf(runs.values()).forEach(run -> run.outcome.complete(new TaskOutcome.Failed(reason)));
+    runs.clear();
+  }
+
+  private final class Run implements RunningTask {
+    private final long number;
+    private final TaskInvocation invocation;
+    private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+
+    /** One budget for each run, so that no other run can make it lose its last status. */
+    private final LineBudget statuses = new LineBudget(nanos);
+
+    Run(long number, TaskInvocation invocation) {
+      this.number = number;
+      this.invocation = invocation;
+    }
+
+    @Override
+    public CompletableFuture<TaskOutcome> outcome() {
+      return outcome;
+    }
+
+    @Override
+    public void cancel() {
+      if (!outcome.isDone()) {
+        link.tell(new ToChild.Cancel(number));
+      }
+    }
+  }
+}
