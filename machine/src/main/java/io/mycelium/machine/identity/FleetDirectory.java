@@ -2,27 +2,20 @@ package io.mycelium.machine.identity;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.mycelium.api.NodeId;
-import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeIdentity;
-import io.mycelium.distribution.AtomicFile;
-import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.operator.WardenException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
 import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -50,9 +43,6 @@ public final class FleetDirectory {
 
   /** The keys by which a node reads confidential bundles, in the node's directory. */
   static final String GROUPS = "groups";
-
-  /** What a new node takes over from the one in whose place it stands: nothing that is signed. */
-  private static final List<String> KEPT = List.of("files", GROUPS, "node.log", "node.log.1");
 
   /** The file in a node's directory that holds the fleet keys for secrets. */
   public static final String SECRET_KEYS = "secrets.keys";
@@ -123,24 +113,7 @@ public final class FleetDirectory {
 
   /** Refuses what can't be the directory of a fleet, before anything is made there. */
   public static void requireUsable(Path root) {
-    Path there = root;
-    while (there != null && Files.notExists(there)) {
-      there = there.getParent();
-    }
-    if (there == null || !Files.isDirectory(there)) {
-      throw new WardenException(
-          "%s is a file, not a directory; choose another directory with --data"
-              .formatted(there == null ? root : there));
-    }
-    DirectoryOwner.require(root);
-    if (!Files.isWritable(there)) {
-      throw new WardenException(
-          "%s can't be written; choose another directory with --data, or change its mode"
-              .formatted(there));
-    }
-    if (there.equals(root) && open(root).isEmpty()) {
-      FleetFounding.refuseForeignFiles(root);
-    }
+    FleetFounding.requireUsable(root);
   }
 
   /** Opens the fleet in a directory; refuses a newer layout. */
@@ -340,23 +313,7 @@ public final class FleetDirectory {
 
   /** Admits a new node: it gets a key and a certificate. Does nothing for one that is there. */
   public void admit(String name, InstantSource clock, SecureRandom random) {
-    Path directory = node(name);
-    if (IdentityFiles.hasNode(directory)) {
-      return;
-    }
-    PrivateFiles.createDirectories(directory);
-    // Before the identity: a node that has one was admitted as a whole.
-    PrivateFiles.write(directory.resolve(NODE_ROOT), new NodeRoot(rootPublicKey().id().hex()));
-    try {
-      FleetAuthority authority = IdentityFiles.loadAuthority(fleet.fleet(), authority());
-      KeyPair keys = FleetAuthority.newKeyPair(random);
-      var certificate = authority.admit(keys.getPublic(), freeAddress(), clock.instant(), random);
-      IdentityFiles.save(
-          new NodeIdentity(fleet.fleet(), keys.getPrivate(), certificate, authority.certificate()),
-          directory);
-    } catch (IOException e) {
-      throw new WardenException("node %s can't be admitted: %s".formatted(name, e), e);
-    }
+    new NodeAdmission(this, clock, random).admit(name);
   }
 
   /**
@@ -364,24 +321,7 @@ public final class FleetDirectory {
    * address stay, so it is the same node to all others.
    */
   public void renew(String name, InstantSource clock, SecureRandom random) {
-    NodeIdentity identity = identity(name);
-    // A node with an advertised address renews its certificate itself, while it runs.
-    if (!identity.isDue(clock.instant()) || Machine.of(root).isPresent()) {
-      return;
-    }
-    try {
-      X509Certificate renewed =
-          IdentityFiles.loadAuthority(fleet.fleet(), authority())
-              .admit(
-                  identity.certificate().getPublicKey(), identity.host(), clock.instant(), random);
-      AtomicFile.replace(
-          IdentityFiles.nodeCertificate(node(name)), draft -> IdentityFiles.save(renewed, draft));
-    } catch (IOException e) {
-      throw new WardenException(
-          "the certificate of node %s, which expires at %s, can't be renewed: %s"
-              .formatted(name, identity.end(), e),
-          e);
-    }
+    new NodeAdmission(this, clock, random).renew(name);
   }
 
   /**
@@ -390,59 +330,12 @@ public final class FleetDirectory {
    * the data of its components moves to {@link #retired}.
    */
   public void replace(String name, InstantSource clock, SecureRandom random) {
-    Path old = root.resolve("replaced-" + name);
-    try {
-      // Where its key is kept elsewhere, nobody can be admitted: the old node must not go then.
-      var _ = IdentityFiles.loadAuthority(fleet.fleet(), authority());
-      retire(old, name);
-      // At once, so that no crash leaves half a node in its place.
-      AtomicFile.rename(node(name), old);
-      admit(name, clock, random);
-      for (String kept : KEPT) {
-        if (Files.exists(old.resolve(kept))) {
-          Files.move(old.resolve(kept), node(name).resolve(kept));
-        }
-      }
-      retire(old, name);
-    } catch (IOException e) {
-      throw new WardenException(
-          "node %s can't be replaced: %s; its files are in %s"
-              .formatted(name, e, Files.exists(old) ? old : node(name)),
-          e);
-    }
+    new NodeAdmission(this, clock, random).replace(name);
   }
 
   /** The folder with the components' data of the earlier nodes of a name, numbered from 1. */
   public static Path retired(Path root, String name) {
     return root.resolve("retired").resolve(name);
-  }
-
-  /** Deletes a replaced node's folder, except for its data, which may be a last copy. */
-  private void retire(Path old, String name) throws IOException {
-    if (Files.exists(old.resolve("data"))) {
-      Path folder = Files.createDirectories(retired(root, name));
-      int number = 1;
-      while (Files.exists(folder.resolve(Integer.toString(number)))) {
-        number++;
-      }
-      AtomicFile.rename(old.resolve("data"), folder.resolve(Integer.toString(number)));
-    }
-    if (Files.exists(old.resolve("files"))) {
-      // Only after a crash in the middle of a replacement.
-      Path folder = Files.createDirectories(retired(root, name));
-      AtomicFile.rename(old.resolve("files"), Files.createTempDirectory(folder, "files"));
-    }
-    FileTree.delete(old);
-  }
-
-  private String freeAddress() {
-    Set<String> taken = new HashSet<>();
-    for (String name : nodeNames()) {
-      if (IdentityFiles.hasNode(node(name))) {
-        taken.add(identity(name).host());
-      }
-    }
-    return LoopbackAddresses.free(taken);
   }
 
   /** The identity of a node; refuses one of another fleet. */

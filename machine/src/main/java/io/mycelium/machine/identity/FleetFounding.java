@@ -90,7 +90,28 @@ final class FleetFounding {
     return key.publicKeys();
   }
 
-  static void refuseForeignFiles(Path root) {
+  static void requireUsable(Path root) {
+    Path there = root;
+    while (there != null && Files.notExists(there)) {
+      there = there.getParent();
+    }
+    if (there == null || !Files.isDirectory(there)) {
+      throw new WardenException(
+          "%s is a file, not a directory; choose another directory with --data"
+              .formatted(there == null ? root : there));
+    }
+    DirectoryOwner.require(root);
+    if (!Files.isWritable(there)) {
+      throw new WardenException(
+          "%s can't be written; choose another directory with --data, or change its mode"
+              .formatted(there));
+    }
+    if (there.equals(root) && FleetDirectory.open(root).isEmpty()) {
+      refuseForeignFiles(root);
+    }
+  }
+
+  private static void refuseForeignFiles(Path root) {
     try (Stream<Path> files = Files.list(root)) {
       Optional<Path> foreign =
           files.filter(file -> !isOwn(file.getFileName().toString())).findFirst();

@@ -2,7 +2,6 @@ package io.mycelium.machine.warden;
 
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.WardenKey;
 import io.mycelium.machine.lease.LeaseWatch;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -34,69 +32,28 @@ public final class Warden implements AutoCloseable {
   private static final int MAX_STARTING = Math.max(2, Runtime.getRuntime().availableProcessors());
 
   private static final Logger LOG = LoggerFactory.getLogger(Warden.class);
-  private static final long STEADY_NANOS = Duration.ofSeconds(60).toNanos();
 
   /** Between two reviews while something is awaited that causes no event. */
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** How long to wait for an already running node to connect; it retries at least every 2 s. */
-  private static final long CONNECT_WAIT_NANOS =
-      WardenLine.RECONNECT.max().multipliedBy(5).toNanos();
-
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
-
-  private final Plan plan;
+  private final WardenPlan plan;
   private final LongSupplier nanos = System::nanoTime;
-  private final long begunNanos = nanos.getAsLong();
   private final Consumer<WardenState> changes;
   private final ControlServer control;
   private final Deaths deaths;
   private final LeaseWatch leases = new LeaseWatch(nanos);
   private final WardenLoop loop = new WardenLoop();
   private final DeathReporter reporter;
+  private final NodeStarter starter;
+  private final RunTimes times = new RunTimes(nanos);
   private final Map<String, NodeStatus> nodes = new TreeMap<>();
   private final Map<String, NodeProcess> processes = new HashMap<>();
   private final Map<String, NodeLine> lines = new HashMap<>();
-  private final Map<String, Long> readySince = new HashMap<>();
-  private final Map<String, Long> startedAt = new HashMap<>();
-  private final Map<String, Duration> startsTook = new HashMap<>();
   private final Set<String> seeded = new HashSet<>();
-  private final Set<String> toReplace = new HashSet<>();
   private final Set<String> toldToStop = new HashSet<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private boolean stopping;
   private boolean unpublished;
-
-  /** Writes a backup of the fleet into a file, and returns a description of its contents. */
-  @FunctionalInterface
-  interface BackupOrder {
-    String write(Path file, Consumer<String> progress);
-  }
-
-  /**
-   * The configuration of a warden.
-   *
-   * @param fleet the fleet
-   * @param names the names of its nodes, all already admitted
-   * @param ports the ports of their HTTP APIs
-   * @param journal the journal's connection file
-   * @param secret the secret that every connection to the warden must present
-   * @param backup writes a backup of the fleet
-   * @param renewal renews a node's certificate before its start, if needed
-   * @param replacement replaces a stopped node by a new one of the same name
-   * @param launcher starts the processes of nodes
-   */
-  record Plan(
-      FleetDirectory fleet,
-      List<String> names,
-      HttpPorts ports,
-      Path journal,
-      String secret,
-      BackupOrder backup,
-      Consumer<String> renewal,
-      Consumer<String> replacement,
-      NodeLauncher launcher) {}
 
   /**
    * Starts to supervise the nodes.
@@ -106,12 +63,13 @@ public final class Warden implements AutoCloseable {
    * @param changes called with each change of the state, on the warden's thread
    */
   Warden(
-      Plan plan,
+      WardenPlan plan,
       List<WardenState.NodeState> before,
       Deaths deaths,
       WardenKey key,
       Consumer<WardenState> changes) {
     this.plan = plan;
+    this.starter = new NodeStarter(plan, nanos);
     this.deaths = deaths;
     this.changes = changes;
     this.reporter =
@@ -141,7 +99,7 @@ public final class Warden implements AutoCloseable {
     running.ifPresentOrElse(
         handle -> {
           processes.put(name, NodeProcess.adopt(handle));
-          readySince.put(name, nanos.getAsLong());
+          times.ready(name);
           LOG.info("adopted {}, process {}", name, before.pid());
         },
         () -> reporter.reportEarlier(plan.fleet(), before));
@@ -178,7 +136,7 @@ public final class Warden implements AutoCloseable {
     }
     for (StartPlan.Start start : StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING)) {
       try {
-        if (!mayConnect(start.name())) {
+        if (!starter.mayConnect(start.name())) {
           start(start);
         }
       } catch (WardenException e) {
@@ -191,33 +149,15 @@ public final class Warden implements AutoCloseable {
         : POLL;
   }
 
-  /**
-   * Whether a process unknown to this warden runs the node and may still connect. A second process
-   * would be refused, and a command that waits for the fleet would report that failure.
-   */
-  private boolean mayConnect(String name) {
-    return nanos.getAsLong() - begunNanos < CONNECT_WAIT_NANOS
-        && NodeLock.isHeld(plan.fleet().node(name));
-  }
-
   private void start(StartPlan.Start start) {
     String name = start.name();
-    Optional<String> obstacle = replace(name).or(() -> plan.fleet().revocation(name));
+    Optional<String> obstacle = starter.prepare(name);
     if (obstacle.isPresent()) {
       refused(name, new ControlLine.Refused(obstacle.get(), true));
       return;
     }
-    renew(name);
-    ControlLine.Run run =
-        new ControlLine.Run(
-            plan.fleet().root().toString(),
-            name,
-            start.seeds(),
-            plan.journal().toString(),
-            plan.ports().of(name));
-    startsTook.remove(name);
-    startedAt.put(name, nanos.getAsLong());
-    NodeProcess process = NodeProcess.start(plan.launcher().start(plan.fleet().node(name)), run);
+    times.starting(name);
+    NodeProcess process = starter.start(start);
     processes.put(name, process);
     // A node with an advertised address ignores its seeds, and finds the cluster in the journal.
     if (!start.seeds().isEmpty() && Machine.of(plan.fleet().root()).isEmpty()) {
@@ -226,29 +166,6 @@ public final class Warden implements AutoCloseable {
     change(node(name).started(process.mark()));
     LOG.info("started {} as process {}, seeds {}", name, process.mark().pid(), start.seeds());
     process.onEnd(how -> loop.later(() -> ended(name, process, how)));
-  }
-
-  /** Replaces a stopped node if that was requested; returns the reason if it fails. */
-  private Optional<String> replace(String name) {
-    if (!toReplace.remove(name)) {
-      return Optional.empty();
-    }
-    try {
-      plan.replacement().accept(name);
-      LOG.info("{} has another key: it is a new node", name);
-      return Optional.empty();
-    } catch (WardenException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private void renew(String name) {
-    try {
-      plan.renewal().accept(name);
-    } catch (WardenException e) {
-      // The node keeps its current certificate for as long as that is valid.
-      LOG.warn("{}", e.getMessage());
-    }
   }
 
   private NodeStatus node(String name) {
@@ -319,12 +236,7 @@ public final class Warden implements AutoCloseable {
 
   private void becameReady(String name, ControlLine.Ready ready) {
     deaths.forget(ready.artery());
-    long now = nanos.getAsLong();
-    readySince.putIfAbsent(name, now);
-    Long begun = startedAt.remove(name);
-    if (begun != null) {
-      startsTook.put(name, Duration.ofNanos(now - begun));
-    }
+    times.ready(name);
     change(node(name).ready(ready));
   }
 
@@ -344,9 +256,7 @@ public final class Warden implements AutoCloseable {
       return;
     }
     NodeStatus before = node(name);
-    Long since = readySince.remove(name);
-    startedAt.remove(name);
-    boolean steady = since != null && nanos.getAsLong() - since > STEADY_NANOS;
+    boolean steady = times.ended(name);
     LOG.atLevel(toldToStop.contains(name) ? Level.INFO : Level.WARN)
         .log("{} (process {}) has ended with {}", name, process.mark().pid(), how);
     toldToStop.remove(name);
@@ -375,7 +285,9 @@ public final class Warden implements AutoCloseable {
               ProcessMark.current(),
               control.port(),
               plan.secret(),
-              nodes.values().stream().map(this::state).toList()));
+              nodes.values().stream()
+                  .map(node -> node.state(times.startTook(node.name())))
+                  .toList()));
       unpublished = false;
     } catch (WardenException e) {
       if (!unpublished) {
@@ -383,10 +295,6 @@ public final class Warden implements AutoCloseable {
       }
       unpublished = true;
     }
-  }
-
-  private WardenState.NodeState state(NodeStatus node) {
-    return node.state(startsTook.getOrDefault(node.name(), Duration.ZERO));
   }
 
   /** Prevents the restart of a node after its next exit. */
@@ -418,7 +326,7 @@ public final class Warden implements AutoCloseable {
   /** Stops a node gracefully if it runs, without a time limit; a new node then takes its name. */
   void replaceAfterEnd(String name) {
     node(name);
-    toReplace.add(name);
+    starter.replaceAtNextStart(name);
     NodeProcess process = processes.get(name);
     if (process != null) {
       stop(name, process);
@@ -459,20 +367,7 @@ public final class Warden implements AutoCloseable {
           processes.forEach(this::stop);
           running.addAll(processes.values());
         });
-    long end = nanos.getAsLong() + STOP_LIMIT.toNanos();
-    for (NodeProcess process : running) {
-      if (!process.awaitEnd(Duration.ofNanos(Math.max(0, end - nanos.getAsLong())))) {
-        LOG.warn("process {} did not end in {}, killed", process.mark().pid(), STOP_LIMIT);
-        process.kill();
-        process.awaitEnd(KILL_LIMIT);
-      }
-    }
-    // A killed node could not end the processes that its components started.
-    ids.entrySet().stream()
-        .map(id -> LeaseWatch.endAll(plan.fleet().node(id.getKey()), id.getValue()))
-        .toList()
-        .forEach(CompletableFuture::join);
-    plan.names().forEach(name -> LeaseWatch.endAll(plan.fleet().node(name)));
+    NodeShutdown.finish(plan, running, ids);
     control.close();
     loop.close();
     stopped.countDown();

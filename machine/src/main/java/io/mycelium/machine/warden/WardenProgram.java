@@ -131,8 +131,8 @@ public final class WardenProgram {
     random.nextBytes(secret);
     try (NodeLauncher launcher = launcher(fleet, names, before);
         ServedJournal journal = journal(fleet)) {
-      Warden.Plan plan =
-          new Warden.Plan(
+      WardenPlan plan =
+          new WardenPlan(
               fleet,
               names,
               ports,

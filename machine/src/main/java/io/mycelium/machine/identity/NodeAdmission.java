@@ -1,0 +1,130 @@
+package io.mycelium.machine.identity;
+
+import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.fleet.operator.WardenException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Gives the nodes of a machine their keys and certificates, and renews and replaces them. */
+final class NodeAdmission {
+  /** The files that a new node takes over from the one that it replaces; none is signed. */
+  private static final List<String> KEPT =
+      List.of("files", FleetDirectory.GROUPS, "node.log", "node.log.1");
+
+  private final FleetDirectory fleet;
+  private final InstantSource clock;
+  private final SecureRandom random;
+
+  NodeAdmission(FleetDirectory fleet, InstantSource clock, SecureRandom random) {
+    this.fleet = fleet;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  void admit(String name) {
+    Path directory = fleet.node(name);
+    if (IdentityFiles.hasNode(directory)) {
+      return;
+    }
+    PrivateFiles.createDirectories(directory);
+    // Before the identity: a node that has one was admitted as a whole.
+    PrivateFiles.write(
+        directory.resolve(FleetDirectory.NODE_ROOT),
+        new FleetDirectory.NodeRoot(fleet.rootPublicKey().id().hex()));
+    try {
+      FleetAuthority authority = IdentityFiles.loadAuthority(fleet.fleet(), fleet.authority());
+      KeyPair keys = FleetAuthority.newKeyPair(random);
+      var certificate = authority.admit(keys.getPublic(), freeAddress(), clock.instant(), random);
+      IdentityFiles.save(
+          new NodeIdentity(fleet.fleet(), keys.getPrivate(), certificate, authority.certificate()),
+          directory);
+    } catch (IOException e) {
+      throw new WardenException("node %s can't be admitted: %s".formatted(name, e), e);
+    }
+  }
+
+  void renew(String name) {
+    NodeIdentity identity = fleet.identity(name);
+    // A node with an advertised address renews its certificate itself, while it runs.
+    if (!identity.isDue(clock.instant()) || Machine.of(fleet.root()).isPresent()) {
+      return;
+    }
+    try {
+      X509Certificate renewed =
+          IdentityFiles.loadAuthority(fleet.fleet(), fleet.authority())
+              .admit(
+                  identity.certificate().getPublicKey(), identity.host(), clock.instant(), random);
+      AtomicFile.replace(
+          IdentityFiles.nodeCertificate(fleet.node(name)),
+          draft -> IdentityFiles.save(renewed, draft));
+    } catch (IOException e) {
+      throw new WardenException(
+          "the certificate of node %s, which expires at %s, can't be renewed: %s"
+              .formatted(name, identity.end(), e),
+          e);
+    }
+  }
+
+  void replace(String name) {
+    Path old = fleet.root().resolve("replaced-" + name);
+    try {
+      // Where its key is kept elsewhere, nobody can be admitted: the old node must not go then.
+      var _ = IdentityFiles.loadAuthority(fleet.fleet(), fleet.authority());
+      retire(old, name);
+      // At once, so that no crash leaves half a node in its place.
+      AtomicFile.rename(fleet.node(name), old);
+      admit(name);
+      for (String kept : KEPT) {
+        if (Files.exists(old.resolve(kept))) {
+          Files.move(old.resolve(kept), fleet.node(name).resolve(kept));
+        }
+      }
+      retire(old, name);
+    } catch (IOException e) {
+      throw new WardenException(
+          "node %s can't be replaced: %s; its files are in %s"
+              .formatted(name, e, Files.exists(old) ? old : fleet.node(name)),
+          e);
+    }
+  }
+
+  /** Deletes a replaced node's folder, except for its data, which may be a last copy. */
+  private void retire(Path old, String name) throws IOException {
+    if (Files.exists(old.resolve("data"))) {
+      Path folder = Files.createDirectories(FleetDirectory.retired(fleet.root(), name));
+      int number = 1;
+      while (Files.exists(folder.resolve(Integer.toString(number)))) {
+        number++;
+      }
+      AtomicFile.rename(old.resolve("data"), folder.resolve(Integer.toString(number)));
+    }
+    if (Files.exists(old.resolve("files"))) {
+      // Only after a crash in the middle of a replacement.
+      Path folder = Files.createDirectories(FleetDirectory.retired(fleet.root(), name));
+      AtomicFile.rename(old.resolve("files"), Files.createTempDirectory(folder, "files"));
+    }
+    FileTree.delete(old);
+  }
+
+  private String freeAddress() {
+    Set<String> taken = new HashSet<>();
+    for (String name : fleet.nodeNames()) {
+      if (IdentityFiles.hasNode(fleet.node(name))) {
+        taken.add(fleet.identity(name).host());
+      }
+    }
+    return LoopbackAddresses.free(taken);
+  }
+}

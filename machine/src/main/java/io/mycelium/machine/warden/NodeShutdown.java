@@ -1,0 +1,41 @@
+package io.mycelium.machine.warden;
+
+import io.mycelium.distribution.Deadline;
+import io.mycelium.machine.lease.LeaseWatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last steps of a warden's stop, after it has told its nodes to stop. */
+final class NodeShutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(Warden.class);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
+
+  private NodeShutdown() {}
+
+  /**
+   * Waits for the processes, kills those that exceed the time limit, and ends their children.
+   *
+   * @param ids the ids of the nodes that were ready, by name
+   */
+  static void finish(WardenPlan plan, List<NodeProcess> running, Map<String, String> ids) {
+    Deadline end = Deadline.after(STOP_LIMIT);
+    for (NodeProcess process : running) {
+      if (!process.awaitEnd(end.left())) {
+        LOG.warn("process {} did not end in {}, killed", process.mark().pid(), STOP_LIMIT);
+        process.kill();
+        process.awaitEnd(KILL_LIMIT);
+      }
+    }
+    // A killed node could not end the processes that its components started.
+    ids.entrySet().stream()
+        .map(id -> LeaseWatch.endAll(plan.fleet().node(id.getKey()), id.getValue()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    plan.names().forEach(name -> LeaseWatch.endAll(plan.fleet().node(name)));
+  }
+}
