@@ -9,7 +9,6 @@ import io.mycelium.testbed.Waiting;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /** The test guest as a machine of a fleet, observed through its console. */
@@ -63,9 +62,7 @@ final class BenchMachine {
   double sweepsPerSecond() {
     long before = sweeps();
     long start = System.nanoTime();
-    for (long end = start + WINDOW.toNanos(); System.nanoTime() < end; ) {
-      LockSupport.parkNanos(end - System.nanoTime());
-    }
+    HttpLoad.pause(WINDOW);
     return (double) (sweeps() - before) * 1e9 / (double) (System.nanoTime() - start);
   }
 

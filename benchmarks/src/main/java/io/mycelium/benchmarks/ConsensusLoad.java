@@ -5,6 +5,7 @@ import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.json.Json;
+import io.mycelium.distribution.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,9 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +103,8 @@ public final class ConsensusLoad implements Component {
 
     @Override
     public boolean awaitCancelled(Duration atMost) throws InterruptedException {
-      return new CountDownLatch(1).await(atMost.toNanos(), TimeUnit.NANOSECONDS);
+      Deadline.pause(atMost);
+      return false;
     }
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.benchmarks;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A registry on loopback with one bundle. Like hosted ones, it redirects to a storage server. Both
@@ -63,10 +63,7 @@ final class DistantRegistry implements AutoCloseable {
         exchange -> {
           try (exchange) {
             requests.incrementAndGet();
-            long until = System.nanoTime() + latency.toNanos();
-            while (until - System.nanoTime() > 0) {
-              LockSupport.parkNanos(until - System.nanoTime());
-            }
+            Deadline.pauseUnlessInterrupted(latency);
             handler.handle(exchange);
           }
         });

@@ -1,13 +1,13 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.distribution.Deadline;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -137,7 +137,7 @@ final class HttpLoad {
   /** Waits; an interrupt ends the run. */
   static void pause(Duration time) {
     try {
-      var _ = new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS);
+      Deadline.pause(time);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RunFailedException("interrupted", e);

@@ -3,6 +3,7 @@ package io.mycelium.benchmarks;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -25,7 +26,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.DoubleStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +43,7 @@ final class NeighbourBench implements Callable<Integer> {
   private static final int WARM_UP_CALLS = 5_000;
   private static final Duration QUIET = Duration.ofMillis(250);
   private static final Duration DISTURBED = Duration.ofSeconds(1);
-  private static final long PAUSE_NANOS = 200_000;
+  private static final Duration PAUSE = Duration.ofNanos(200_000);
   private static final Duration UNLOAD_LIMIT = Duration.ofSeconds(30);
 
   @Mixin private final BenchOptions options = new BenchOptions();
@@ -165,7 +165,7 @@ final class NeighbourBench implements Callable<Integer> {
       succeed(start(slot, EmptyBundle.OPERATION));
       micros.add((System.nanoTime() - begun) / 1e3);
       betweenCalls.run();
-      LockSupport.parkNanos(PAUSE_NANOS);
+      Deadline.pauseUnlessInterrupted(PAUSE);
     } while (System.nanoTime() - end < 0);
     return Samples.of(micros.build());
   }

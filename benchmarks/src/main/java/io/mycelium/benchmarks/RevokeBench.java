@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
@@ -20,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -44,7 +43,7 @@ final class RevokeBench implements Callable<Integer> {
   private static final double MAX_SECONDS = 5;
   private static final int MOST = 99;
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final long LOOK_AGAIN_MS = 500;
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
   /**
    * So many nodes are those of a network. With the short periods of one machine they would keep it
@@ -150,15 +149,14 @@ final class RevokeBench implements Callable<Integer> {
   /** When each node had it in quarantine, in seconds since the command. */
   private List<Double> awaitAll(TemporaryFleet fleet, String version, long after, Instant begun)
       throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
     Map<String, Double> reached = new TreeMap<>();
     while (reached.size() < nodes) {
-      if (Duration.between(begun, clock.instant()).compareTo(LIMIT) > 0
-          || never.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
+      if (Duration.between(begun, clock.instant()).compareTo(LIMIT) > 0) {
         throw new RunFailedException(
             "%d of %d nodes received the revocation of %s within %s"
                 .formatted(reached.size(), nodes, version, LIMIT));
       }
+      Deadline.pause(LOOK_AGAIN);
       for (JsonNode event : events(fleet, after)) {
         JsonNode facts = event.path("facts");
         if (facts.path("type").asText().equals(QUARANTINED)

@@ -2,12 +2,11 @@ package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.fleet.routes.NodesApi;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Asks for a change of roles, and waits for it. */
@@ -67,12 +66,10 @@ public final class RoleClient {
 
   /** The first report that meets a condition, or the last one within a limit. */
   public JsonNode await(Predicate<JsonNode> condition, Duration limit) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
+    Deadline end = Deadline.after(limit);
     JsonNode roles = roles();
-    while (!condition.test(roles)
-        && System.nanoTime() - end < 0
-        && !never.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
+    while (!condition.test(roles) && !end.isOver()) {
+      Deadline.pause(POLL);
       roles = roles();
     }
     return roles;

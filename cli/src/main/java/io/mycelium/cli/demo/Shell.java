@@ -3,6 +3,7 @@ package io.mycelium.cli.demo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.Verbs;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -10,15 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /** Gives verbs to the command line, for one fleet, and shows them as they would be typed. */
 final class Shell {
-  private static final long LOOK_AGAIN_MS = 100;
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
   private final Verbs verbs;
   private final PrintWriter out;
@@ -92,16 +91,13 @@ final class Shell {
   /** Looks again and again until there is something, within a limit. */
   <T> T await(String what, Duration limit, Supplier<Optional<T>> look) {
     long end = nanos.getAsLong() + limit.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
     try {
       while (nanos.getAsLong() - end < 0) {
         Optional<T> seen = look.get();
         if (seen.isPresent()) {
           return seen.get();
         }
-        if (never.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
-          break;
-        }
+        Deadline.pause(LOOK_AGAIN);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -11,8 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -64,13 +62,14 @@ public final class HeapWalkMain {
 
   /** The parent ends a child that hangs; this does when the parent is gone. */
   private static void endAfter(Duration limit) {
+    Thread walker = Thread.currentThread();
     Thread.ofPlatform()
         .daemon()
         .name("limit")
         .start(
             () -> {
               try {
-                if (!new CountDownLatch(1).await(limit.toSeconds(), TimeUnit.SECONDS)) {
+                if (!walker.join(limit)) {
                   Runtime.getRuntime().halt(TIMED_OUT);
                 }
               } catch (InterruptedException ended) {
