@@ -24,11 +24,6 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.actors.LiveFleet;
-import io.mycelium.node.api.actors.LiveFleetFile;
-import io.mycelium.node.api.actors.LiveJobs;
-import io.mycelium.node.api.actors.ResidentOrders;
-import io.mycelium.node.api.actors.RuleChecks;
-import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
@@ -38,7 +33,6 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
-import io.mycelium.node.apply.FleetFileRoutes;
 import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.setting.FleetSettingStore;
@@ -120,7 +114,7 @@ final class LiveNode implements AutoCloseable {
     DashboardWiring dashboard = new DashboardWiring(context, remote);
     List<Route> routes =
         new ArrayList<>(named(dashboard.start(journal, proof, parts.tasks()), setup));
-    routes.addAll(workRoutes(setup, parts, api, regions, stored));
+    routes.addAll(workRoutes(parts, api, regions, stored));
     ErasureWiring erasure = new ErasureWiring(context, features, proof.journal());
     routes.add(erasure.route());
     RemovalWiring removals = new RemovalWiring(context, setup, api, stored, security);
@@ -190,26 +184,22 @@ final class LiveNode implements AutoCloseable {
 
   /** The routes of the policy, files, services, jobs, webhooks and the fleet file. */
   private List<Route> workRoutes(
-      NodeSetup setup,
-      LiveFleet.Parts parts,
-      FleetApi api,
-      FleetEntities regions,
-      FleetSettingStore stored) {
+      LiveFleet.Parts parts, FleetApi api, FleetEntities regions, FleetSettingStore stored) {
     List<Route> routes = new ArrayList<>(PolicyRoutes.over(features.security().policy()));
     routes.addAll(features.files().routes());
-    RuleChecks checks = new RuleChecks(parts, api);
-    ServiceOrders services = new ServiceOrders(parts, checks, features.address()::whyTaken);
     routes.add(features.address().discovery());
-    routes.addAll(named(ServiceWiring.start(context, services), setup));
     routes.addAll(
-        named(List.of(ServiceWiring.restartOfResidents(new ResidentOrders(parts), checks)), setup));
-    LiveJobs jobs =
-        new LiveJobs(parts, api, features.files().store(), this::started, notify.webhooks());
-    routes.addAll(notify.start(jobs, this::started));
-    routes.addAll(
-        FleetFileRoutes.over(
-            new LiveFleetFile(parts, api, services, jobs, stored, notify.webhooks())));
-    routes.addAll(named(JobWiring.start(context, regions, jobs), setup));
+        KindWiring.start(
+            context,
+            parts,
+            api,
+            regions,
+            new KindWiring.Ports(
+                stored,
+                notify,
+                features.files().store(),
+                features.address()::whyTaken,
+                this::started)));
     return routes;
   }
 

@@ -7,7 +7,6 @@ import io.mycelium.distribution.source.access.Proxies;
 import io.mycelium.distribution.source.access.ProxySettings;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Readiness;
-import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.notify.NoticeLog;
 import io.mycelium.node.notify.Notifier;
@@ -22,6 +21,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Wires the webhooks to their stores, the list of problems, the ends of jobs and the API. */
@@ -68,7 +68,8 @@ final class NotifyWiring {
   }
 
   /** Starts the rounds, which run while {@code started} is ready, and returns the routes. */
-  List<Route> start(LiveJobs jobs, Supplier<Readiness> started) {
+  List<Route> start(
+      Notifier.Ends ends, Function<String, List<String>> schedulesOf, Supplier<Readiness> started) {
     problems.include("webhooks", () -> webhooks().problems(sender.clock().instant()));
     long origin = System.nanoTime();
     Notifier notifier =
@@ -81,7 +82,7 @@ final class NotifyWiring {
                   Problems.Listing listing = problems.current();
                   return new Notifier.Listed(listing.all(), listing.complete());
                 },
-                jobs.ends(),
+                ends,
                 () -> Duration.ofNanos(System.nanoTime() - origin)));
     context.repeatBlocking(
         "notifying webhooks",
@@ -91,7 +92,7 @@ final class NotifyWiring {
             notifier.round();
           }
         });
-    return NotifyRoutes.over(sender, jobs::schedulesOf);
+    return NotifyRoutes.over(sender, schedulesOf);
   }
 
   private boolean isFirstReachable() {
