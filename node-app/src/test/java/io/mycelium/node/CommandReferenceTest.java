@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 
+import io.mycelium.cli.task.TaskOptions;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -109,10 +110,13 @@ final class CommandReferenceTest {
 
   /** The words in the name of the option's mixin; empty for the command's own option. */
   private static String title(OptionSpec option) {
-    return option.userObject() instanceof Field field
-            && !field.getDeclaringClass().isInstance(option.command().userObject())
-        ? field.getDeclaringClass().getSimpleName().replaceAll("\\B(?=[A-Z])", " ")
-        : "";
+    Class<?> owner =
+        option.userObject() instanceof Field field
+            ? field.getDeclaringClass()
+            : option.userObject() instanceof TaskOptions ? TaskOptions.class : Object.class;
+    return owner.isInstance(option.command().userObject()) || owner == Object.class
+        ? ""
+        : owner.getSimpleName().replaceAll("\\B(?=[A-Z])", " ");
   }
 
   private static String section(CommandSpec command, List<Group> shared) {

@@ -40,6 +40,7 @@ import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.option.TaskOptionTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -73,13 +74,13 @@ final class Workload {
     String id = idOf(step);
     Work brief = work("run-" + step.forMs(), Work.MAX_TIME_LIMIT);
     Work endless = work(SimulatedSlots.ENDLESS, Work.MAX_TIME_LIMIT);
-    Scheduling oneRetry = Scheduling.parse(Map.of("retries", "1"));
+    Scheduling oneRetry = TaskOptionTable.scheduling(Map.of("retries", "1"));
     switch (step.action()) {
       case TASK ->
           submit(
               id,
               step,
-              brief.with(Scheduling.parse(Map.of("priority", "" + step.number() % 2))),
+              brief.with(TaskOptionTable.scheduling(Map.of("priority", "" + step.number() % 2))),
               () -> awaitEnd(id));
       case FAILING_TASK ->
           submit(
@@ -117,7 +118,7 @@ final class Workload {
                   submit(
                       id + "-next",
                       step,
-                      brief.with(Scheduling.parse(Map.of("after", id))),
+                      brief.with(TaskOptionTable.scheduling(Map.of("after", id))),
                       () -> {}));
       case JOB -> submitJob(id, step, () -> {});
       case RETRIED_JOB ->

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
@@ -18,10 +19,12 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -169,12 +172,21 @@ final class Tasks {
 
   /** A search with scheduling options, given as {@code NAME=VALUE} and separated by spaces. */
   static NetworkTask with(String options) {
+    Map<String, String> set =
+        Stream.of(options.split(" ", -1))
+            .map(option -> option.split("=", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    Function<String, Stream<String>> items =
+        name -> Stream.ofNullable(set.get(name)).flatMap(text -> Stream.of(text.split(",", -1)));
     return search(
         work("search")
             .with(
-                Scheduling.parse(
-                    Stream.of(options.split(" ", -1))
-                        .map(option -> option.split("=", 2))
-                        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])))));
+                new Scheduling(
+                    Integer.parseInt(set.getOrDefault("retries", "0")),
+                    Integer.parseInt(set.getOrDefault("priority", "0")),
+                    items.apply("at").map(Instant::parse).findFirst().orElse(null),
+                    items.apply("after").map(TaskId::new).toList(),
+                    Cpus.parse("cpus", set.getOrDefault("cpus", "0")),
+                    items.apply("where").toList())));
   }
 }

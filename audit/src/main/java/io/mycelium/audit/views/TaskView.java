@@ -4,14 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
@@ -96,9 +94,7 @@ public final class TaskView {
                     requires.isEmpty() ? null : requires,
                     notOn.isEmpty() ? null : notOn,
                     whyNot.isEmpty() ? null : whyNot));
-    if (work.scheduling() != null) {
-      shown = shown.with(options(work.options()));
-    }
+    shown = shown.with(TaskOptionTable.facts(work));
     shown = withStatus(explained(shown), task.status()).with(files(task));
     TaskReply.Past past = task.past();
     if (past != null) {
@@ -133,16 +129,6 @@ public final class TaskView {
   private static byte[] shown(byte[] result) {
     String text = new String(result, UTF_8);
     return text.contains("\uFFFD") ? result : TerminalLine.shown(text).getBytes(UTF_8);
-  }
-
-  private static TaskStatusFacts options(Scheduling set) {
-    return new TaskStatusFacts.Options(
-        set.retries() == 0 ? null : set.retries(),
-        set.priority() == 0 ? null : set.priority(),
-        set.at(),
-        set.after().isEmpty() ? null : set.after().stream().map(TaskId::value).toList(),
-        set.milliCpus() == 0 ? null : (double) set.milliCpus() / Cpus.ONE,
-        set.where().isEmpty() ? null : set.where());
   }
 
   private static TaskStatusFacts.Files files(TaskReply.Description task) {

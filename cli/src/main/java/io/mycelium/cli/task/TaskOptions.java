@@ -1,8 +1,10 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.actors.capability.Labels;
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.option.OptionType;
+import io.mycelium.audit.option.TaskOption;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.Times;
@@ -10,68 +12,26 @@ import io.mycelium.fleet.operator.Durations;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options of a new task that say when, where, how long and how often it runs. */
+/** The flags of a new task's options, as {@link TaskOptionTable} declares them. */
 public final class TaskOptions {
-  private static final String TIMES =
-      "RFC 3339 (2027-01-01T03:00:00Z), a local time (2027-01-01T03:00, or 14:00 for today), or a duration from now (+2h)";
+  private final Map<TaskOption<?>, OptionSpec> flags = new LinkedHashMap<>();
 
-  @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
-
-  @Option(
-      names = "--retries",
-      paramLabel = "N",
-      description = "Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.")
-  private @Nullable String retries;
-
-  @Option(
-      names = "--priority",
-      paramLabel = "N",
-      description = "From -100 to 100; among waiting tasks, higher ones start first (default: 0).")
-  private @Nullable String priority;
-
-  @Option(names = "--at", paramLabel = "TIME", description = "The earliest start: " + TIMES + ".")
-  private @Nullable String at;
-
-  @Option(
-      names = "--after",
-      paramLabel = "TASK",
-      split = ",",
-      description =
-          "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.")
-  private List<String> after = new ArrayList<>();
-
-  @Option(
-      names = "--cpus",
-      paramLabel = "N",
-      description = "The processors to reserve on the node, such as 2 or 0.5.")
-  private @Nullable String cpus;
-
-  @Option(
-      names = "--where",
-      paramLabel = "KEY=VALUE",
-      split = ",",
-      description = "Labels that the node must have; 'describe node' lists them.")
-  private List<String> where = new ArrayList<>();
-
-  @Option(
-      names = "--time-limit",
-      paramLabel = "DURATION",
-      description = "Fails an attempt that runs longer, such as 30s or 2h (default: no limit).")
-  private @Nullable String timeLimit;
 
   @Option(
       names = "--option",
@@ -79,22 +39,27 @@ public final class TaskOptions {
       description = "Any option of a task, for example zone=east or on-cut-off=10min.")
   private Map<String, String> options = new HashMap<>();
 
-  @Option(names = "--on", paramLabel = "NODE", description = "The node that must run the task.")
-  private @Nullable String on;
+  @Spec(Spec.Target.MIXEE)
+  void addFlags(CommandSpec command) {
+    spec = command;
+    for (TaskOption<?> option : TaskOptionTable.all()) {
+      if (!option.flag().isEmpty()) {
+        flags.put(option, flag(option));
+      }
+    }
+    flags.values().forEach(command::addOption);
+  }
 
-  @Option(
-      names = "--not-on",
-      paramLabel = "NODE",
-      split = ",",
-      description = "Nodes that must not run the task.")
-  private List<String> notOn = new ArrayList<>();
-
-  @Option(
-      names = "--requires",
-      paramLabel = "CAPABILITY",
-      split = ",",
-      description = "Capabilities that the node must have; 'describe node' lists them.")
-  private List<String> requires = new ArrayList<>();
+  private OptionSpec flag(TaskOption<?> option) {
+    OptionSpec.Builder flag =
+        OptionSpec.builder(option.flag())
+            .paramLabel(option.label())
+            .description(option.help())
+            .userObject(this);
+    return option.type() instanceof OptionType.Items
+        ? flag.type(List.class).auxiliaryTypes(String.class).splitRegex(",").build()
+        : flag.type(String.class).build();
+  }
 
   /** The task with these options. The fleet is asked only for the names of nodes. */
   public TaskSubmission apply(TaskSubmission task, FleetOptions fleet) {
@@ -103,86 +68,106 @@ public final class TaskOptions {
 
   TaskSubmission apply(TaskSubmission plain, UnaryOperator<String> nodeId, Clock clock) {
     try {
+      Map<String, String> all = new HashMap<>(plain.options());
+      all.putAll(options);
+      flags.forEach(
+          (option, flag) ->
+              value(option, typed(flag), all, nodeId, clock)
+                  .ifPresent(text -> all.put(option.name(), text)));
+      var _ = TaskOptionTable.scheduling(all);
       TaskSubmission task = plain;
-      for (Map.Entry<String, String> option : namedOptions(nodeId).entrySet()) {
+      for (Map.Entry<String, String> option : all.entrySet()) {
         task = task.withOption(option.getKey(), option.getValue());
       }
-      task =
-          set(
-              task,
-              "time-limit",
-              timeLimit == null ? null : Durations.typed(Durations.parse(timeLimit)));
-      task = set(task, "retries", retries);
-      task = set(task, "priority", priority);
-      task = set(task, "cpus", cpus);
-      task = set(task, "at", at == null ? null : time(at, clock).toString());
-      task = set(task, "where", where.isEmpty() ? null : String.join(",", Labels.checked(where)));
-      for (String predecessor : after) {
-        task = task.after(new TaskId(predecessor));
-      }
-      var _ = Scheduling.parse(task.options());
       return task;
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
   }
 
-  private Map<String, String> namedOptions(UnaryOperator<String> nodeId) {
-    Map<String, String> named = new HashMap<>(options);
-    named.computeIfPresent("node", (key, node) -> nodeId.apply(node));
-    if (on != null) {
-      String node = nodeId.apply(on);
-      if (!named.computeIfAbsent("node", _ -> node).equals(node)) {
-        throw new IllegalArgumentException("--on and --option node= name different nodes");
-      }
+  private static List<String> typed(OptionSpec flag) {
+    return switch (flag.<@Nullable Object>getValue()) {
+      case null -> List.of();
+      case List<?> items -> items.stream().map(String::valueOf).toList();
+      case Object one -> List.of(one.toString());
+    };
+  }
+
+  /** The text to send for the values of a flag and those of {@code --option}; empty to keep it. */
+  private Optional<String> value(
+      TaskOption<?> option,
+      List<String> typed,
+      Map<String, String> named,
+      UnaryOperator<String> nodeId,
+      Clock clock) {
+    Stream<String> other = Stream.ofNullable(named.get(option.name()));
+    Stream<String> items =
+        Stream.concat(TaskSubmission.items(named, option.name()).stream(), typed.stream());
+    Stream<String> values =
+        switch (option.type()) {
+          case OptionType.OneNode _ ->
+              same(option, Stream.concat(other, typed.stream()).map(nodeId));
+          case OptionType.Nodes _ -> items.map(nodeId);
+          case OptionType.Names _ -> items;
+          case OptionType.Tasks _ ->
+              Stream.concat(
+                  other.filter(text -> !text.isEmpty()),
+                  typed.stream().map(TaskId::new).map(TaskId::value));
+          case OptionType<?> _ when !typed.isEmpty() && named.containsKey(option.name()) ->
+              throw new IllegalArgumentException(
+                  "give either %s or --option %s=".formatted(option.flag(), option.name()));
+          case OptionType.NodeLabels _ -> Labels.checked(typed).stream();
+          case OptionType.Period _ -> typed.stream().map(Durations::parse).map(Durations::typed);
+          case OptionType.Time _ ->
+              typed.stream().map(text -> time(option.flag(), text, clock).toString());
+          default -> typed.stream();
+        };
+    return values.reduce((first, next) -> first + "," + next);
+  }
+
+  private static Stream<String> same(TaskOption<?> option, Stream<String> nodes) {
+    List<String> distinct = nodes.distinct().toList();
+    if (distinct.size() > 1) {
+      throw new IllegalArgumentException(
+          "%s and --option %s= name different nodes".formatted(option.flag(), option.name()));
     }
-    addItems(named, "not-on", notOn, nodeId);
-    addItems(named, "requires", requires, name -> name);
-    return named;
+    return distinct.stream();
   }
 
-  private static void addItems(
-      Map<String, String> options, String name, List<String> more, UnaryOperator<String> resolve) {
-    Stream.concat(TaskSubmission.items(options, name).stream(), more.stream())
-        .map(resolve)
-        .reduce((first, next) -> first + "," + next)
-        .ifPresent(items -> options.put(name, items));
-  }
-
-  private static TaskSubmission set(TaskSubmission task, String name, @Nullable String value) {
-    if (value != null && task.options().containsKey(name)) {
-      throw new IllegalArgumentException("give either --%s or --option %s=".formatted(name, name));
-    }
-    return value == null ? task : task.withOption(name, value);
-  }
-
-  private Instant time(String text, Clock clock) {
+  private Instant time(String flag, String text, Clock clock) {
     Instant now = Instant.ofEpochMilli(clock.millis());
     Instant time;
     try {
       time = Times.parse(text, now, clock.getZone());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "--at: " + String.valueOf(e.getMessage()).replace(Times.FORMS, TIMES), e);
+          flag
+              + ": "
+              + String.valueOf(e.getMessage()).replace(Times.FORMS, OptionType.Time.FLAG_FORMS),
+          e);
     }
     if (text.strip().matches("(?i)(\\d+[a-z]+)+")) {
       throw new IllegalArgumentException(
-          "--at %s would be in the past; write +%s for that long from now"
-              .formatted(text, text.strip()));
+          "%s %s would be in the past; write +%s for that long from now"
+              .formatted(flag, text, text.strip()));
     }
     if (time.isBefore(now) && text.strip().matches("\\d{1,2}:.*")) {
       throw new IllegalArgumentException(
-          "--at %s has passed today; for tomorrow, give --at %s"
-              .formatted(text, time.atZone(clock.getZone()).plusDays(1).toLocalDateTime()));
+          "%s %s has passed today; for tomorrow, give %s %s"
+              .formatted(
+                  flag, text, flag, time.atZone(clock.getZone()).plusDays(1).toLocalDateTime()));
     }
     if (text.startsWith("+") && spec.commandLine().getParseResult().hasMatchedOption("--id")) {
       spec.commandLine()
           .getErr()
-          .printf("To repeat this submission with the same id, give --at %s%n", time)
+          .printf("To repeat this submission with the same id, give %s %s%n", flag, time)
           .flush();
     }
     if (time.isBefore(now)) {
-      spec.commandLine().getErr().printf("--at %s has passed, and causes no wait.%n", time).flush();
+      spec.commandLine()
+          .getErr()
+          .printf("%s %s has passed, and causes no wait.%n", flag, time)
+          .flush();
     }
     return time;
   }

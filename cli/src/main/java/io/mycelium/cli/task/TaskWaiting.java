@@ -1,9 +1,9 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.Display;
@@ -65,7 +65,7 @@ public final class TaskWaiting {
       ApiClient client, TaskSubmission task, Unfinished unfinished, PrintWriter err) {
     FleetClient fleet = new FleetClient(client);
     // The timeout counts from the task's start time.
-    Instant at = Scheduling.parse(task.options()).at();
+    Instant at = TaskOptionTable.AT.read(task.options()).orElse(null);
     long delayMs =
         at == null
             ? 0

@@ -48,6 +48,13 @@ class TaskOptionsTest {
             Map.of("time-limit", "5s", "node", "a", "not-on", "b", "requires", "kvm", "zone", "z"));
   }
 
+  @Test
+  void listFlags_addToTheSameOption() {
+    assertThat(options("--option after=a --after b --option not-on=m, --not-on n,o"))
+        .isEqualTo(Map.of("after", "a,b", "not-on", "m,n,o"));
+    assertThat(options("--option node=a --on a")).isEqualTo(Map.of("node", "a"));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -61,6 +68,8 @@ class TaskOptionsTest {
         "--after=|task id",
         "--time-limit 5|30s",
         "--time-limit 5s --option time-limit=6s|give either",
+        "--where a=1 --option where=b=2|give either --where or --option where=",
+        "--on a --option node=b|--on and --option node= name different nodes",
         "--at soon|+2h",
         "--at 00:30|for tomorrow, give --at 2027-01-02T00:30",
         "--at 2027-03-28T02:30|does not exist"

@@ -39,7 +39,10 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       @Field("Why each node does not take a waiting task") @Nullable Map<String, String> whyNot)
       implements TaskStatusFacts {}
 
-  /** Its scheduling options; one that is not set is left out. */
+  /**
+   * The scheduling options of version 0.2.0; one that is not set is left out. Later options are
+   * facts without a record.
+   */
   record Options(
       @Field("How often a failed operation is repeated") @Nullable Integer retries,
       @Field(min = -100, max = 100, value = "Higher ones leave a queue first")

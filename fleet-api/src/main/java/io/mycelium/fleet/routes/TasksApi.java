@@ -218,12 +218,14 @@ public final class TasksApi {
       @Field("The only node that may run the task, by name or id") @Nullable String node,
       @Field(
               max = TaskSubmission.MAX_OPTIONS,
-              value =
-                  "node, zone, not-on, requires, where, cpus, memory-bytes, time-limit, on-cut-off, retries, priority, at and after. Each value is a text or a list of texts")
+              value = TaskBody.OPTION_NAMES + ". Each value is a text or a list of texts")
           Map<String, JsonNode> options,
       @Field(max = FileNames.MAX_FILES, value = "Input files, which must have been uploaded")
           @Nullable List<NamedFile> files)
       implements ApiRecord {
+    /** The place in a description where the schema lists the declared options. */
+    public static final String OPTION_NAMES = "{option names}";
+
     /** The request for a task. */
     public static TaskBody of(TaskSubmission task) {
 

@@ -14,12 +14,12 @@ import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.persistence.JournalStore;
@@ -53,7 +53,7 @@ final class NeedsOfJobsTest {
               new Work.OnCutOff.Stop(),
               Duration.ofHours(1),
               List.of(INPUT),
-              Scheduling.parse(Map.of("after", "first"))));
+              TaskOptionTable.scheduling(Map.of("after", "first"))));
 
   @Test
   void openAndFailedJobs_keepTheirTasksAndFiles(@TempDir Path directory) {

@@ -9,13 +9,13 @@ import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
@@ -43,7 +43,7 @@ final class OpenTaskFilesTest {
             new Work.OnCutOff.Stop(),
             Duration.ofHours(1),
             List.of(own),
-            Scheduling.parse(Map.of("after", "a,b")));
+            TaskOptionTable.scheduling(Map.of("after", "a,b")));
     NetworkTask body = new NetworkTask.RunComponent(new ComponentId("c"), VersionRange.ANY, work);
     Cause cause = Cause.of("ada", "submit");
     List<TaskEvent> events =

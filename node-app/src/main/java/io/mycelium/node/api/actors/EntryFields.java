@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.option.TaskOption;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
@@ -27,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the fields that services, residents and schedules share between a file and a rule. */
 record EntryFields(NodeNames names) {
-  private static final Set<String> OPTIONS_WITH_NODES = Set.of("node", "not-on");
+  private static final Set<String> OPTIONS_WITH_NODES =
+      TaskOptionTable.all().stream()
+          .filter(TaskOption::namesNodes)
+          .map(TaskOption::name)
+          .collect(Collectors.toUnmodifiableSet());
 
   /** A longer or deeper input is exported as a text. */
   private static final int MAX_JSON_BYTES = 900;
@@ -69,7 +75,7 @@ record EntryFields(NodeNames names) {
   }
 
   Map<String, JsonNode> options(Work work) {
-    return withNodes(TaskBodies.options(work), this::name);
+    return withNodes(TaskOptionTable.texts(work), this::name);
   }
 
   /** A node's name, if that leads back to the same id. */

@@ -2,46 +2,33 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.option.TaskOption;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.Times;
-import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Tasks as the fleet knows them, from tasks as they are submitted. */
 final class TaskBodies {
-  /** How long an attempt may run unless the task says otherwise. */
-  static final Duration DEFAULT_TIME_LIMIT = Work.MAX_TIME_LIMIT;
+  static final String OFFLINE = TaskOptionTable.OFFLINE.name();
 
-  private static final String NODE = "node";
-  private static final String ZONE = "zone";
-  private static final String NOT_ON = "not-on";
-  private static final String REQUIRES = "requires";
-  private static final String MEMORY = "memory-bytes";
-  private static final String TIME_LIMIT = "time-limit";
-  private static final String ON_CUT_OFF = "on-cut-off";
-  static final String OFFLINE = "offline";
-  private static final Duration MIN_OFFLINE = Duration.ofSeconds(30);
-  private static final Duration MAX_OFFLINE = Duration.ofDays(365);
   private static final Set<String> OPTIONS =
-      Stream.concat(
-              Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF, OFFLINE),
-              Scheduling.OPTIONS.stream())
+      TaskOptionTable.all().stream()
+          .map(TaskOption::name)
           .collect(Collectors.toCollection(TreeSet::new));
 
   private TaskBodies() {}
@@ -63,7 +50,9 @@ final class TaskBodies {
       }
     }
     VersionRange versions = VersionRange.parse(task.versions());
-    Work work = work(task);
+    List<TaskFile> files = task.files().stream().map(TaskBodies::file).toList();
+    Work work =
+        TaskOptionTable.work(task.operation(), task.input(), files, withExactTime(task.options()));
     if (!task.kind().equals("run-component") && !task.component().isEmpty()) {
       throw new IllegalArgumentException(
           "a task of kind '%s' determines its own components, but '%s' was given"
@@ -82,29 +71,9 @@ final class TaskBodies {
     };
   }
 
-  private static Work work(TaskSubmission task) {
-    Map<String, String> options = task.options();
-    String node = options.get(NODE);
-    return new Work(
-        task.operation(),
-        task.input(),
-        new Work.Requirements(
-            number(options.getOrDefault(MEMORY, "0")),
-            options.get(ZONE),
-            node == null ? null : new NodeId(node),
-            TaskSubmission.items(options, NOT_ON).stream().map(NodeId::new).toList(),
-            TaskSubmission.items(options, REQUIRES)),
-        cutOff(options),
-        options.containsKey(TIME_LIMIT)
-            ? duration(TIME_LIMIT, options.get(TIME_LIMIT))
-            : DEFAULT_TIME_LIMIT,
-        task.files().stream().map(TaskBodies::file).toList(),
-        Scheduling.parse(withExactTime(options)));
-  }
-
   /** Reads the option {@code at} in every form that means the same when the request is repeated. */
   private static Map<String, String> withExactTime(Map<String, String> options) {
-    String text = options.get("at");
+    String text = options.get(TaskOptionTable.AT.name());
     if (text == null) {
       return options;
     }
@@ -116,30 +85,8 @@ final class TaskBodies {
               .formatted(text));
     }
     Map<String, String> exact = new TreeMap<>(options);
-    exact.put("at", time.toString());
+    exact.put(TaskOptionTable.AT.name(), time.toString());
     return exact;
-  }
-
-  /** The options that make this work, without those that have their defaults. */
-  static Map<String, String> options(Work work) {
-    Work.Requirements needs = work.requirements();
-    Map<String, String> options = new TreeMap<>(work.options().options());
-    options.put(NODE, needs.node() == null ? "" : needs.node().value());
-    options.put(ZONE, needs.zone() == null ? "" : needs.zone());
-    options.put(NOT_ON, needs.notOn().stream().map(NodeId::value).collect(Collectors.joining(",")));
-    options.put(REQUIRES, String.join(",", needs.capabilities()));
-    options.put(MEMORY, needs.memoryBytes() == 0 ? "" : Long.toString(needs.memoryBytes()));
-    options.put(
-        TIME_LIMIT,
-        work.timeLimit().equals(DEFAULT_TIME_LIMIT) ? "" : Durations.typed(work.timeLimit()));
-    options.put(
-        ON_CUT_OFF,
-        work.onCutOff() instanceof Work.OnCutOff.Continue(var ttl) ? Durations.typed(ttl) : "");
-    options.put(
-        OFFLINE,
-        work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? Durations.typed(limit) : "");
-    options.values().removeIf(String::isEmpty);
-    return options;
   }
 
   private static TaskFile file(NamedFile file) {
@@ -163,41 +110,5 @@ final class TaskBodies {
       case NetworkTask.HostVirtualMachine(_, var memory, var work) ->
           new NetworkTask.HostVirtualMachine(only, memory, work);
     };
-  }
-
-  private static Work.OnCutOff cutOff(Map<String, String> options) {
-    String text = options.getOrDefault(ON_CUT_OFF, "stop");
-    if (!text.equals("stop")) {
-      return new Work.OnCutOff.Continue(duration(ON_CUT_OFF, text));
-    }
-    String offline = options.get(OFFLINE);
-    if (offline == null) {
-      return new Work.OnCutOff.Stop();
-    }
-    Duration limit = duration(OFFLINE, offline);
-    if (limit.compareTo(MIN_OFFLINE) < 0 || limit.compareTo(MAX_OFFLINE) > 0) {
-      throw new IllegalArgumentException(
-          "offline is %s; give a time from %d s to %d days"
-              .formatted(offline, MIN_OFFLINE.toSeconds(), MAX_OFFLINE.toDays()));
-    }
-    return new Work.OnCutOff.Offline(limit);
-  }
-
-  private static long number(String text) {
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(
-          "option %s='%s' is not an integer".formatted(MEMORY, text), e);
-    }
-  }
-
-  private static Duration duration(String option, String text) {
-    try {
-      return Durations.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "option %s='%s' is not a duration like PT30S or 30s".formatted(option, text), e);
-    }
   }
 }

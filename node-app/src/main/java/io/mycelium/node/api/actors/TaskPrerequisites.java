@@ -16,31 +16,50 @@ import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.audit.option.TaskOption;
+import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Outcome;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that the fleet has what new work refers to: its options, files and predecessors. */
-record TaskPrerequisites(EntityClient asking, InputFiles inputs, RecentPass versions) {
-  private static final Version SINCE = Version.parse("0.2.0");
-
+record TaskPrerequisites(
+    EntityClient asking, InputFiles inputs, ConcurrentMap<Version, RecentPass> versions) {
   TaskPrerequisites(EntityClient asking, InputFiles inputs) {
-    this(asking, inputs, new RecentPass(System::nanoTime));
+    this(asking, inputs, new ConcurrentHashMap<>());
   }
 
   /** Why the work can't be accepted; empty if it can. Blocks, and renews its files' retention. */
   Optional<Outcome> refusal(TaskId task, Work work) {
-    if (work.scheduling() == null) {
-      return inputs.refusal(work.files());
-    }
-    String what =
-        "a task with the option " + String.join(" and ", work.options().options().keySet());
+    return refusalOfOptions(work).or(() -> refusalOfInputs(task, work, false));
+  }
+
+  /** Refuses the newest options of the work while some node is older than they are. */
+  private Optional<Outcome> refusalOfOptions(Work work) {
+    List<TaskOption<?>> set =
+        TaskOptionTable.all().stream().filter(option -> option.text(work).isPresent()).toList();
+    Version since =
+        set.stream()
+            .map(TaskOption::since)
+            .max(Comparator.naturalOrder())
+            .orElse(VersionGate.FIRST);
+    String names =
+        set.stream()
+            .filter(option -> option.since().equals(since))
+            .map(TaskOption::name)
+            .sorted()
+            .collect(Collectors.joining(" and "));
     // The gate asks the entity of every node.
     return versions
-        .refusal(() -> inputs.gate().refusal(what, SINCE))
-        .map(Outcome.class::cast)
-        .or(() -> refusalOfInputs(task, work, false));
+        .computeIfAbsent(since, _ -> new RecentPass(System::nanoTime))
+        .refusal(() -> inputs.gate().refusal("a task with the option " + names, since))
+        .map(Outcome.class::cast);
   }
 
   /** The same for a retry, whose work has the files of the predecessors that it has heard of. */

@@ -1,12 +1,17 @@
 package io.mycelium.node.api.openapi;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.mycelium.audit.option.OptionType;
+import io.mycelium.audit.option.TaskOption;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.Body;
+import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -14,11 +19,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Derives JSON schemas from records, and collects the named ones. */
 final class Schemas {
   private static final String FACTS = "Facts";
+
+  private static final String OPTION_NAMES =
+      TaskOptionTable.all().stream()
+          .filter(option -> !option.equals(TaskOptionTable.OFFLINE))
+          .map(TaskOption::name)
+          .collect(Collectors.joining(", "));
 
   final Map<String, Object> named = new TreeMap<>();
 
@@ -163,6 +175,11 @@ final class Schemas {
         }
       }
     }
+    if (type == TaskStatusFacts.class) {
+      TaskOptionTable.all().stream()
+          .filter(TaskOption::isFact)
+          .forEach(option -> properties.putIfAbsent(option.name(), fact(option)));
+    }
     Map<String, Object> schema =
         object(
             "type",
@@ -179,6 +196,13 @@ final class Schemas {
     return name(name.isEmpty() ? type.getSimpleName() : name, schema);
   }
 
+  private Map<String, Object> fact(TaskOption<?> option) {
+    Map<String, Object> value = of(option.type().factType(), List.of());
+    Map<String, Object> schema = option.type() instanceof OptionType.Items ? array(value) : value;
+    schema.put("description", option.help());
+    return schema;
+  }
+
   private Map<String, Object> field(Type type, Field field) {
     Map<String, Object> schema = of(type, List.of(field.of()));
     if (!field.oneOf().isEmpty()) {
@@ -188,7 +212,7 @@ final class Schemas {
       schema.put("default", Json.literal(field.orElse()));
     }
     if (!field.value().isEmpty()) {
-      schema.put("description", field.value());
+      schema.put("description", field.value().replace(TaskBody.OPTION_NAMES, OPTION_NAMES));
     }
     if (field.max() > 0) {
       schema.putAll(

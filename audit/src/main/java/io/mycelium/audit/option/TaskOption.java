@@ -1,0 +1,129 @@
+package io.mycelium.audit.option;
+
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** One option of a task. It is completed while {@link TaskOptionTable} loads, and then constant. */
+public final class TaskOption<T> {
+  private final String name;
+  private final OptionType<T> type;
+  private final Stored<T> stored;
+  private final Version since;
+  private String flag = "";
+  private String label = "";
+  private String help = "";
+  private String example = "";
+  private String limit;
+  private boolean fact;
+
+  /** The field that stores an option. */
+  @FunctionalInterface
+  interface Stored<T> {
+    /** Its value; null, zero or an empty list if the option is not set. */
+    @Nullable T in(Work work);
+  }
+
+  TaskOption(String name, String since, OptionType<T> type, Stored<T> stored) {
+    this.name = name;
+    this.since = Version.parse(since);
+    this.type = type;
+    this.stored = stored;
+    this.limit = type.limit();
+  }
+
+  /** Gives it a flag of its own besides {@code --option}, such as {@code --retries N}. */
+  TaskOption<T> withFlag(String flag, String label) {
+    this.flag = flag;
+    this.label = label;
+    return this;
+  }
+
+  /** Describes it in the help and the manual, with a valid value. */
+  TaskOption<T> withHelp(String help, String example) {
+    this.help = help;
+    this.example = example;
+    return this;
+  }
+
+  /** Names a limit that its stored record checks, instead of its type. */
+  TaskOption<T> withLimit(int most, String unit) {
+    this.limit = most + " " + unit;
+    return this;
+  }
+
+  /** Shows it among the facts of a task, under its name. */
+  TaskOption<T> withFact() {
+    this.fact = true;
+    return this;
+  }
+
+  /** Its key in a request and in a fleet file. */
+  public String name() {
+    return name;
+  }
+
+  public OptionType<T> type() {
+    return type;
+  }
+
+  /** The first version of the program that reads it. */
+  public Version since() {
+    return since;
+  }
+
+  /** Its flag; empty if it has none. */
+  public String flag() {
+    return flag;
+  }
+
+  /** The placeholder for the value of its flag. */
+  public String label() {
+    return label;
+  }
+
+  public String help() {
+    return help;
+  }
+
+  public String example() {
+    return example;
+  }
+
+  public String limit() {
+    return limit;
+  }
+
+  public boolean isFact() {
+    return fact;
+  }
+
+  /** Whether its value consists of nodes, which people give by name. */
+  public boolean namesNodes() {
+    return type instanceof OptionType.OneNode || type instanceof OptionType.Nodes;
+  }
+
+  /** Its value among the options of a submission; refuses a wrong one. */
+  public Optional<T> read(Map<String, String> options) {
+    return Optional.ofNullable(options.get(name)).map(text -> type.parse(name, text));
+  }
+
+  /** Its stored value as {@link #read} takes it; empty if it is not set. */
+  public Optional<String> text(Work work) {
+    return value(work).map(type::text);
+  }
+
+  /** Its stored value in JSON; empty if it is not set, or is no fact. */
+  Optional<Object> fact(Work work) {
+    return fact ? value(work).map(type::fact) : Optional.empty();
+  }
+
+  private Optional<T> value(Work work) {
+    return Optional.ofNullable(stored.in(work))
+        .filter(value -> !(value instanceof Number number && number.longValue() == 0))
+        .filter(value -> !(value instanceof List<?> items && items.isEmpty()));
+  }
+}

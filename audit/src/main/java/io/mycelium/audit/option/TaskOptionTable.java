@@ -1,0 +1,197 @@
+package io.mycelium.audit.option;
+
+import io.mycelium.actors.capability.Labels;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.Work.OnCutOff;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.option.OptionType.AnyPeriod;
+import io.mycelium.audit.option.OptionType.ByteCount;
+import io.mycelium.audit.option.OptionType.Names;
+import io.mycelium.audit.option.OptionType.NodeLabels;
+import io.mycelium.audit.option.OptionType.Nodes;
+import io.mycelium.audit.option.OptionType.OneNode;
+import io.mycelium.audit.option.OptionType.PeriodWithin;
+import io.mycelium.audit.option.OptionType.Processors;
+import io.mycelium.audit.option.OptionType.Tasks;
+import io.mycelium.audit.option.OptionType.Text;
+import io.mycelium.audit.option.OptionType.Time;
+import io.mycelium.audit.option.OptionType.WholeNumber;
+import io.mycelium.fleet.api.ApiRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Declares the options of a task, and translates between their texts and the stored work. */
+public final class TaskOptionTable {
+  private static final List<TaskOption<?>> ALL = new ArrayList<>();
+
+  static final TaskOption<NodeId> NODE =
+      option("node", "0.1.0", new OneNode(), work -> work.requirements().node())
+          .withFlag("--on", "NODE")
+          .withHelp("The node that must run the task.", "node-1");
+
+  static final TaskOption<String> ZONE =
+      option("zone", "0.1.0", new Text(), work -> work.requirements().zone())
+          .withHelp("The zone that must run the task.", "east");
+
+  static final TaskOption<List<NodeId>> NOT_ON =
+      option("not-on", "0.1.0", new Nodes(), work -> work.requirements().notOn())
+          .withFlag("--not-on", "NODE")
+          .withHelp("Nodes that must not run the task.", "node-2")
+          .withLimit(Work.Requirements.MAX_NOT_ON, "nodes");
+
+  static final TaskOption<List<String>> REQUIRES =
+      option("requires", "0.1.0", new Names(), work -> work.requirements().capabilities())
+          .withFlag("--requires", "CAPABILITY")
+          .withHelp("Capabilities that the node must have; 'describe node' lists them.", "sandbox");
+
+  static final TaskOption<Long> MEMORY =
+      option("memory-bytes", "0.1.0", new ByteCount(), work -> work.requirements().memoryBytes())
+          .withHelp("The free memory to have beyond what the component declares.", "1000000");
+
+  static final TaskOption<Duration> TIME_LIMIT =
+      option(
+              "time-limit",
+              "0.1.0",
+              new AnyPeriod(),
+              work -> work.timeLimit().equals(Work.MAX_TIME_LIMIT) ? null : work.timeLimit())
+          .withFlag("--time-limit", "DURATION")
+          .withHelp(
+              "Fails an attempt that runs longer, such as 30s or 2h (default: no limit).", "2h")
+          .withLimit((int) Work.MAX_TIME_LIMIT.toDays(), "days");
+
+  static final TaskOption<Duration> ON_CUT_OFF =
+      option(
+              "on-cut-off",
+              "0.1.0",
+              new AnyPeriod(),
+              work -> work.onCutOff() instanceof OnCutOff.Continue(var ttl) ? ttl : null)
+          .withHelp("How long an attempt continues when its node is cut off.", "10min");
+
+  /** Only a resident takes it. */
+  public static final TaskOption<Duration> OFFLINE =
+      option(
+              "offline",
+              "0.2.0",
+              new PeriodWithin(Duration.ofSeconds(30), Duration.ofDays(365)),
+              work -> work.onCutOff() instanceof OnCutOff.Offline(var limit) ? limit : null)
+          .withHelp("How long a worker runs the task without a link.", "12h");
+
+  static final TaskOption<Integer> RETRIES =
+      option("retries", "0.2.0", new WholeNumber(0, 100), work -> work.options().retries())
+          .withFlag("--retries", "N")
+          .withHelp("Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.", "2")
+          .withFact();
+
+  static final TaskOption<Integer> PRIORITY =
+      option(
+              "priority",
+              "0.2.0",
+              new WholeNumber(-Scheduling.MAX_PRIORITY, Scheduling.MAX_PRIORITY),
+              work -> work.options().priority())
+          .withFlag("--priority", "N")
+          .withHelp(
+              "From -100 to 100; among waiting tasks, higher ones start first (default: 0).", "5")
+          .withFact();
+
+  public static final TaskOption<Instant> AT =
+      option("at", "0.2.0", new Time(), work -> work.options().at())
+          .withFlag("--at", "TIME")
+          .withHelp("The earliest start: " + Time.FLAG_FORMS + ".", "2027-01-01T03:00:00Z")
+          .withFact();
+
+  static final TaskOption<List<TaskId>> AFTER =
+      option("after", "0.2.0", new Tasks(), work -> work.options().after())
+          .withFlag("--after", "TASK")
+          .withHelp(
+              "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.",
+              "first,second")
+          .withLimit(Scheduling.MAX_AFTER, "tasks")
+          .withFact();
+
+  static final TaskOption<Integer> CPUS =
+      option("cpus", "0.2.0", new Processors(), work -> work.options().milliCpus())
+          .withFlag("--cpus", "N")
+          .withHelp("The processors to reserve on the node, such as 2 or 0.5.", "0.5")
+          .withFact();
+
+  static final TaskOption<List<String>> WHERE =
+      option("where", "0.2.0", new NodeLabels(), work -> work.options().where())
+          .withFlag("--where", "KEY=VALUE")
+          .withHelp("Labels that the node must have; 'describe node' lists them.", "disk=ssd")
+          .withLimit(Labels.MAX_LABELS, "labels")
+          .withFact();
+
+  private record Facts(Map<String, Object> fields) implements ApiRecord {}
+
+  private TaskOptionTable() {}
+
+  private static <T> TaskOption<T> option(
+      String name, String since, OptionType<T> type, TaskOption.Stored<T> stored) {
+    TaskOption<T> option = new TaskOption<>(name, since, type, stored);
+    ALL.add(option);
+    return option;
+  }
+
+  /** The options in the order of their declarations. */
+  public static List<TaskOption<?>> all() {
+    return Collections.unmodifiableList(ALL);
+  }
+
+  /** Reads the options that {@link Scheduling} stores, and refuses wrong values of these only. */
+  public static Scheduling scheduling(Map<String, String> options) {
+    return new Scheduling(
+        RETRIES.read(options).orElse(0),
+        PRIORITY.read(options).orElse(0),
+        AT.read(options).orElse(null),
+        AFTER.read(options).orElse(List.of()),
+        CPUS.read(options).orElse(0),
+        WHERE.read(options).orElse(List.of()));
+  }
+
+  /** The work with these options; refuses wrong values, and ignores unknown names. */
+  public static Work work(
+      String operation, byte[] input, List<TaskFile> files, Map<String, String> options) {
+    return new Work(
+        operation,
+        input,
+        new Work.Requirements(
+            MEMORY.read(options).orElse(0L),
+            ZONE.read(options).orElse(null),
+            NODE.read(options).orElse(null),
+            NOT_ON.read(options).orElse(List.of()),
+            REQUIRES.read(options).orElse(List.of())),
+        onCutOff(options),
+        TIME_LIMIT.read(options).orElse(Work.MAX_TIME_LIMIT),
+        files,
+        scheduling(options));
+  }
+
+  private static OnCutOff onCutOff(Map<String, String> options) {
+    return options.getOrDefault(ON_CUT_OFF.name(), "stop").equals("stop")
+        ? OFFLINE.read(options).<OnCutOff>map(OnCutOff.Offline::new).orElseGet(OnCutOff.Stop::new)
+        : new OnCutOff.Continue(ON_CUT_OFF.read(options).orElseThrow());
+  }
+
+  /** The options that make this work, sorted, and without those that have their defaults. */
+  public static Map<String, String> texts(Work work) {
+    Map<String, String> texts = new TreeMap<>();
+    ALL.forEach(option -> option.text(work).ifPresent(text -> texts.put(option.name(), text)));
+    return texts;
+  }
+
+  /** The facts of the options that are set. */
+  public static ApiRecord facts(Work work) {
+    Map<String, Object> facts = new LinkedHashMap<>();
+    ALL.forEach(option -> option.fact(work).ifPresent(fact -> facts.put(option.name(), fact)));
+    return new Facts(facts);
+  }
+}
