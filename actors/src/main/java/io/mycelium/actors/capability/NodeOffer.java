@@ -1,41 +1,61 @@
 package io.mycelium.actors.capability;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels, processors, disk and memory for programs of a node.
+ * The labels, processors, disk and memory for programs of a node, and the end of its certificate.
  *
  * @param milliCpus the thousandths of processors that tasks may reserve
  * @param claimedMilliCpus those that attempts on the node hold or wait for
  * @param disk null from a node before version 0.3.0
  * @param programBytes the memory with which one more program would start at once; 0 from such a
  *     node
+ * @param certificateEndMs when its certificate expires; 0 if it does not tell
  */
 public record NodeOffer(
     List<String> labels,
     int milliCpus,
     long claimedMilliCpus,
     @Nullable NodeDisk disk,
-    long programBytes) {
+    long programBytes,
+    long certificateEndMs) {
   /** Copies the list. */
   public NodeOffer {
     labels = List.copyOf(labels);
   }
 
+  /** An offer without the end of a certificate. */
+  public NodeOffer(
+      List<String> labels,
+      int milliCpus,
+      long claimedMilliCpus,
+      @Nullable NodeDisk disk,
+      long programBytes) {
+    this(labels, milliCpus, claimedMilliCpus, disk, programBytes, 0);
+  }
+
   /** An offer without measurements. */
   public NodeOffer(List<String> labels, int milliCpus, long claimedMilliCpus) {
-    this(labels, milliCpus, claimedMilliCpus, null, 0);
+    this(labels, milliCpus, claimedMilliCpus, null, 0, 0);
   }
 
   /** The same with these measurements. */
   public NodeOffer with(NodeDisk measured, long forPrograms) {
-    return new NodeOffer(labels, milliCpus, claimedMilliCpus, measured, forPrograms);
+    return new NodeOffer(
+        labels, milliCpus, claimedMilliCpus, measured, forPrograms, certificateEndMs);
+  }
+
+  /** The same from a node whose certificate expires at this time. */
+  public NodeOffer certifiedUntil(Instant end) {
+    return new NodeOffer(
+        labels, milliCpus, claimedMilliCpus, disk, programBytes, end.toEpochMilli());
   }
 
   NodeOffer claiming(long claimed) {
-    return new NodeOffer(labels, milliCpus, claimed, disk, programBytes);
+    return new NodeOffer(labels, milliCpus, claimed, disk, programBytes, certificateEndMs);
   }
 
   /** Why the node can't run a task with these demands even when idle; empty if it can. */

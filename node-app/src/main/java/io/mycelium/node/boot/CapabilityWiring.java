@@ -13,6 +13,7 @@ import io.mycelium.node.capability.CapabilityProbe;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +32,15 @@ final class CapabilityWiring {
       NodeContext context,
       Supplier<List<Capability>> confinement,
       Supplier<Capability> kubernetes) {
+    start(context, confinement, kubernetes, () -> Instant.EPOCH);
+  }
+
+  /** Also tells the end of the node's certificate, for which a worker has no other way. */
+  static void start(
+      NodeContext context,
+      Supplier<List<Capability>> confinement,
+      Supplier<Capability> kubernetes,
+      Supplier<Instant> certificateEnd) {
     Supplier<List<String>> declared = context.live().reading(DeclaredCapabilities::from);
     CapabilityProbe probe =
         new CapabilityProbe(
@@ -46,7 +56,11 @@ final class CapabilityWiring {
             context.node(),
             () ->
                 with(latest.get(), List.of(kubernetes.get(), Capability.ofPlatform(Platform.HERE))),
-            () -> offered.get().with(disk.get(), context.spores().capabilities().ownProgramBytes()),
+            () ->
+                offered
+                    .get()
+                    .with(disk.get(), context.spores().capabilities().ownProgramBytes())
+                    .certifiedUntil(certificateEnd.get()),
             context.spores().capabilities(),
             EXCHANGE_EVERY));
   }

@@ -166,6 +166,11 @@ final class FileWiring implements AutoCloseable {
     return isTooOld(node) ? 0 : keeper.lastCopies(node);
   }
 
+  /** How many files are on this node only, since no other node takes them. */
+  long singleCopies() {
+    return keeper.singleCopies();
+  }
+
   /** Starts to answer other nodes, and to look after the files of this one. */
   void start() {
     context.spawn(

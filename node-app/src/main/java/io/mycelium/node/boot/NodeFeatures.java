@@ -205,6 +205,11 @@ final class NodeFeatures implements AutoCloseable {
     return taskMetrics.waiting();
   }
 
+  /** The input that those tasks hold together. */
+  long waitingInputBytes() {
+    return taskMetrics.waitingInputBytes();
+  }
+
   /** This member's lease. */
   LeaseKeeper lease() {
     return lease;

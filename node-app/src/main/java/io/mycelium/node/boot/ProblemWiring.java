@@ -85,8 +85,12 @@ final class ProblemWiring {
                     setup.tls().certificate().getNotAfter().toInstant(),
                     !context.registry().waitsFor().isEmpty(),
                     proof.hasAlarm(),
-                    features.waitingTasks(),
-                    queue.get().maxWaiting()),
+                    features.files().singleCopies(),
+                    new MemberFacts.Queue(
+                        features.waitingTasks(),
+                        queue.get().maxWaiting(),
+                        features.waitingInputBytes(),
+                        queue.get().maxInputBytes())),
             clock);
     this.board =
         new ProblemBoard(
@@ -167,6 +171,12 @@ final class ProblemWiring {
           .of(card.node())
           .filter(_ -> hasPrograms)
           .flatMap(capabilities -> NodeProblems.sandbox(name, capabilities))
+          .ifPresent(found::add);
+    }
+    for (NodeCard card : context.workers().connectedCards().toList()) {
+      reported
+          .offerOf(card.node())
+          .flatMap(offer -> Expiries.ofWorker(names.apply(card.node()), offer, clock.instant()))
           .ifPresent(found::add);
     }
     SporeFleetViews.Reach reach = context.reach().get();

@@ -151,7 +151,8 @@ final class WorkerFeatures implements AutoCloseable {
     CapabilityWiring.start(
         context,
         runtime::capabilities,
-        () -> new Capability(KubernetesSettings.CAPABILITY, "a worker runs no k3s"));
+        () -> new Capability(KubernetesSettings.CAPABILITY, "a worker runs no k3s"),
+        () -> setup.tls().certificate().getNotAfter().toInstant());
   }
 
   /** Starts the agent, and returns when tasks can be placed on the worker. */

@@ -41,7 +41,17 @@ public final class TaskMetrics implements TaskObserver {
   private final LongSupplier nanos;
 
   /** {@code waitingNanos} is when its last wait for a node began. */
-  private record Open(String state, long attempt, long submittedNanos, long waitingNanos) {}
+  private record Open(
+      String state, long attempt, int inputBytes, long submittedNanos, long waitingNanos) {
+    Open(TaskState.Open task, long submittedNanos, long waitingNanos) {
+      this(
+          name(task),
+          task.attempt(),
+          task.order().body().work().input().length,
+          submittedNanos,
+          waitingNanos);
+    }
+  }
 
   /** Measures with this monotonic clock. */
   public TaskMetrics(LongSupplier nanos) {
@@ -52,7 +62,7 @@ public final class TaskMetrics implements TaskObserver {
   public void recovered(TaskId task, TaskState state) {
     if (state instanceof TaskState.Open current) {
       long now = nanos.getAsLong();
-      open.put(task, new Open(name(current), current.attempt(), now, now));
+      open.put(task, new Open(current, now, now));
     }
   }
 
@@ -70,12 +80,12 @@ public final class TaskMetrics implements TaskObserver {
   private void stored(TaskId task, TaskState state, long begun) {
     long now = nanos.getAsLong();
     if (state instanceof TaskState.Open current) {
-      Open before = open.getOrDefault(task, new Open(WAITING, 0, begun, begun));
+      Open before = open.getOrDefault(task, new Open(WAITING, 0, 0, begun, begun));
       long since = before.state().equals(WAITING) ? before.waitingNanos() : begun;
       if (current instanceof TaskState.Attempting && current.attempt() > before.attempt()) {
         placement.observe(now - since);
       }
-      open.put(task, new Open(name(current), current.attempt(), before.submittedNanos(), since));
+      open.put(task, new Open(current, before.submittedNanos(), since));
     } else if (state instanceof TaskState.Ended ended) {
       Open before = open.remove(task);
       if (before != null) {
@@ -123,6 +133,14 @@ public final class TaskMetrics implements TaskObserver {
   /** The number of tasks that wait for a node. */
   public long waiting() {
     return open.values().stream().filter(task -> task.state().equals(WAITING)).count();
+  }
+
+  /** The input that the waiting tasks hold together. */
+  public long waitingInputBytes() {
+    return open.values().stream()
+        .filter(task -> task.state().equals(WAITING))
+        .mapToLong(Open::inputBytes)
+        .sum();
   }
 
   /** The histograms. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds bundles and volumes that lack copies. */
+/** Finds bundles, files and volumes that lack copies. */
 public final class CopyProblems {
   private static final int MAX_NAMED = 3;
   private static final Duration VOLUME_GRACE = Duration.ofMinutes(1);
@@ -45,6 +45,18 @@ public final class CopyProblems {
                         lacking.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))),
                 "start the members that are down, and run 'mycelium release preheat COMPONENT VERSION --copies %d'; withdraw a release that nobody has with 'mycelium release yank'"
                     .formatted(Math.max(1, wanted))));
+  }
+
+  /** The problem of a member that has the only copy of this many files of tasks. */
+  static Optional<Finding> ofFiles(String member, long single) {
+    return single == 0
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(
+                ProblemCode.COPIES_MISSING,
+                "files/" + member,
+                "%d files of tasks are on this node only".formatted(single),
+                "start the members that are down, or give the others room: free their disks, or run 'mycelium config set files.max-bytes SIZE'"));
   }
 
   /** The problem of a volume. */

@@ -1,5 +1,6 @@
 package io.mycelium.node.problem;
 
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.join.JoinTokens;
@@ -29,6 +30,18 @@ public final class Expiries {
     return Optional.of(
         Finding.of(ProblemCode.EXPIRES, subject, says, remedy)
             .since(made.get().filter(listed::isBefore).orElse(listed)));
+  }
+
+  /** The problem of a worker's certificate. A worker before version 0.3.0 does not tell its end. */
+  public static Optional<Finding> ofWorker(String name, NodeOffer offer, Instant now) {
+    return offer.certificateEndMs() == 0
+        ? Optional.empty()
+        : of(
+            "certificate/" + name,
+            Instant.ofEpochMilli(offer.certificateEndMs()),
+            now,
+            Optional::empty,
+            "the worker can't renew it, and its node.log says why; it must reach the API of a running member that has authority/authority.key");
   }
 
   /** The problem of an API token. The login of a person is meant to end, and has none. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param unsaved its components that this backup has failed to save
  * @param releasesWait whether it does not use the newest statements of the release log
  * @param alarm whether the event log does not extend what it has signed
- * @param waitingTasks the tasks in its queue, which holds {@code maxWaitingTasks}
+ * @param singleCopies the files of tasks that it has, and that no second node takes
  */
 public record MemberFacts(
     Instant time,
@@ -22,6 +22,10 @@ public record MemberFacts(
     Instant certificateEnd,
     boolean releasesWait,
     boolean alarm,
-    long waitingTasks,
-    long maxWaitingTasks)
-    implements ApiRecord {}
+    long singleCopies,
+    Queue queue)
+    implements ApiRecord {
+  /** The tasks that wait in a member's queue, and their input, each with its cap. */
+  public record Queue(long tasks, long maxTasks, long inputBytes, long maxInputBytes)
+      implements ApiRecord {}
+}

@@ -44,6 +44,7 @@ public final class MemberProblems {
               "the last backup lacks the files of " + String.join(", ", member.unsaved()),
               "run 'mycelium backup FILE' on its machine, which says why; if need be with the node stopped"));
     }
+    CopyProblems.ofFiles(name, member.singleCopies()).ifPresent(found::add);
     Expiries.of(
             "certificate/" + name,
             member.certificateEnd(),
@@ -53,11 +54,18 @@ public final class MemberProblems {
         .ifPresent(found::add);
     Caps.of(
             "queue/" + name,
-            member.waitingTasks(),
-            member.maxWaitingTasks(),
+            member.queue().tasks(),
+            member.queue().maxTasks(),
             "waiting tasks",
             "add nodes, cancel tasks, or run 'mycelium config set tasks.max-waiting N'")
-        .filter(_ -> member.maxWaitingTasks() > 0)
+        .filter(_ -> member.queue().maxTasks() > 0)
+        .ifPresent(found::add);
+    Caps.of(
+            "queue-input/" + name,
+            member.queue().inputBytes(),
+            member.queue().maxInputBytes(),
+            "bytes of waiting tasks' input",
+            "add nodes, cancel tasks, or run 'mycelium config set tasks.max-waiting-input SIZE'")
         .ifPresent(found::add);
     return found;
   }

@@ -25,7 +25,7 @@ final class TaskMetricsTest {
   private static final Work WORK =
       new Work(
           "run",
-          new byte[0],
+          new byte[7],
           Work.Requirements.NONE,
           new Work.OnCutOff.Stop(),
           Duration.ofHours(1));
@@ -58,6 +58,14 @@ final class TaskMetricsTest {
 
   private List<String> lines() throws IOException {
     return ExpositionTest.lines(metrics.counts(), metrics.histograms());
+  }
+
+  @Test
+  void input_countsOnlyWhileItsTaskWaits() {
+    write(0, SUBMITTED);
+    assertThat(metrics.waitingInputBytes()).isEqualTo(7);
+    write(9, placed(1));
+    assertThat(metrics.waitingInputBytes()).isZero();
   }
 
   @Test

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeDisk;
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.keyvalue.KeyValueReply;
 import io.mycelium.actors.spore.CardCapacity;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.machine.join.JoinTokens;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,22 +101,57 @@ final class FleetProblemsTest {
     assertThat(joinToken(-1, 6, 100)).isEmpty();
   }
 
+  private static MemberFacts.Queue queue(long tasks, long inputBytes) {
+    return new MemberFacts.Queue(tasks, 10, inputBytes, 100);
+  }
+
+  @Test
+  void member_tellsOfFilesWithOneCopy_andOfTheInputInItsQueue() {
+    MemberFacts sent =
+        new MemberFacts(NOW, NOW, List.of(), days(31), false, false, 3, queue(1, 81));
+    MemberFacts facts =
+        Records.read(
+            Json.readObject(Json.write(sent).getBytes(StandardCharsets.UTF_8), "facts"),
+            MemberFacts.class);
+
+    assertThat(MemberProblems.of("a", facts, NOW))
+        .extracting(each -> each.problem().id() + ": " + each.problem().says())
+        .containsExactly(
+            "copies-missing:files/a: 3 files of tasks are on this node only",
+            "cap-near:queue-input/a: 81 of at most 100 bytes of waiting tasks' input");
+  }
+
+  @Test
+  void certificate_ofAWorker_isListedThirtyDaysAhead_ifTheWorkerTellsItsEnd() {
+    NodeOffer silent = new NodeOffer(List.of(), 1_000, 0);
+
+    assertThat(start(Expiries.ofWorker("w", silent.certifiedUntil(days(20)), NOW)))
+        .contains(days(-10));
+    assertThat(Expiries.ofWorker("w", silent.certifiedUntil(days(31)), NOW)).isEmpty();
+    assertThat(Expiries.ofWorker("w", silent, NOW)).isEmpty();
+  }
+
   @Test
   void member_tellsOfItsAlarmItsLogItsCertificateAndItsQueue() {
     assertThat(
             MemberProblems.of(
-                "a", new MemberFacts(NOW, null, List.of(), days(3), true, true, 9, 10), NOW))
+                "a",
+                new MemberFacts(NOW, null, List.of(), days(3), true, true, 0, queue(9, 0)),
+                NOW))
         .extracting(each -> each.problem().code())
         .containsExactly("audit-alarm", "release-log-waits", "expires", "cap-near");
     assertThat(
             MemberProblems.of(
-                "a", new MemberFacts(NOW, null, List.of(), days(31), false, false, 8, 10), NOW))
+                "a",
+                new MemberFacts(NOW, null, List.of(), days(31), false, false, 0, queue(8, 80)),
+                NOW))
         .isEmpty();
   }
 
   @Test
   void backup_thatLacksAComponent_isListedHoweverNewItIs() {
-    MemberFacts facts = new MemberFacts(NOW, NOW, List.of("redis"), days(31), false, false, 0, 10);
+    MemberFacts facts =
+        new MemberFacts(NOW, NOW, List.of("redis"), days(31), false, false, 0, queue(0, 0));
 
     assertThat(MemberProblems.of("a", facts, NOW))
         .extracting(each -> each.problem().code() + ": " + each.problem().says())

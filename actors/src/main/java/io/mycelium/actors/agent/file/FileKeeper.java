@@ -57,6 +57,7 @@ public final class FileKeeper {
   private long fullUntilMs;
   private @Nullable FileNodes seen;
   private long dueMs = Long.MAX_VALUE;
+  private volatile long singleCopies;
 
   /**
    * A keeper.
@@ -91,11 +92,17 @@ public final class FileKeeper {
       dueMs = folder.nowMs() + RETRY_AFTER.toMillis();
       uploads.dropIdle(FileUploads.KEPT);
       long failed = pass(now);
+      singleCopies = failed;
       if (failed > 0) {
         LOG.warn("{} files are on this node only, because no other node takes them", failed);
       }
       dueMs = folder.nowMs() + (failed > 0 ? RETRY_AFTER : PASS_EVERY).toMillis();
     }
+  }
+
+  /** How many files the last pass has left on this node only, since no other node took them. */
+  public long singleCopies() {
+    return singleCopies;
   }
 
   /** Returns how many files still lack their second copy. */

@@ -146,6 +146,19 @@ final class FleetFilesTest {
   }
 
   @Test
+  void round_countsTheFilesWithOneCopy_untilANodeTakesThem() throws IOException {
+    Node first = fleet.start("a");
+    keep(first, bytes(LARGE));
+    fleet.start("b", "host", MIB);
+    fleet.after(Duration.ZERO);
+    assertThat(first.keeper.singleCopies()).isEqualTo(1);
+
+    fleet.start("c");
+    fleet.after(Duration.ZERO);
+    assertThat(first.keeper.singleCopies()).isZero();
+  }
+
+  @Test
   void round_afterALoss_replacesTheCopy() throws IOException {
     Node first = fleet.start("a");
     fleet.start("b");

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetDecisions;
@@ -31,6 +32,7 @@ import io.mycelium.actors.token.TokenEvent;
 import io.mycelium.actors.token.TokenState;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ProblemCode;
@@ -43,6 +45,7 @@ import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.Onsets;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.node.problem.WorkProblems;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +57,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -69,15 +73,34 @@ public final class EntityChecks {
   /** No key follows this one, so the page after it is empty. */
   private static final String LAST_KEY = "\uffff".repeat(KeyValueStore.MAX_KEY_LENGTH);
 
-  private final LiveFleet.Parts parts;
+  private final Sources parts;
   private final EntityClient asking;
   private final Onsets onsets;
   private final InstantSource clock;
   private final FailedJobs failedJobs;
   private final StatementTimes statements;
 
+  /** The sources of the facts; {@code reachable} has members and workers. */
+  record Sources(
+      Entities entities,
+      JournalReader journal,
+      Supplier<Set<NodeId>> reachable,
+      Supplier<ReleaseLog> releases,
+      LongSupplier maxLogBytes) {}
+
   /** The checks of one member. */
   public EntityChecks(LiveFleet.Parts parts, InstantSource clock) {
+    this(
+        new Sources(
+            parts.entities(),
+            parts.journal(),
+            () -> reachable(parts),
+            parts.registry()::verified,
+            () -> ReleaseLogLimit.from(parts.system().settings().config())),
+        clock);
+  }
+
+  EntityChecks(Sources parts, InstantSource clock) {
     this.parts = parts;
     this.clock = clock;
     this.asking = new EntityClient(parts.entities(), parts.journal());
@@ -133,7 +156,7 @@ public final class EntityChecks {
                 FleetSupervisor.KEY,
                 FleetSupervisor.ID,
                 (ActorRef<FleetReply> replyTo) -> new FleetCommand.Describe(replyTo));
-    Set<NodeId> reachable = reachable();
+    Set<NodeId> reachable = parts.reachable().get();
     Map<String, String> names = expected.get();
     List<Finding> found = new ArrayList<>();
     for (FleetReply.NodeLine line : fleet.nodes()) {
@@ -158,7 +181,7 @@ public final class EntityChecks {
     return found;
   }
 
-  private Set<NodeId> reachable() {
+  private static Set<NodeId> reachable(LiveFleet.Parts parts) {
     return Stream.concat(
             new ClusterReach(parts.system()).get().reachable().stream(),
             parts.workers().connectedCards().map(NodeCard::node))
@@ -266,7 +289,8 @@ public final class EntityChecks {
     if (!asking.names(KeyValueActor.KEY).has(VolumeList.STORE)) {
       return List.of();
     }
-    return VolumeList.read(asking, reachable().stream().map(NodeId::value).toList()).stream()
+    return VolumeList.read(asking, parts.reachable().get().stream().map(NodeId::value).toList())
+        .stream()
         .flatMap(volume -> CopyProblems.of(volume.as(ViewsApi.VolumeFacts.class)).stream())
         .toList();
   }
@@ -303,8 +327,8 @@ public final class EntityChecks {
 
   private List<Finding> releaseLog() {
     return Caps.ofReleaseLog(
-        parts.registry().verified(),
-        ReleaseLogLimit.from(parts.system().settings().config()),
+        parts.releases().get(),
+        parts.maxLogBytes().getAsLong(),
         index -> Optional.ofNullable(statements.current().get(index)));
   }
 

@@ -217,7 +217,8 @@ final class ProblemStartsTest {
     assertThat(asked).containsExactlyInAnyOrder("books", "retried");
   }
 
-  private static final class Journal implements JournalReader {
+  /** A journal in memory, without lists of entities. */
+  static class Journal implements JournalReader {
     private final List<StoredRow> feed = new ArrayList<>();
     private long rowsRead;
 
