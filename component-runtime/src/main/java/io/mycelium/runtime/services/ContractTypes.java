@@ -13,6 +13,8 @@ import java.lang.reflect.Modifier;
 final class ContractTypes {
   private static final Module BASE = Object.class.getModule();
   private static final Module API = Services.class.getModule();
+  private static final String API_PREFIX = "io.mycelium.api.";
+  private static final String RUNTIME_PREFIX = "io.mycelium.runtime.";
 
   private final Class<?> contract;
 
@@ -22,14 +24,20 @@ final class ContractTypes {
 
   /** Whether a type is of the contract's module. */
   boolean owns(Class<?> type) {
-    return type.getModule().equals(contract.getModule())
-        || (isPort() && type.getModule().equals(API));
+    return mayName(type.getName())
+        && (type.getModule().equals(contract.getModule())
+            || (isPort() && type.getModule().equals(API)));
+  }
+
+  /** The module of a port is the node's whole class path, so its names are limited too. */
+  private boolean mayName(String name) {
+    return !isPort() || name.startsWith(API_PREFIX) || name.startsWith(RUNTIME_PREFIX);
   }
 
   /** The runtime's own ports also carry the records and enums of the component API. */
   private boolean isPort() {
     return contract.getModule().equals(ContractTypes.class.getModule())
-        && contract.getName().startsWith("io.mycelium.runtime.");
+        && contract.getName().startsWith(RUNTIME_PREFIX);
   }
 
   /** Whether a type is one that everybody has. */
@@ -45,11 +53,13 @@ final class ContractTypes {
    * @throws IllegalArgumentException when there is none
    */
   Class<?> owned(String name) {
+    if (!mayName(name)) {
+      throw unknown(name);
+    }
     try {
       // Looks in that module alone. An unnamed module does not know its packages in advance.
       Class<?> type =
-          Class.forName(
-              isPort() && name.startsWith("io.mycelium.api.") ? API : contract.getModule(), name);
+          Class.forName(isPort() && name.startsWith(API_PREFIX) ? API : contract.getModule(), name);
       if (type != null && owns(type)) {
         return type;
       }

@@ -2,8 +2,12 @@ package io.mycelium.runtime.services;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.runtime.ChildJvm;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
@@ -33,6 +37,25 @@ final class PortCallsTest {
         throw new IllegalArgumentException("the port's own failure");
       }
     }
+  }
+
+  /** A port of the runtime, which shares its unnamed module with the whole class path. */
+  public interface Taker {
+    void take(Object value);
+  }
+
+  @Test
+  void invoke_withARecordOfNeitherTheApiNorTheRuntime_makesNone() {
+    List<Object> taken = new ArrayList<>();
+    Taker port = taken::add;
+    byte[] own = ValueWriter.arguments(Taker.class, "take", new Object[] {new TaskId("t")});
+    byte[] foreign = ValueWriter.arguments(Deadline.class, "take", new Object[] {new Deadline(1)});
+
+    var _ = PortCalls.invoke(Taker.class, port, "take", own);
+
+    assertThatThrownBy(() -> PortCalls.invoke(Taker.class, port, "take", foreign))
+        .hasMessageContaining("io.mycelium.distribution.Deadline is not known");
+    assertThat(taken).containsExactly(new TaskId("t"));
   }
 
   @Test
