@@ -7,6 +7,7 @@ import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.RefusedLogin;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -19,11 +20,12 @@ final class ApiWiring {
   private ApiWiring() {}
 
   /** The loopback listener, and the TLS listener that {@code mycelium.api} asks for. */
-  static HttpSettings settings(NodeSetup setup) {
-    return TlsListener.from(setup.system().settings().config(), setup.tls().context())
-        .map(listener -> listener.withDataPlaneOf(setup.address()))
-        .map(setup.http()::withTls)
-        .orElse(setup.http());
+  static HttpSettings settings(NodeContext context, int port) {
+    HttpSettings loopback = HttpSettings.loopback(port);
+    return TlsListener.from(context.config(), context.self().tls().context())
+        .map(listener -> listener.withDataPlaneOf(context.self().address()))
+        .map(loopback::withTls)
+        .orElse(loopback);
   }
 
   static HttpApi start(

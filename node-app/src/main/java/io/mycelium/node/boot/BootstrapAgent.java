@@ -1,14 +1,14 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.NodeIdentity;
-import io.mycelium.fleet.api.ApiToken;
-import io.mycelium.fleet.api.Principal;
-import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.Expulsion;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
@@ -16,20 +16,16 @@ import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.settings.NodeAddress;
-import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.machine.warden.ControlLine;
-import io.mycelium.machine.warden.KeptPort;
 import io.mycelium.machine.warden.NodeChannel;
-import io.mycelium.machine.warden.WardenState;
-import io.mycelium.node.api.http.HttpSettings;
-import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.http.Tokens;
-import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.node.wiring.LocalNode;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.RunningNode;
+import io.mycelium.node.worker.WorkerNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,11 +45,9 @@ public final class BootstrapAgent implements RunningNode {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapAgent.class);
 
   private final BasicNetworking networking;
-  private final LiveNode node;
 
-  private BootstrapAgent(BasicNetworking networking, LiveNode node) {
+  private BootstrapAgent(BasicNetworking networking) {
     this.networking = networking;
-    this.node = node;
   }
 
   /** A callback that runs inside a started node. */
@@ -81,7 +74,7 @@ public final class BootstrapAgent implements RunningNode {
   public static void run(NodeChannel channel, Visitor visitor) {
     BootstrapAgent agent = begin(channel, (fleet, order) -> start(fleet, order, channel));
     try {
-      visitor.visit(agent.networking.system(), agent.node.entities());
+      visitor.visit(agent.networking.system(), Entities.of(agent.networking.system()));
     } finally {
       agent.stop();
     }
@@ -129,41 +122,26 @@ public final class BootstrapAgent implements RunningNode {
         };
     Consumer<String> lasting = reason -> channel.report(new ControlLine.Refused(reason, true));
     boolean embedded = CassandraSetup.current(fleet.root()).isEmpty();
-    List<Route> machineRoutes;
-    NodeSetup.Workers workers = NodeSetup.Workers.none();
+    Optional<MachineWiring> machine = Optional.empty();
     if (address.isAdvertised()) {
-      MachineWiring machine = new MachineWiring(fleet, settings, networking, revoked);
-      machine.start(ended, lasting);
+      machine = Optional.of(new MachineWiring(fleet, settings, networking, revoked));
+      machine.get().start(ended, lasting);
       awaitUp(
           networking,
           networking.whenUp(),
           "of the other machines, which must reach it at " + address.ip());
       refuseTwin(networking, order.name(), lasting);
-      machineRoutes = machine.routes();
-      workers = machine.workers();
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
-      machineRoutes = JoinRoutes.refusing();
     }
+    Expulsion expulsion =
+        new Expulsion(new NodeId(identity.nodeId()), revoked, networking::expel, ended);
+    LocalNode self = LocalNode.of(fleet, settings, networking.tls(), expulsion);
     LiveNode node =
-        LiveNode.start(
-            new NodeSetup(
-                networking.system(),
-                identity,
-                networking.tls(),
-                new Expulsion(new NodeId(identity.nodeId()), revoked, networking::expel, ended),
-                new NodeFolders(fleet.node(order.name())),
-                fleet.source(),
-                fleet.rootPublicKeyFor(order.name()),
-                Endorsement.trustOf(fleet, identity),
-                fleet.archives(),
-                tokens(fleet, order.name()),
-                HttpSettings.loopback(order.httpPort()),
-                new KeptPort(fleet.root(), order.name()),
-                NodeNameFiles.cached(fleet, order.name(), InstantSource.system()),
-                address,
-                machineRoutes,
-                workers),
+        new LiveNode(
+            context(networking.system(), self, machine),
+            order.httpPort(),
+            machine,
             ended,
             // Copies of a loopback fleet form separate clusters; only the journal reveals them.
             embedded || address.isAdvertised() ? ended : lasting.andThen(ended));
@@ -171,7 +149,22 @@ public final class BootstrapAgent implements RunningNode {
     channel.report(
         new ControlLine.Ready(
             identity.nodeId(), networking.artery(), node.dataPort(), node.httpPort()));
-    return new BootstrapAgent(networking, node);
+    return new BootstrapAgent(networking);
+  }
+
+  private static NodeContext context(
+      ActorSystem<?> system, LocalNode self, Optional<MachineWiring> machine) {
+    ClusterReach cluster = new ClusterReach(system);
+    return NodeContext.of(
+        system,
+        self,
+        new SporeBoard(self.expulsion().revoked()::has),
+        new NodeContext.Fleet(
+            Entities.of(system),
+            cluster,
+            new PeerEndpoints(system, cluster::home),
+            machine.map(own -> own.roster().workers()).orElseGet(WorkerBoard::new),
+            NodeNameFiles.cached(self.directory(), self.name(), InstantSource.system())));
   }
 
   private static void refuseTwin(
@@ -181,21 +174,6 @@ public final class BootstrapAgent implements RunningNode {
       lasting.accept(refusal.get());
       throw new WardenException(refusal.get());
     }
-  }
-
-  private static Tokens tokens(FleetDirectory fleet, String name) {
-    Supplier<Optional<WardenState>> warden =
-        WardenState.cached(fleet.root(), InstantSource.system());
-    return new Tokens(fleet.tokens().cached(InstantSource.system()))
-        .withMachine(
-            () ->
-                warden
-                    .get()
-                    .map(
-                        state ->
-                            new ApiToken(
-                                new Principal("machine:" + name, Role.ADMIN),
-                                ApiToken.hash(state.machineToken()))));
   }
 
   private static void awaitUp(BasicNetworking networking, CompletionStage<Void> up, String which) {

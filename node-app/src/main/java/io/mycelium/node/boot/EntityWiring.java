@@ -5,7 +5,6 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetWaker;
-import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
@@ -23,12 +22,12 @@ import io.mycelium.actors.task.TaskWaker;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
-import io.mycelium.cluster.NodeCertificates;
-import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.file.FileStore;
-import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.machine.identity.FleetCertificates;
 import io.mycelium.node.api.actors.ResidentOrders;
+import io.mycelium.node.erasure.StoredTaskKeys;
+import io.mycelium.node.file.ViewsWithFiles;
+import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.util.List;
@@ -55,23 +54,16 @@ final class EntityWiring {
   private final Consumer<Map<NodeId, Long>> presentWorkers;
 
   EntityWiring(
-      NodeContext context,
-      JournalReader journal,
-      TaskObserver tasks,
-      Consumer<Map<NodeId, Long>> presentWorkers) {
+      NodeContext context, TaskObserver tasks, Consumer<Map<NodeId, Long>> presentWorkers) {
     this.presentWorkers = presentWorkers;
     this.context = context;
-    this.journal = journal;
+    this.journal = context.journal();
     this.tasks = tasks;
   }
 
   /** Starts the shard regions. */
-  FleetEntities start(
-      AgentPort agent,
-      NodeIdentity identity,
-      PublicKeySet root,
-      ObservationSigner observations,
-      FileStore files) {
+  FleetEntities start(ObservationSigner observations, FileStore files) {
+
     ComponentRegistry registry = context.registry();
     Supplier<SporeFleetViews.Reach> reach = context.reach();
     PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
@@ -87,13 +79,13 @@ final class EntityWiring {
     return FleetEntities.start(
         context.system(),
         new FleetEntities.Ports(
-            agent,
+            context.agent(),
             registry,
             policies,
             new ViewsWithFiles(views, files, context.blocking()),
-            root,
+            context.self().rootKey(),
             new FleetCertificates(
-                new NodeCertificates(identity.fleet(), identity.authority()),
+                context.self().certificates(),
                 node ->
                     reach.get().members().contains(node)
                         || context.workers().find(node).isPresent()),
@@ -120,7 +112,7 @@ final class EntityWiring {
             share.update(
                 sclerotia(),
                 reach.get().reachable().stream().map(NodeId::value).collect(Collectors.toSet())));
-    TaskQueue queue = new TaskQueue(QueueLimits.from(context.system().settings().config()), share);
+    TaskQueue queue = new TaskQueue(QueueLimits.from(context.config()), share);
     context.live().follow(config -> queue.limit(QueueLimits.from(config)));
     return queue;
   }

@@ -9,6 +9,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.http.JobRoutes;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

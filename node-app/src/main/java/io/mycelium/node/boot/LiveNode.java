@@ -1,31 +1,25 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.NodeAgent;
-import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
-import io.mycelium.actors.node.Capacity;
-import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeReply;
-import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.release.ObservationSigner;
-import io.mycelium.actors.spore.CardCapacity;
-import io.mycelium.actors.spore.CardFacts;
-import io.mycelium.actors.spore.CardSigner;
-import io.mycelium.actors.spore.HoldingsFilter;
-import io.mycelium.actors.spore.LogHead;
+import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.spore.SporeBoard;
-import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.cluster.NodeIdentity;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.machine.settings.NodeSettings;
+import io.mycelium.machine.settings.LiveKeys;
+import io.mycelium.node.agent.AgentAssembly;
+import io.mycelium.node.agent.OrderlyStop;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.actors.LiveDrains;
 import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.PolicyFacts;
+import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.HttpApi;
+import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
 import io.mycelium.node.api.http.RecordedRoutes;
@@ -33,129 +27,145 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
+import io.mycelium.node.dashboard.DashboardWiring;
+import io.mycelium.node.dashboard.LoginRoutes;
+import io.mycelium.node.dashboard.Logins;
+import io.mycelium.node.erasure.ErasureWiring;
 import io.mycelium.node.erasure.LocalErasure;
+import io.mycelium.node.gateway.KnownRoster;
+import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.node.join.RemovalWiring;
+import io.mycelium.node.kubernetes.KubernetesWiring;
 import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.node.metrics.NodeMetrics;
+import io.mycelium.node.notify.NotifyWiring;
+import io.mycelium.node.proof.FleetSboms;
+import io.mycelium.node.proof.ProofWiring;
+import io.mycelium.node.security.SecurityWiring;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingRoutes;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.plugin.SystemStore;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A node that has joined the cluster: starts its features, entities and API, and becomes ready. */
 final class LiveNode implements AutoCloseable {
   private final NodeContext context;
-  private final JournalReader journal;
+
   private final NodeFeatures features;
   private final ProofWiring proof;
-  private final NotifyWiring notify;
+  private final ProblemWiring checks;
   private final HttpApi http;
   private volatile Readiness readiness = new Readiness(false, "this node is starting");
 
-  private LiveNode(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
-    NodeIdentity identity = setup.identity();
-    NodeSettings settings = NodeSettings.from(setup.system().settings().config());
-    SettingWiring live = new SettingWiring(setup, settings.startLimit());
-    this.context =
-        new NodeContext(
-            setup.system(),
-            new NodeId(identity.nodeId()),
-            settings,
-            live.live(),
-            setup.folders(),
-            new SporeBoard(setup.expulsion().revoked()::has),
-            new ComponentRegistry(ReleaseLog.rootedIn(setup.root())),
-            Executors.newVirtualThreadPerTaskExecutor(),
-            NodeContext.Fleet.ofMember(setup.system(), setup.workers().board()));
-    this.journal = SystemStore.of(setup.system()).reader();
-    CardSigner signer = CardSigner.of(identity.certificate().getPublicKey(), identity.key());
-    this.features = new NodeFeatures(context, setup, signer);
-    ObservationSigner observations =
-        AgentWiring.observations(context, setup.identity(), setup.tls(), signer);
-    GatewayWiring gateway = new GatewayWiring(context, setup, features);
+  /**
+   * Starts all parts and returns when the fleet knows this start of the node.
+   *
+   * @param machine present if the node has an advertised address
+   * @param ended hears, later, why this process must end
+   * @param superseded hears it instead if the reason is a newer start of the node
+   */
+  LiveNode(
+      NodeContext context,
+      int httpPort,
+      Optional<MachineWiring> machine,
+      Consumer<String> ended,
+      Consumer<String> superseded) {
+    this.context = context;
+    SettingWiring live = new SettingWiring(context);
+    HttpSettings listeners = ApiWiring.settings(context, httpPort);
+    Optional<KnownRoster> roster = machine.map(MachineWiring::roster);
+    this.features = new NodeFeatures(context, listeners, roster);
     EntityWiring entities =
-        new EntityWiring(context, journal, features.taskObserver(), gateway::present);
-    CapabilityWiring.start(
-        context, features::confinement, features.ports().kubernetes().runtime()::capability);
+        new EntityWiring(
+            context, features.taskMetrics.and(features.pace), features.gateway::present);
     FleetEntities regions =
-        entities.start(
-            features.agent(), identity, setup.root(), observations, features.files().store());
-    ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
-    RoleWiring.start(context, signer, setup.names(), features::memory);
-    FleetSboms sboms = new FleetSboms(context, setup.source(), features.disk());
-    this.proof = new ProofWiring(context, setup, journal, sboms);
-    LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
-    ProblemWiring checks = new ProblemWiring(context, setup, parts, features, proof);
+        entities.start(features.agent.observations(), features.agent.files().fleet());
+    ActorRef<NodeAgent.Command> agent = features.start();
+
+    FleetSboms sboms = new FleetSboms(context, features.agent.bundles().disk());
+    this.proof = new ProofWiring(context, sboms);
+    DashboardWiring dashboard = new DashboardWiring(context, proof);
+    LiveFleet.Parts parts = parts(dashboard.tasks());
+    this.checks = new ProblemWiring(context, roster, parts, features, proof);
     FleetApi api =
         LiveFleet.api(
             parts,
             agent,
             new LiveFleet.Ports(
-                proof.audit(), proof.proof(), features.ports().secrets(), checks.board()));
-    VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), setup.names());
-    features.files().admitBy(gate);
-    FleetSettingStore stored = live.start(context, features.ports(), parts, gate);
-    this.notify = new NotifyWiring(context, setup, features.ports(), gate, checks.board());
-    SecurityWiring security = features.security();
-    features.ports().start(api.commands(), security.pastTasks(api.queries()));
-    RemoteWiring remote = new RemoteWiring(context, setup, parts, features, gate, this::started);
-    DashboardWiring dashboard = new DashboardWiring(context, remote);
-    List<Route> routes =
-        new ArrayList<>(named(dashboard.start(journal, proof, parts.tasks()), setup));
-    routes.addAll(workRoutes(parts, api, regions, stored));
-    ErasureWiring erasure = new ErasureWiring(context, features, proof.journal());
-    routes.add(erasure.route());
-    RemovalWiring removals = new RemovalWiring(context, setup, api, stored, security);
-    routes.addAll(named(removals.start(parts, remote), setup));
+                proof.audit(), proof.proof(), features.ports.secrets(), checks.board()));
+    VersionGate gate =
+        new VersionGate(() -> api.queries().list(ResourceKind.NODES), context.names());
+    SecurityWiring security = features.security;
+    features.files.admitBy(gate);
+    FleetSettingStore stored = live.start(parts, gate);
+    NotifyWiring notify = new NotifyWiring(context, features.ports.secrets(), gate, checks.board());
+    features.ports.start(api.commands(), security.pastTasks(api.queries()));
+    RemoteWiring remote = new RemoteWiring(context, parts, features, gate, this::started);
+    LoginRoutes login =
+        new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), remote.tokens());
+    RemovalWiring removals = new RemovalWiring(context, roster, api, stored, security);
+
+    // The first route that matches a request answers it.
+    List<Route> routes = new ArrayList<>(named(dashboard.start(login, remote::call)));
+    routes.addAll(PolicyRoutes.over(security.policy()));
+    routes.addAll(features.files.routes());
+    routes.add(features.address.discovery());
+    routes.addAll(
+        KindWiring.start(
+            context,
+            parts,
+            api,
+            regions,
+            new KindWiring.Ports(
+                stored,
+                notify,
+                features.agent.files().fleet(),
+                features.address::whyTaken,
+                this::started)));
+    routes.add(
+        ErasureWiring.start(
+            context,
+            features.agent.erasure(),
+            features.agent.files().fleet().peers(),
+            features.files,
+            proof.journal()));
+    routes.addAll(named(removals.start(LiveDrains.of(parts, api), remote::lastCopies)));
     routes.addAll(remote.logins());
+    List<Route> relayed =
+        Stream.concat(SettingRoutes.over(stored).stream(), Routes.over(api).stream()).toList();
     routes.addAll(
         NamedNodeRoutes.over(
-            remote.start(
-                StartGate.over(
-                    Stream.concat(SettingRoutes.over(stored).stream(), Routes.over(api).stream())
-                        .toList(),
-                    this::started),
-                Map.of(
-                    RelayedLogs.ROUTE,
-                    features.logs().sources()::serve,
-                    FleetSboms.ROUTE,
-                    sboms::serve,
-                    MemberChecks.ROUTE,
-                    _ -> checks.serve(),
-                    LocalErasure.ROUTE,
-                    erasure::serve,
-                    KubernetesWiring.EVICT,
-                    _ -> features.ports().kubernetes().evict())),
-            setup.names(),
-            new JournalCreationTimes(journal)));
-    routes.add(security.loadingEngine(features.ports().componentRoute()));
+            remote.start(StartGate.over(relayed, this::started), betweenNodes(sboms)),
+            context.names(),
+            new JournalCreationTimes(context.journal())));
+    routes.add(security.componentRoute());
     List<Route> all =
-        Stream.concat(
-                setup.machineRoutes().stream(), StartGate.over(routes, this::started).stream())
-            .toList();
-
+        new ArrayList<>(machine.map(MachineWiring::routes).orElseGet(JoinRoutes::refusing));
+    all.addAll(StartGate.over(routes, this::started));
     this.http =
         ApiWiring.start(
-            ApiWiring.settings(setup),
-            setup.keptPort(),
-            dashboard.tokens(),
+            listeners,
+            context.self().keptPort(),
+            remote.tokens().with(login),
             OpenApi.serving(
                 new ComponentScope(api.queries()::describe)
                     .over(RecordedRoutes.over(all, security::record))),
             security::refused);
-    long incarnation = join(agent, observations);
+
+    long incarnation = join(agent);
     OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();
     context.spawn(
@@ -166,80 +176,71 @@ final class LiveNode implements AutoCloseable {
     remote.refreshTokens();
     proof.start();
     checks.start();
-    features.ports().kubernetes().start();
-    gateway.start(gate);
-    security.recordSettings(setup.keptPort().node());
+    features.kubernetes.start();
+    features.gateway.start(gate);
+    security.recordSettings();
     readiness = new Readiness(true, "incarnation " + incarnation);
   }
 
-  /**
-   * Starts all parts and returns when the fleet knows this start of the node.
-   *
-   * @param ended hears, later, why this process must end
-   * @param superseded hears it instead if the reason is a newer start of the node
-   */
-  static LiveNode start(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
-    return new LiveNode(setup, ended, superseded);
+  private LiveFleet.Parts parts(TaskBoard tasks) {
+    NodeMetrics node =
+        new NodeMetrics(context.system(), context.spores(), context.workers(), context.registry());
+    AgentAssembly agent = features.agent;
+    return new LiveFleet.Parts(
+        context.system(),
+        context.entities(),
+        context.journal(),
+        features.probe::hasJustWritten,
+        features.pace,
+        tasks,
+        context.spores(),
+        context.workers(),
+        agent.bundles().opinions(),
+        context.registry(),
+        features.dataPlane.access(),
+        this::readiness,
+        () -> features.metrics(node, proof),
+        agent.bundles().swarms(),
+        agent.releases()::witnesses,
+        context.self().expulsion()::obeyOfOthers,
+        context.names(),
+        context.agent()::settings,
+        agent.bundles().api(),
+        agent.memoryApi(),
+        features.security.policy(),
+        PolicyFacts.of(context),
+        features.logs,
+        agent.files().fleet(),
+        context.live().reading(LiveKeys::erasesTasks)::get,
+        features.kubernetes::evictOn,
+        System::nanoTime);
   }
 
-  /** The routes of the policy, files, services, jobs, webhooks and the fleet file. */
-  private List<Route> workRoutes(
-      LiveFleet.Parts parts, FleetApi api, FleetEntities regions, FleetSettingStore stored) {
-    List<Route> routes = new ArrayList<>(PolicyRoutes.over(features.security().policy()));
-    routes.addAll(features.files().routes());
-    routes.add(features.address().discovery());
-    routes.addAll(
-        KindWiring.start(
-            context,
-            parts,
-            api,
-            regions,
-            new KindWiring.Ports(
-                stored,
-                notify,
-                features.files().store(),
-                features.address()::whyTaken,
-                this::started)));
-    return routes;
+  /** The routes that only other members call; they are no part of the HTTP API. */
+  private Map<String, Function<RelayEndpoint.Request, RelayEndpoint.Answer>> betweenNodes(
+      FleetSboms sboms) {
+    return Map.of(
+        RelayedLogs.ROUTE,
+        features.logs::serve,
+        FleetSboms.ROUTE,
+        sboms::serve,
+        MemberChecks.ROUTE,
+        _ -> checks.serve(),
+        LocalErasure.ROUTE,
+        features.agent.erasure()::serve,
+        KubernetesWiring.EVICT,
+        _ -> features.kubernetes.evict());
   }
 
-  private static List<Route> named(List<Route> routes, NodeSetup setup) {
-    return NamedNodeRoutes.over(routes, setup.names(), (_, _) -> Map.of());
-  }
-
-  private CardFacts facts(NodeSetup setup) {
-    return new CardFacts(
-        setup.identity().fleet(),
-        NodeKind.RHIZOMORPH,
-        context.settings().zone(),
-        setup.address().ip(),
-        features.dataPort(),
-        "",
-        CardCapacity.NONE,
-        HoldingsFilter.of(List.of()),
-        false,
-        new LogHead(0, ReleaseLog.rootedIn(setup.root()).head().root()));
+  private List<Route> named(List<Route> routes) {
+    return NamedNodeRoutes.over(routes, context.names(), (_, _) -> Map.of());
   }
 
   /** Records this start with the node's entity and the fleet; returns the new incarnation. */
-  private long join(ActorRef<NodeAgent.Command> agent, ObservationSigner observations) {
-    NodeSettings settings = context.settings();
-    NodeStart start =
-        new NodeStart(
-            context.system(),
-            context.entities(),
-            context.node(),
-            settings.startLimit(),
-            System::nanoTime);
-    Runtime jvm = Runtime.getRuntime();
-    Capacity capacity =
-        new Capacity(
-            jvm.availableProcessors(),
-            Math.min(jvm.maxMemory(), features.memory().limits().hardBytes()),
-            settings.cache().maxBytes());
-    NodeReply.Started started =
-        start.incarnation(VersionGate.startName(UUID.randomUUID()), settings.zone(), capacity);
-    observations.begin(started.incarnation());
+  private long join(ActorRef<NodeAgent.Command> agent) {
+    NodeStart start = new NodeStart(context);
+    NodeReply.Started started = start.incarnation(features.agent.capacity());
+    features.agent.observations().begin(started.incarnation());
     FleetReply.Joined joined = start.join(started);
     String address = http.address().toString();
     agent.tell(
@@ -268,7 +269,7 @@ final class LiveNode implements AutoCloseable {
             "node %s did not receive its own card by gossip within %s"
                 .formatted(context.node().shortForm(), limit));
       }
-      if (!features.releases().await(limit)) {
+      if (!features.agent.releases().await(limit)) {
         throw new WardenException(
             "node %s could not read the release log within %s. %s"
                 .formatted(context.node().shortForm(), limit, context.registry().waitsFor()));
@@ -281,9 +282,7 @@ final class LiveNode implements AutoCloseable {
 
   /** Whether the node has finished its start, and has not begun to leave the cluster. */
   private Readiness started() {
-    return CoordinatedShutdown.get(context.system()).getShutdownReason().isPresent()
-        ? new Readiness(false, "this node is stopping")
-        : readiness;
+    return context.isStopping() ? new Readiness(false, "this node is stopping") : readiness;
   }
 
   /** A node is ready only while it can write the journal and its directory. */
@@ -293,8 +292,8 @@ final class LiveNode implements AutoCloseable {
       return own;
     }
     try {
-      journal.check();
-      Optional<String> unwritable = features.directoryProblem();
+      context.journal().check();
+      Optional<String> unwritable = features.agent.directoryProblem();
       if (unwritable.isPresent()) {
         return new Readiness(false, unwritable.get());
       }
@@ -311,14 +310,9 @@ final class LiveNode implements AutoCloseable {
     return context.spores().current().cards().containsKey(context.node());
   }
 
-  /** The entities of the fleet. */
-  Entities entities() {
-    return context.entities();
-  }
-
   /** The port of the data plane. */
   int dataPort() {
-    return features.dataPort();
+    return features.dataPlane.port();
   }
 
   /** The port of the API. */

@@ -3,9 +3,9 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetSupervisor;
-import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
@@ -22,6 +22,7 @@ import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.DeathNotice;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.join.JoinRoutes;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.SharedRecords;
@@ -30,21 +31,19 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node with an advertised address does in addition: roster, cluster record, renewal. */
+/**
+ * Keeps the roster, the cluster record and the certificate of a node with an advertised address.
+ */
 final class MachineWiring {
   private static final Logger LOG = LoggerFactory.getLogger(MachineWiring.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -59,13 +58,10 @@ final class MachineWiring {
   private final RevokedNodes revoked;
   private final SharedRecords store;
   private final Roster roster;
-  private final Admission admission;
+  private final KnownRoster known;
   private final ScheduledExecutorService timers =
       Executors.newScheduledThreadPool(4, Thread.ofVirtual().name("machine-", 1).factory());
-  private final WorkerBoard workers = new WorkerBoard();
-  private volatile List<FleetMember> members = List.of();
-  private volatile Map<String, FleetMember> byId = Map.of();
-  private volatile List<FleetMember> withoutWorkers = List.of();
+
   private Set<Long> incarnations = Set.of();
   private String latestDeparture = "";
   private long ticks;
@@ -81,7 +77,11 @@ final class MachineWiring {
     this.revoked = revoked;
     this.store = SystemStore.of(networking.system()).records();
     this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
-    this.admission = new Admission(fleet, member.address(), store, roster, InstantSource.system());
+    this.known =
+        new KnownRoster(
+            roster,
+            new Admission(fleet, member.address(), store, roster, InstantSource.system()),
+            revoked);
   }
 
   /**
@@ -91,7 +91,7 @@ final class MachineWiring {
    */
   void start(Consumer<String> ended, Consumer<String> lasting) {
     awaitRoster(lasting);
-    networking.tls().refuseWorkers(id -> isRefused(new NodeId(id)));
+    networking.tls().refuseWorkers(id -> known.isRefused(new NodeId(id)));
     networking.beforeTermination(timers::shutdownNow);
     ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId());
     repeat("keep the cluster record", ClusterKeeper.TICK, keeper::tick);
@@ -100,34 +100,22 @@ final class MachineWiring {
     repeat("check the address", ROSTER_EVERY, () -> requireSameAddress(ended));
   }
 
+  KnownRoster roster() {
+    return known;
+  }
+
   /** The routes that other machines use. */
   List<Route> routes() {
-    return JoinRoutes.over(admission, this::hear);
-  }
-
-  /** This member's side of joining. */
-  Admission admission() {
-    return admission;
-  }
-
-  /** The URL of this member's API. */
-  String url() {
-    return member.address().api();
-  }
-
-  /** Whether the token of a worker lets the fleet make it a member. */
-  boolean isPromotable(NodeId worker) {
-    FleetMember known = byId.get(worker.value());
-    return known != null && known.promotable() && !known.removed();
+    return JoinRoutes.over(known.admission(), this::hear);
   }
 
   private boolean hear(DeathNotice notice) {
     ControlLine.Dead dead = notice.dead();
-    FleetMember known = byId.get(dead.node());
-    if (known == null || !notice.isValid(fleet.fleet(), List.of(known))) {
+    FleetMember node = known.find(dead.node()).orElse(null);
+    if (node == null || !notice.isValid(fleet.fleet(), List.of(node))) {
       return false;
     }
-    if (known.worker() || dead.artery().port() == 0) {
+    if (node.worker() || dead.artery().port() == 0) {
       // The address of a worker's process has its incarnation in the place of a member UID.
       Entities.of(networking.system())
           .tell(
@@ -138,55 +126,6 @@ final class MachineWiring {
       networking.dead(dead);
     }
     return true;
-  }
-
-  /** The roster as the gateway needs it. */
-  NodeSetup.Workers workers() {
-    return new NodeSetup.Workers(
-        workers,
-        () -> withoutWorkers,
-        this::register,
-        CassandraSetup.current(fleet.root()).map(_ -> this),
-        Optional.of(this));
-  }
-
-  Roster roster() {
-    return roster;
-  }
-
-  /** The roster as it was last read. */
-  List<FleetMember> members() {
-    return members;
-  }
-
-  /** Whether a worker was removed, with or without the root. Blocks for one that is not listed. */
-  boolean isRefused(NodeId worker) {
-    if (!revoked.has(worker)) {
-      FleetMember known = byId.get(worker.value());
-      if (known == null ? roster.hasDeparted(worker.value()) : known.departed()) {
-        revoked.departed(worker);
-      }
-    }
-    return revoked.has(worker);
-  }
-
-  /** A worker keeps the name that the roster has for it, whatever it says. */
-  private void register(FleetMember worker) {
-    FleetMember known = byId.get(worker.id());
-    if (known == null || known.warden().isEmpty()) {
-      roster.register(
-          known == null
-              ? worker
-              : new FleetMember(
-                  known.name(), known.id(), "", worker.warden(), false, false, true, ""));
-    }
-  }
-
-  private boolean lacksAWorker() {
-    return workers
-        .connectedCards()
-        .map(card -> byId.get(card.node().value()))
-        .anyMatch(known -> known == null || known.warden().isEmpty());
   }
 
   private void awaitRoster(Consumer<String> lasting) {
@@ -208,10 +147,7 @@ final class MachineWiring {
           said = String.valueOf(e.getMessage());
           LOG.warn("waiting for the journal: {}", said);
         }
-        CompletableFuture.runAsync(
-                () -> {},
-                CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS))
-            .join();
+        Deadline.pauseUnlessInterrupted(RETRY);
       }
     }
   }
@@ -223,14 +159,14 @@ final class MachineWiring {
     state.getMembers().forEach(each -> now.add(each.uniqueAddress().longUid()));
     // A fleet without workers pays for no read.
     String departure =
-        members.stream().anyMatch(each -> each.worker() && !each.removed())
+        known.members().stream().anyMatch(each -> each.worker() && !each.removed())
             ? roster.latestDeparture()
             : latestDeparture;
     boolean outdated =
         !now.equals(incarnations)
             || !departure.equals(latestDeparture)
-            || lacksAWorker()
-            || members.stream()
+            || known.lacksAWorker()
+            || known.members().stream()
                 .anyMatch(each -> !each.removed() && revoked.has(new NodeId(each.id())));
     boolean due = ++ticks % ROSTER_EVERY.dividedBy(RETRY) == 0 || outdated;
     if ((due || !state.getUnreachable().isEmpty()) && isRemoved()) {
@@ -274,17 +210,9 @@ final class MachineWiring {
             false,
             member.address().gateway()));
     List<FleetMember> read = roster.all();
-    if (!read.equals(members)) {
+    if (!read.equals(known.members())) {
       FleetMember.writeCopy(fleet.node(member.name()), read);
-      byId =
-          read.stream()
-              .collect(Collectors.toMap(FleetMember::id, each -> each, (first, _) -> first));
-      withoutWorkers = read.stream().filter(each -> !each.worker() && !each.removed()).toList();
-      // The open channels of a worker that has departed end once it is looked up.
-      members.stream()
-          .filter(each -> each.worker() && !each.removed())
-          .forEach(each -> isRefused(new NodeId(each.id())));
-      members = read;
+      known.use(read);
     }
   }
 
@@ -299,7 +227,7 @@ final class MachineWiring {
 
   private void renew() {
     new CertificateRenewal(fleet, member.name(), member.address().host(), InstantSource.system())
-        .renewIfDue(members)
+        .renewIfDue(known.members())
         .ifPresent(
             certificate -> {
               networking.tls().renewed(certificate);

@@ -9,6 +9,8 @@ import io.mycelium.node.problem.Clocks;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.MemberFacts;
 import io.mycelium.node.problem.MemberProblems;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

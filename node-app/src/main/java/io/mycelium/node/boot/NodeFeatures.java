@@ -1,293 +1,200 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.NodeAgent;
-import io.mycelium.actors.agent.fetch.Peers;
+import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.memory.MemoryReading;
-import io.mycelium.actors.capability.Capability;
-import io.mycelium.actors.instance.AgentPort;
-import io.mycelium.actors.release.ObservationSigner;
-import io.mycelium.actors.spore.CardFacts;
-import io.mycelium.actors.spore.CardSigner;
-import io.mycelium.actors.task.TaskObserver;
-import io.mycelium.api.NodeId;
-import io.mycelium.distribution.cache.ComponentDiskCache;
-import io.mycelium.fleet.api.Readiness;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.spore.BasicSporeClient;
+import io.mycelium.actors.spore.PublishPace;
+import io.mycelium.actors.spore.SporeDrops;
+import io.mycelium.api.Audit;
+import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.distribution.bundle.Extras;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.peer.Transport;
+import io.mycelium.fleet.api.Protocol;
 import io.mycelium.machine.lease.LeaseKeeper;
-import io.mycelium.machine.settings.LiveKeys;
-import io.mycelium.machine.settings.ViewSettings;
+import io.mycelium.node.address.AddressWiring;
+import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.Metric;
-import io.mycelium.node.api.actors.LiveFleet;
-import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.api.actors.SubmissionPace;
-import io.mycelium.node.api.actors.TaskBoard;
-import io.mycelium.node.attempt.AttemptSlots;
+import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.attempt.LateLogs;
+import io.mycelium.node.bundle.DataPlane;
+import io.mycelium.node.bundle.HealingWiring;
+import io.mycelium.node.context.ContextWiring;
+import io.mycelium.node.context.MemberChannels;
+import io.mycelium.node.file.FileWiring;
+import io.mycelium.node.gateway.GatewayWiring;
+import io.mycelium.node.gateway.KnownRoster;
+import io.mycelium.node.kubernetes.KubernetesWiring;
 import io.mycelium.node.log.LogFolder;
-import io.mycelium.node.metrics.ComponentMetrics;
+import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
-import io.mycelium.node.metrics.Latencies;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.metrics.TaskMetrics;
-import io.mycelium.node.metrics.TimedSlots;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.node.proof.ProofWiring;
+import io.mycelium.node.release.RoleWiring;
+import io.mycelium.node.security.SecurityWiring;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.plugin.SystemStore;
-import io.mycelium.runtime.health.AttemptPorts;
+import io.mycelium.runtime.confinement.LeaseFiles;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The features of a node, opened in the order in which they depend on each other. A new feature
- * gets a wiring class of its own, and a line here to open, start and close it.
+ * The features of a member that its node agent needs, opened in the order in which they depend on
+ * each other. A new one gets a wiring class in its own package, and a line here to open, start and
+ * close it.
  */
 final class NodeFeatures implements AutoCloseable {
-  private final NodeContext context;
-  private final LeaseKeeper lease;
-  private final FollowedReleases releases;
-  private final FileWiring files;
-  private final RuntimeWiring runtime;
-  private final AgentWiring agent;
-  private final CacheWiring cache;
-  private final DataPlane dataPlane;
-  private final PeerWiring peers;
-  private final DownloadWiring downloads;
-  private final ContextWiring ports;
-  private final AddressWiring address;
-  private final SecurityWiring security;
-  private final LogWiring logs;
-  private final JournalProbe probe;
-  private final SubmissionPace pace = new SubmissionPace(System::nanoTime);
-  private final ComponentMetrics componentMetrics = new ComponentMetrics();
-  private final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
-  private final Latencies latencies = new Latencies();
+  private static final AgentAssembly.Upkeep UPKEEP =
+      new AgentAssembly.Upkeep(
+          Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ZERO, LogFolder::expire);
 
-  /** Opens the cache and the data plane; starts no actor yet. */
-  NodeFeatures(NodeContext context, NodeSetup setup, CardSigner signer) {
+  final AgentAssembly agent;
+  final FileWiring files;
+  final RelayedLogs logs;
+  final DataPlane dataPlane;
+  final ContextWiring ports;
+  final KubernetesWiring kubernetes;
+  final AddressWiring address;
+  final SecurityWiring security;
+  final JournalProbe probe;
+  final GatewayWiring gateway;
+  final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
+  final SubmissionPace pace = new SubmissionPace(System::nanoTime);
+  private final NodeContext context;
+  private final MemberChannels channels;
+
+  /** Keeps the lease and opens the cache and the data plane; loads no component yet. */
+  NodeFeatures(NodeContext context, HttpSettings api, Optional<KnownRoster> roster) {
     this.context = context;
-    this.lease = LeaseWiring.start(context);
-    this.releases = new FollowedReleases(context, setup.expulsion());
-    this.files = new FileWiring(context, setup, this::sourcesOfFiles);
-    this.logs = new LogWiring(context, files.store(), NodeRelay.of(context));
-    this.runtime = new RuntimeWiring(context);
-    this.agent = new AgentWiring(context, signer, runtime, releases);
-    this.cache = new CacheWiring(context, CacheWiring.copiesOnMembers(context));
-    this.dataPlane = new DataPlane(context, setup, cache.cache(), files.shared());
-    this.peers = new PeerWiring(context, cache.cache(), dataPlane.transport(), signer);
-    this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
-    this.address = new AddressWiring(context, setup, ports, AttemptPorts::of);
-    this.security = new SecurityWiring(context, setup, agent.line(), ports);
-    this.downloads = new DownloadWiring(context, cache.cache(), setup.source(), Duration.ZERO);
-    this.probe = new JournalProbe(SystemStore.of(context.system()).reader(), System::nanoTime);
+    LeaseKeeper lease =
+        LeaseKeeper.start(
+            context.system(),
+            context.node(),
+            new LeaseFiles(context.folders().processes()),
+            new RunningTime(System::nanoTime),
+            InstantSource.system());
+    SystemStore.fence(context.system(), lease.writes());
+    Transport transport = DataPlane.transport(context.self().tls(), context.settings().dataPlane());
+    ClusterReach cluster = context.cluster();
+    this.agent =
+        new AgentAssembly(
+            context,
+            new AgentAssembly.Sources(
+                transport,
+                DataPlane.copiesOnMembers(context),
+                () -> FileWiring.nodes(context, cluster),
+                () -> FileWiring.names(context)));
+    FleetFiles store = agent.files().fleet();
+    this.files = new FileWiring(context, agent.files());
+    this.logs = new RelayedLogs(agent.logs(), store, NodeRelay.of(context), InstantSource.system());
+    this.dataPlane = new DataPlane(context, agent.bundles(), agent.files().downloads());
+    this.channels = new MemberChannels(context, dataPlane, transport);
+    this.ports = new ContextWiring(context, channels, dataPlane.host());
+    this.kubernetes = new KubernetesWiring(context, ports.secrets());
+    this.address = new AddressWiring(context, api, channels);
+    // The core's records go into the stream of security-services, which need not be installed.
+    Audit audit = ports.audit(Protocol.POLICY_ENGINE, context.node(), false);
+    this.security = new SecurityWiring(context, channels.streams(), audit);
+    this.probe = new JournalProbe(context.journal(), System::nanoTime);
     SystemStore.observe(context.system(), this::written);
+    this.gateway =
+        new GatewayWiring(
+            context,
+            roster,
+            new GatewayWiring.Features(ports, channels, files, store, security.policy(), lease));
+    agent.probe(kubernetes.runtime()::capability);
   }
 
   private void written(long nanos, boolean succeeded) {
-    latencies.written(nanos, succeeded);
+    agent.latencies().written(nanos, succeeded);
     probe.written(succeeded);
   }
 
-  private Peers sourcesOfFiles(List<NodeId> holders) {
-    return downloads.metered(peers.search().among(holders));
-  }
-
-  /** Starts the actors and timers; {@code facts} is the first content of the node's card. */
-  ActorRef<NodeAgent.Command> start(CardFacts facts, ObservationSigner observations) {
-    HeldBundles bundles =
-        downloads.bundles(peers.search(), dataPlane.access(), agent.line(), latencies);
-    FacilityWiring facilities =
-        new FacilityWiring(
-            context,
-            agent.line(),
-            componentMetrics,
-            peers.opinions(),
-            runtime.programs(),
-            ports::ports);
-    ActorRef<NodeAgent.Command> started =
+  /** Starts the actors and timers; the shard regions must have started. */
+  ActorRef<NodeAgent.Command> start() {
+    BasicSporeClient.Ports gossip =
+        new BasicSporeClient.Ports(
+            context.self().signer(),
+            context.spores(),
+            SporeDrops.ID.get(context.system().classicSystem()),
+            InstantSource.system(),
+            System::nanoTime,
+            PublishPace.DEFAULT);
+    AgentAssembly.Started started =
         agent.start(
-            facts,
-            bundles,
-            security.policed(
-                new TimedSlots(
-                    new AttemptSlots(
-                        runtime.slots(cache.cache(), facilities), files.attempts(), logs.folder()),
-                    latencies,
-                    System::nanoTime)),
-            observations);
-    peers.start(dataPlane, facts.host(), bundles, files.shared());
+            new AgentAssembly.Ports(
+                BasicSporeClient.create(gossip, agent.firstFacts(dataPlane.port())),
+                dataPlane.access(),
+                channels.streams(),
+                this::facilities,
+                security.policy(),
+                files.attempts(),
+                new LateLogs.OfEntities(context.entities())),
+            UPKEEP);
+    dataPlane.start(started.bundles());
     files.start();
-    cache.start(bundles);
-    HealingWiring.start(context, bundles, dataPlane);
-    runtime.start();
-    logs.start(files.attempts(), new LateLogs.OfEntities(context.entities()), LogFolder::expire);
-    security.start(runtime::memory);
+    HealingWiring.start(context, started.bundles(), dataPlane);
+    security.start();
     address.start();
-    return started;
-  }
-
-  /** The parts of this node that the HTTP API queries and sends commands to. */
-  LiveFleet.Parts api(
-      JournalReader journal, NodeSetup setup, Supplier<Readiness> readiness, ProofWiring proof) {
-    NodeMetrics node =
-        new NodeMetrics(context.system(), context.spores(), context.workers(), context.registry());
+    RoleWiring.start(context, agent::memory);
     context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
-    return new LiveFleet.Parts(
-        context.system(),
-        context.entities(),
-        journal,
-        probe::hasJustWritten,
-        pace,
-        new TaskBoard(
-            journal,
-            ViewSettings.from(context.system().settings().config()),
-            context.folders().taskList(),
-            proof::basis,
-            InstantSource.system()),
-        context.spores(),
-        context.workers(),
-        peers.opinions(),
-        context.registry(),
-        dataPlane.access(),
-        readiness,
-        () -> metrics(node, proof),
-        downloads.swarms(),
-        releases::witnesses,
-        setup.expulsion()::obeyOfOthers,
-        setup.names(),
-        agent.line()::settings,
-        cache.api(),
-        new MemoryOrders(context.node(), runtime::memory, runtime::measureHeap),
-        security.policy(),
-        security.facts(),
-        logs.sources(),
-        files.store(),
-        context.live().reading(LiveKeys::erasesTasks)::get,
-        ports.kubernetes()::evictOn,
-        System::nanoTime);
+    return started.agent();
   }
 
-  private MetricSnapshots metrics(NodeMetrics node, ProofWiring proof) {
-    MemoryReading memory = runtime.memory();
+  private Map<Facility, Object> facilities(Manifest manifest) {
+    Map<Facility, Object> all = ports.fleetPorts(manifest, context.node());
+    if (manifest.declaration().extras().permissions().contains(Extras.KUBERNETES)) {
+      all.put(Facility.KUBERNETES, kubernetes.runtime());
+    }
+    return all;
+  }
+
+  /** The metrics of these features, of the fleet's state and of the checkpoints. */
+  MetricSnapshots metrics(NodeMetrics node, ProofWiring proof) {
+    MemoryReading memory = agent.memory();
     List<Metric> own =
         Stream.of(
                 node.all(),
                 taskMetrics.counts(),
-                NodeMetrics.ofCache(
-                    cache.cache().usage().measure(), cache.cache().disk().counters()),
-                NodeMetrics.of(downloads.swarms().totals()),
-                NodeMetrics.ofPeers(peers.opinions()),
+                agent.bundles().metrics(),
                 NodeMetrics.of(memory),
                 NodeMetrics.ofSlots(memory.slots()),
-                List.of(NodeMetrics.leakedLoaders(runtime.leaked()), probe.metric()),
+                List.of(NodeMetrics.leakedLoaders(agent.leaked()), probe.metric()),
                 proof.metrics(),
                 address.metrics(),
-                downloads.budgets())
+                agent.bundles().budgets())
             .flatMap(List::stream)
             .toList();
     return Exposition.of(
-        Stream.concat(own.stream(), componentMetrics.beside(own).stream()).toList(),
-        Stream.concat(taskMetrics.histograms().stream(), latencies.histograms().stream()).toList());
-  }
-
-  /** Follows the tasks whose entities this node hosts. */
-  TaskObserver taskObserver() {
-    return taskMetrics.and(pace);
-  }
-
-  /** The number of tasks in this node's queue. */
-  long waitingTasks() {
-    return taskMetrics.waiting();
-  }
-
-  /** The input that those tasks hold together. */
-  long waitingInputBytes() {
-    return taskMetrics.waitingInputBytes();
-  }
-
-  /** This member's lease. */
-  LeaseKeeper lease() {
-    return lease;
-  }
-
-  /** The files of tasks. */
-  FileWiring files() {
-    return files;
-  }
-
-  /** The node's cache of bundles. */
-  ComponentDiskCache disk() {
-    return cache.cache().disk();
-  }
-
-  /** The reason why the node can't write its directory; empty if it can. */
-  Optional<String> directoryProblem() {
-    return agent.directoryProblem();
-  }
-
-  /** The port to the agent; it can be used before {@link #start}. */
-  AgentPort agent() {
-    return agent.line();
-  }
-
-  /** The wiring of the component facilities that the HTTP API also uses. */
-  ContextWiring ports() {
-    return ports;
-  }
-
-  /** The ports of services. */
-  AddressWiring address() {
-    return address;
-  }
-
-  /** The logs of attempts. */
-  LogWiring logs() {
-    return logs;
-  }
-
-  /** The security policy and the record of refused logins. */
-  SecurityWiring security() {
-    return security;
-  }
-
-  /** This node's verified copy of the release log. */
-  FollowedReleases releases() {
-    return releases;
-  }
-
-  /** The memory that components hold, and their limits. */
-  MemoryReading memory() {
-    return runtime.memory();
-  }
-
-  /** How this node can confine programs. May block. */
-  List<Capability> confinement() {
-    return runtime.capabilities();
-  }
-
-  /** The port of the data plane. */
-  int dataPort() {
-    return dataPlane.port();
+        Stream.concat(own.stream(), agent.componentMetrics().beside(own).stream()).toList(),
+        Stream.concat(taskMetrics.histograms().stream(), agent.latencies().histograms().stream())
+            .toList());
   }
 
   @Override
   public void close() {
     address.close();
-    CompletableFuture<Void> programsEnd = runtime.endPrograms();
     CompletableFuture<Void> k3sEnd =
-        CompletableFuture.runAsync(ports.kubernetes().runtime()::close, Thread::startVirtualThread);
-    dataPlane.close();
-    ports.close();
-    cache.close();
-    files.close();
-    runtime.close();
-    // Both waits are bounded; the process that started this one kills any leftovers.
-    programsEnd.join();
+        CompletableFuture.runAsync(kubernetes.runtime()::close, Thread::startVirtualThread);
+    agent.close(
+        () -> {
+          dataPlane.close();
+          channels.close();
+        });
+    // The wait is bounded; the process that started this one kills any leftovers.
     k3sEnd.join();
     context.blocking().shutdownNow();
   }

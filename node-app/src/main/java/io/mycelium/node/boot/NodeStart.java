@@ -10,46 +10,42 @@ import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeReply;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * The start of a node in the fleet's memory: the node's entity gives it an incarnation, and the
- * supervisor is told which process that is. Questions are repeated until they are answered: both
- * entities may be moving.
+ * Records the start of a member: the node's entity gives it an incarnation, and the supervisor is
+ * told which process that is. Questions are repeated until they are answered: both entities may be
+ * moving.
  */
 final class NodeStart {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  private final ActorSystem<?> system;
+  private final NodeContext context;
   private final Entities entities;
   private final NodeId node;
-  private final Duration limit;
-  private final LongSupplier nanos;
 
-  NodeStart(
-      ActorSystem<?> system, Entities entities, NodeId node, Duration limit, LongSupplier nanos) {
-    this.system = system;
-    this.entities = entities;
-    this.node = node;
-    this.limit = limit;
-    this.nanos = nanos;
+  NodeStart(NodeContext context) {
+    this.context = context;
+    this.entities = context.entities();
+    this.node = context.node();
   }
 
-  /**
-   * Asks for an incarnation. Blocks until it is there.
-   *
-   * @param process names this process; asking again under it is the same start
-   */
-  NodeReply.Started incarnation(String process, String zone, Capacity capacity) {
+  /** Asks for an incarnation. Blocks until it is there. */
+  NodeReply.Started incarnation(Capacity capacity) {
+    // Asking again under this name is the same start.
+    String process = VersionGate.startName(UUID.randomUUID());
+    String zone = context.settings().zone();
     NodeReply reply =
         answered(
             "the incarnation of this node",
@@ -72,7 +68,7 @@ final class NodeStart {
 
   /** Tells the supervisor of the process. Blocks until it knows. */
   FleetReply.Joined join(NodeReply.Started started) {
-    long memberUid = Cluster.get(system).selfMember().uniqueAddress().longUid();
+    long memberUid = Cluster.get(context.system()).selfMember().uniqueAddress().longUid();
     FleetReply reply =
         answered(
             "the fleet supervisor's reply",
@@ -94,12 +90,13 @@ final class NodeStart {
   }
 
   private <R> R answered(String what, Supplier<CompletionStage<R>> ask) {
-    long end = nanos.getAsLong() + limit.toNanos();
+    Duration limit = context.settings().startLimit();
+    Deadline deadline = Deadline.after(limit);
     while (true) {
       try {
         return ask.get().toCompletableFuture().get();
       } catch (ExecutionException e) {
-        if (!(e.getCause() instanceof TimeoutException) || nanos.getAsLong() - end > 0) {
+        if (!(e.getCause() instanceof TimeoutException) || deadline.isOver()) {
           throw new WardenException(
               "%s did not arrive within %s: %s; is the warden serving the journal?"
                   .formatted(what, limit, e.getCause()),

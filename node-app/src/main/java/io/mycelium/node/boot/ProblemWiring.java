@@ -17,6 +17,7 @@ import io.mycelium.machine.settings.CacheSettings;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.api.actors.EntityChecks;
 import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
 import io.mycelium.node.problem.Expiries;
@@ -25,7 +26,9 @@ import io.mycelium.node.problem.MemberFacts;
 import io.mycelium.node.problem.MemberProblems;
 import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.ProblemBoard;
+import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.setting.SettingRules;
+import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -54,7 +56,7 @@ final class ProblemWiring {
 
   private final InstantSource clock = InstantSource.system();
   private final NodeContext context;
-  private final NodeSetup setup;
+  private final Optional<KnownRoster> roster;
   private final LiveFleet.Parts parts;
   private final Supplier<ProblemSettings> settings;
   private final MemberChecks members;
@@ -63,12 +65,12 @@ final class ProblemWiring {
 
   ProblemWiring(
       NodeContext context,
-      NodeSetup setup,
+      Optional<KnownRoster> roster,
       LiveFleet.Parts parts,
       NodeFeatures features,
       ProofWiring proof) {
     this.context = context;
-    this.setup = setup;
+    this.roster = roster;
     this.parts = parts;
     this.settings = context.live().reading(ProblemSettings::from);
     Supplier<QueueLimits> queue = context.live().reading(QueueLimits::from);
@@ -78,18 +80,16 @@ final class ProblemWiring {
             () ->
                 new MemberFacts(
                     clock.instant(),
-                    LastBackup.of(setup.keptPort().root()).orElse(null),
-                    LastBackup.unsaved(
-                        setup.keptPort().root(),
-                        String.valueOf(context.folders().root().getFileName())),
-                    setup.tls().certificate().getNotAfter().toInstant(),
+                    LastBackup.of(context.self().directory().root()).orElse(null),
+                    LastBackup.unsaved(context.self().directory().root(), context.self().name()),
+                    context.self().certificateEnd(),
                     !context.registry().waitsFor().isEmpty(),
                     proof.hasAlarm(),
-                    features.files().singleCopies(),
+                    features.files.singleCopies(),
                     new MemberFacts.Queue(
-                        features.waitingTasks(),
+                        features.taskMetrics.waiting(),
                         queue.get().maxWaiting(),
-                        features.waitingInputBytes(),
+                        features.taskMetrics.waitingInputBytes(),
                         queue.get().maxInputBytes())),
             clock);
     this.board =
@@ -99,16 +99,14 @@ final class ProblemWiring {
                 System::nanoTime,
                 Thread::startVirtualThread,
                 problem -> settings.get().ignores(problem)));
-    FleetTokens tokens = new FleetTokens(setup.keptPort().root());
+    FleetTokens tokens = new FleetTokens(context.self().directory().root());
     new EntityChecks(parts, clock).addTo(board, this::expected, tokens::all);
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
     board.add("copies", EVERY.dividedBy(2), this::copies);
-    setup
-        .workers()
-        .machine()
-        .map(machine -> machine.admission().tokens())
+    roster
+        .map(known -> known.admission().tokens())
         .ifPresent(all -> board.add("join tokens", ProblemBoard.FRESH, () -> joinTokens(all)));
   }
 
@@ -128,24 +126,18 @@ final class ProblemWiring {
 
   /** A node without a name was replaced, and an ephemeral worker may vanish. */
   private Map<String, String> expected() {
-    Map<String, String> names = new HashMap<>(setup.names().get().nameOfId());
+    Map<String, String> names = new HashMap<>(context.names().get().nameOfId());
     context.registry().verified().revokedNodes().forEach(is -> names.remove(is.node().value()));
-    setup.workers().machine().stream()
-        .flatMap(machine -> machine.members().stream())
+    roster.stream()
+        .flatMap(known -> known.members().stream())
         .filter(node -> node.ephemeral() || node.removed())
         .forEach(node -> names.remove(node.id()));
     return names;
   }
 
   private Function<NodeId, String> names() {
-    Map<String, String> names = setup.names().get().nameOfId();
+    Map<String, String> names = context.names().get().nameOfId();
     return node -> names.getOrDefault(node.value(), node.shortForm());
-  }
-
-  private Stream<NodeCard> runningMembers() {
-    Set<NodeId> reachable = context.reach().get().reachable();
-    return context.spores().current().cards().values().stream()
-        .filter(card -> reachable.contains(card.node()));
   }
 
   private Stream<Manifest> bundles() {
@@ -163,7 +155,8 @@ final class ProblemWiring {
     boolean hasPrograms = bundles().anyMatch(manifest -> manifest.program().isPresent());
     List<Finding> found = new ArrayList<>();
     for (NodeCard card :
-        Stream.concat(runningMembers(), context.workers().connectedCards()).toList()) {
+        Stream.concat(context.reachableCards().stream(), context.workers().connectedCards())
+            .toList()) {
       String name = names.apply(card.node());
       NodeProblems.resources(name, card.facts().capacity(), reported.diskOf(card.node()))
           .ifPresent(found::add);
@@ -195,7 +188,7 @@ final class ProblemWiring {
         .ifPresent(found::add);
     Expiries.of(
             "certificate-authority",
-            setup.identity().authority().getNotAfter().toInstant(),
+            context.self().identity().authority().getNotAfter().toInstant(),
             now,
             Optional::empty,
             "nodes go on, but other TLS clients may refuse it, and only a new fleet has a new one; to stay, add expires:certificate-authority to the setting problems.ignore")
@@ -207,7 +200,7 @@ final class ProblemWiring {
   private Optional<Instant> founded() {
     if (founded == null) {
       try {
-        parts
+        context
             .journal()
             .envelopes(FleetSupervisor.KEY.name() + "|" + FleetSupervisor.ID, 1, 1, 1)
             .forEach(first -> founded = first.time().wall());
@@ -243,10 +236,10 @@ final class ProblemWiring {
 
   /** With one member's machine, its source folder has all bundles. */
   private List<Finding> copies() {
-    if (setup.workers().members().get().size() < 2) {
+    if (roster.filter(known -> known.withoutWorkers().size() > 1).isEmpty()) {
       return List.of();
     }
-    List<NodeCard> cards = runningMembers().toList();
+    List<NodeCard> cards = context.reachableCards();
     Map<NodeId, CompletableFuture<Optional<PeerEndpoint.Inventory>>> held = new HashMap<>();
     for (NodeCard card : cards) {
       held.put(

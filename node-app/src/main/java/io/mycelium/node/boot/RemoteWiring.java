@@ -5,13 +5,17 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.routes.SecurityApi.IdentityFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.FleetTokens;
+import io.mycelium.machine.warden.WardenState;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.actors.BundleOrders;
 import io.mycelium.node.api.actors.LastCopies;
@@ -24,55 +28,58 @@ import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.oidc.OidcRoutes;
 import io.mycelium.node.oidc.OidcSettings;
-import java.nio.file.Path;
+import io.mycelium.node.wiring.LocalNode;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Wires what clients without a fleet directory need: tokens, uploads and the relay. */
+/** Wires the tokens, uploads and relay for clients without a fleet directory. */
 final class RemoteWiring {
   /** Also the longest time for which another machine accepts a revoked token. */
   private static final Duration TOKENS_EVERY = Duration.ofSeconds(2);
 
   private final NodeContext context;
-  private final NodeSetup setup;
+  private final Tokens ofMachine;
   private final TokenOrders tokens;
   private final RemoteApi api;
   private final Supplier<Readiness> started;
 
   RemoteWiring(
       NodeContext context,
-      NodeSetup setup,
       LiveFleet.Parts parts,
       NodeFeatures features,
       VersionGate gate,
       Supplier<Readiness> started) {
     this.started = started;
     this.context = context;
-    this.setup = setup;
-    Path directory = setup.keptPort().root();
+    LocalNode self = context.self();
+    this.ofMachine = ofMachine(self.directory(), self.name());
+    FleetDirectory directory = self.directory();
     this.tokens =
         new TokenOrders(
-            parts.entities(),
-            parts.journal(),
-            new FleetTokens(directory),
+            context.entities(),
+            context.journal(),
+            new FleetTokens(directory.root()),
             gate,
             new SecureRandom());
     BundleOrders.Machine machine =
         new BundleOrders.Machine(
             context.node(),
             context.settings().zone(),
-            setup.source(),
-            features.disk(),
-            () -> Set.copyOf(FleetDirectory.open(directory).orElseThrow().nodeIds().values()));
+            directory.source(),
+            features.agent.bundles().disk(),
+            () -> Set.copyOf(directory.nodeIds().values()));
     this.api =
         new RemoteApi(
-            identity(setup),
+            identity(self),
             tokens,
             new BundleOrders(parts, machine),
             new LastCopies(
@@ -83,23 +90,22 @@ final class RemoteWiring {
                     node ->
                         context.workers().find(node).isPresent()
                             ? 0
-                            : features.files().lastCopies(node))
+                            : features.files.lastCopies(node))
                 ::of);
   }
 
-  private static Resource identity(NodeSetup setup) {
+  private static Resource identity(LocalNode self) {
     return Resource.of(
-        setup.identity().fleet(),
+        self.identity().fleet(),
         new IdentityFacts(
-            setup.root().id().hex(),
-            setup.root().encoded(),
-            AuthorityPin.digestOf(setup.identity().authority())));
+            self.rootKey().id().hex(),
+            self.rootKey().encoded(),
+            AuthorityPin.digestOf(self.identity().authority())));
   }
 
   /** This machine's tokens. An unknown one may have been created on another machine just now. */
   Tokens tokens() {
-    return setup
-        .tokens()
+    return ofMachine
         .without(
             token ->
                 tokens.isRevoked(token)
@@ -112,7 +118,7 @@ final class RemoteWiring {
             });
   }
 
-  /** What only this node has. Blocks. */
+  /** The data that only this node has. Blocks. */
   Resource lastCopies(NodeId node) {
     return api.lastCopies().apply(node);
   }
@@ -125,7 +131,7 @@ final class RemoteWiring {
   /** The routes by which people log in. */
   List<Route> logins() {
     return OidcRoutes.over(
-        OidcSettings.from(setup.system().settings().config(), setup.keptPort().root()),
+        OidcSettings.from(context.config(), context.self().directory().root()),
         tokens::logIn,
         InstantSource.system());
   }
@@ -149,7 +155,7 @@ final class RemoteWiring {
 
   /** Runs a request on a node, which may be this one. */
   RelayEndpoint.Answer call(String target, RelayEndpoint.Request request) {
-    NodeId node = new NodeId(setup.names().get().id(target));
+    NodeId node = new NodeId(context.names().get().id(target));
     NodeRelay relay = NodeRelay.of(context);
     if (!relay.reachable().contains(node)) {
       throw new ApiException(
@@ -164,5 +170,20 @@ final class RemoteWiring {
                 new ApiException(
                     ApiError.UNAVAILABLE,
                     "node %s did not answer; it may be starting or frozen".formatted(target)));
+  }
+
+  private static Tokens ofMachine(FleetDirectory fleet, String name) {
+    Supplier<Optional<WardenState>> warden =
+        WardenState.cached(fleet.root(), InstantSource.system());
+    return new Tokens(fleet.tokens().cached(InstantSource.system()))
+        .withMachine(
+            () ->
+                warden
+                    .get()
+                    .map(
+                        state ->
+                            new ApiToken(
+                                new Principal("machine:" + name, Role.ADMIN),
+                                ApiToken.hash(state.machineToken()))));
   }
 }

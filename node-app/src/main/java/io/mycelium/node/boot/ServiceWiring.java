@@ -11,6 +11,7 @@ import io.mycelium.node.api.actors.RuleChecks;
 import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import com.typesafe.config.Config;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.audit.setting.SettingChange;
@@ -9,15 +8,12 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.LiveSettings;
+import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.plugin.SystemStore;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -29,16 +25,16 @@ final class SettingWiring {
   private static final Logger LOG = LoggerFactory.getLogger(SettingWiring.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+  private final NodeContext context;
   private final SettingLog log;
   private final LiveSettings live;
 
   /** Reads the stored settings, so that no component starts without them. */
-  SettingWiring(NodeSetup setup, Duration startLimit) {
-    Config config = setup.system().settings().config();
-    String node = setup.keptPort().node();
-    Path file = setup.keptPort().root().resolve(FleetDirectory.OPERATOR_FILE);
-    this.log = new SettingLog(SystemStore.of(setup.system()).reader());
-    this.live = new LiveSettings(node, config, LiveKeys.setIn(file, node, config));
+  SettingWiring(NodeContext context) {
+    this.context = context;
+    this.log = new SettingLog(context.journal());
+    this.live = context.live();
+    Duration startLimit = context.settings().startLimit();
     Deadline deadline = Deadline.after(startLimit);
     while (!read()) {
       if (deadline.isOver()) {
@@ -50,14 +46,9 @@ final class SettingWiring {
     }
   }
 
-  LiveSettings live() {
-    return live;
-  }
-
   /** Follows changes from now on; the shard regions must have started. */
-  FleetSettingStore start(
-      NodeContext context, ContextWiring ports, LiveFleet.Parts parts, VersionGate gate) {
-    Function<String, KeyValueStore> store = who -> ports.store(SettingChange.STORE, who);
+  FleetSettingStore start(LiveFleet.Parts parts, VersionGate gate) {
+    Function<String, KeyValueStore> store = who -> context.store(SettingChange.STORE, who);
     var _ =
         store
             .apply("node:" + context.node())
@@ -69,7 +60,7 @@ final class SettingWiring {
         live,
         new FleetSettingStore.Fleet(
             store,
-            parts.names(),
+            context.names(),
             component -> {
               LiveFleetFile.requirePublished(parts, component);
               return Extensions.of(context.registry().log(), component)

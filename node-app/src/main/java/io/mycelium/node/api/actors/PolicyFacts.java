@@ -13,6 +13,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,12 @@ public record PolicyFacts(
     IsolationPolicy isolation,
     Supplier<NodeNames> names,
     Function<NodeId, Optional<CardFacts>> cards) {
+
+  /** The facts as this node knows them. */
+  public static PolicyFacts of(NodeContext context) {
+    return new PolicyFacts(
+        context.registry(), context.settings().isolation(), context.names(), context::facts);
+  }
 
   /**
    * The checks of a task. Its versions are chosen later, so each component is checked with every

@@ -1,0 +1,129 @@
+package io.mycelium.node.bundle;
+
+import io.mycelium.actors.agent.fetch.BundleUses;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.cache.CacheLimits;
+import io.mycelium.distribution.cache.CachePorts;
+import io.mycelium.distribution.cache.CacheScrubber;
+import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.distribution.cache.ContentRelease;
+import io.mycelium.distribution.cache.Copies;
+import io.mycelium.distribution.cache.DiskUsageTracker;
+import io.mycelium.distribution.cache.Eviction;
+import io.mycelium.distribution.cache.RetentionPorts;
+import io.mycelium.machine.settings.CacheSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node's disk cache, with the uses of its bundles and its scrubber. */
+final class NodeCache implements AutoCloseable {
+  /** A start has better things to do than to read the disk. */
+  private static final Duration FIRST_SCRUB_AFTER = Duration.ofMinutes(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeCache.class);
+
+  private final ComponentDiskCache disk;
+  private final BundleUses uses = new BundleUses();
+  private final DiskUsageTracker usage;
+  private final CacheSettings settings;
+
+  // Reads of a disk hold the carrier of a virtual thread, so they are on a thread of their own.
+  private final ScheduledThreadPoolExecutor scrubbing =
+      new ScheduledThreadPoolExecutor(
+          1, Thread.ofPlatform().daemon().name("cache-scrubber").factory());
+  private volatile Consumer<Eviction> evicted = eviction -> {};
+
+  /**
+   * Opens the cache in a folder.
+   *
+   * @param releases which releases have a content
+   * @param copies who else has a bundle
+   */
+  NodeCache(
+      Path folder,
+      CacheSettings settings,
+      Function<Digest, List<ContentRelease>> releases,
+      Copies copies) {
+    this.settings = settings;
+    scrubbing.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    CacheLimits limits = CacheLimits.defaults();
+    this.disk =
+        new ComponentDiskCache(
+            folder,
+            new CacheLimits(
+                settings.maxBytes(),
+                limits.keepFreeBytes(),
+                limits.maxBundles(),
+                limits.syncEveryBytes(),
+                limits.maxBacklogBytes(),
+                limits.syncEvery()),
+            CachePorts.ofSystem(
+                new RetentionPorts(
+                    settings.rules(),
+                    releases,
+                    uses::holds,
+                    copies,
+                    eviction -> evicted.accept(eviction))));
+    this.usage = new DiskUsageTracker(disk);
+  }
+
+  /** The bundles. */
+  ComponentDiskCache disk() {
+    return disk;
+  }
+
+  /** Which bundles slots use. */
+  BundleUses uses() {
+    return uses;
+  }
+
+  /** The use of the disk. */
+  DiskUsageTracker usage() {
+    return usage;
+  }
+
+  /** Sets the listener for evictions, which must not block. */
+  void onEviction(Consumer<Eviction> listener) {
+    evicted = listener;
+  }
+
+  /** Starts to read all bundles again and again; {@code repair} completes one that has rotted. */
+  void scrub(Consumer<Digest> repair) {
+    CacheScrubber scrubber = new CacheScrubber(disk, settings.scrub(), repair, System::nanoTime);
+    later(scrubber, FIRST_SCRUB_AFTER);
+  }
+
+  private void later(CacheScrubber scrubber, Duration wait) {
+    try {
+      var _ = scrubbing.schedule(() -> step(scrubber), wait.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      scrubber.close();
+    }
+  }
+
+  private void step(CacheScrubber scrubber) {
+    Duration wait;
+    try {
+      wait = scrubber.step();
+    } catch (RuntimeException e) {
+      LOG.warn("the cache could not be read; retrying in {}", settings.scrub().every(), e);
+      wait = settings.scrub().every();
+    }
+    later(scrubber, wait);
+  }
+
+  @Override
+  public void close() {
+    // Never by an interrupt: it would close the file under a read, which then looks like rot.
+    scrubbing.shutdown();
+    disk.close();
+  }
+}

@@ -1,0 +1,53 @@
+package io.mycelium.node.erasure;
+
+import io.mycelium.actors.agent.file.FilePeers;
+import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.file.FileWiring;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
+import io.mycelium.persistence.JournalReader;
+import java.time.Duration;
+import java.util.stream.Collectors;
+
+/** Wires the erasure of tasks on a member. */
+public final class ErasureWiring {
+  /** A node is told of an erasure at once; this is for one that it has missed, and for workers. */
+  private static final Duration FOLLOW_EVERY = Duration.ofSeconds(10);
+
+  private ErasureWiring() {}
+
+  /** Starts to follow the log of erasures, and returns the route. */
+  public static Route start(
+      NodeContext context,
+      LocalErasure local,
+      FilePeers peers,
+      FileWiring files,
+      JournalReader archived) {
+    NodeRelay relay = NodeRelay.of(context);
+    TaskEraser eraser =
+        new TaskEraser(
+            new TaskEraser.Ports(
+                archived,
+                context.entities(),
+                StoredTaskKeys.of(context),
+                who -> context.store(Erasure.STORE, who),
+                peers,
+                files::needed,
+                relay,
+                () ->
+                    peers.names().get().keySet().stream()
+                        .filter(node -> context.workers().find(node).isEmpty())
+                        .collect(Collectors.toSet())));
+    context.repeatBlocking(
+        "following erasures",
+        FOLLOW_EVERY,
+        new ErasureFollower(
+            archived,
+            local::apply,
+            eraser::eraseFurther,
+            relay,
+            () -> context.reach().get().members()));
+    return eraser.route();
+  }
+}

@@ -1,0 +1,150 @@
+package io.mycelium.node.file;
+
+import io.mycelium.actors.agent.file.FileEndpoint;
+import io.mycelium.actors.agent.file.FileKeeper;
+import io.mycelium.actors.agent.file.FileNodes;
+import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.api.NodeId;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.cache.CacheScrubber;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.node.api.actors.PlannedFiles;
+import io.mycelium.node.api.http.FileRoutes;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.attempt.AttemptStore;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.JournalReader;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Wires a member's stored files to their keeper, the other members and the API. */
+public final class FileWiring {
+  private static final Duration ROUND_EVERY = Duration.ofSeconds(1);
+
+  private final NodeContext context;
+  private final ClusterReach reach;
+  private final FileLimits limits;
+
+  private final FileUploads uploads;
+  private final FleetFiles files;
+  private final FileKeeper keeper;
+  private final Supplier<Optional<Set<Digest>>> needed;
+  private final FileEventGate gate;
+  private final AttemptStore attempts;
+
+  /** Starts nothing yet. */
+  public FileWiring(NodeContext context, LocalFiles local) {
+    this.context = context;
+    this.reach = context.cluster();
+    this.limits = local.limits();
+    this.uploads = new FileUploads(local.folder());
+    this.files = local.fleet();
+    JournalReader journal = context.journal();
+    PlannedFiles planned = new PlannedFiles(journal, limits.retention(), InstantSource.system());
+    this.needed = () -> new OpenTaskFiles(journal).get().flatMap(planned::and);
+    this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
+    local.folder().whenFull(keeper::makeRoom);
+    this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
+    this.attempts = local.attempts(files, gate);
+  }
+
+  /** The members that keep files. */
+  public static FileNodes nodes(NodeContext context, ClusterReach reach) {
+    SporeFleetViews.Reach now = reach.get();
+    Map<NodeId, NodeCard> cards = context.spores().current().cards();
+    Set<NodeId> members = new HashSet<>(now.members());
+    members.removeIf(node -> isTooOld(reach, node));
+    members.add(context.node());
+    Map<NodeId, FileNodes.Node> reachable = new HashMap<>();
+    for (NodeId node : members) {
+      if (node.equals(context.node()) || now.reachable().contains(node)) {
+        NodeCard card = cards.get(node);
+        reachable.put(
+            node,
+            card == null
+                ? new FileNodes.Node(context.settings().zone(), "", false, 0)
+                : new FileNodes.Node(
+                    card.facts().zone(),
+                    card.facts().host(),
+                    card.facts().drained(),
+                    card.incarnation()));
+      }
+    }
+    return new FileNodes(context.node(), reachable, members.size());
+  }
+
+  /** Version 0.1 has no files, and would drop the requests for them. */
+  private static boolean isTooOld(ClusterReach reach, NodeId node) {
+    return reach.version(node).filter(version -> version.startsWith("0.1.")).isPresent();
+  }
+
+  /** The names of the nodes that are not revoked. */
+  public static Map<NodeId, String> names(NodeContext context) {
+    Map<NodeId, String> names = new HashMap<>();
+    context.names().get().nameOfId().forEach((id, name) -> names.put(new NodeId(id), name));
+    names.keySet().removeIf(context.self().expulsion().revoked()::has);
+    return names;
+  }
+
+  /** The files of open tasks, jobs and schedules; empty while the journal is away. Blocks. */
+  public Optional<Set<Digest>> needed() {
+    return needed.get();
+  }
+
+  /** The files of this node's attempts. */
+  public AttemptStore attempts() {
+    return attempts;
+  }
+
+  /** Lets attempts store files once this gate allows it. */
+  public void admitBy(VersionGate fleet) {
+    gate.connect(fleet);
+  }
+
+  /** The uploads in progress. */
+  public FileUploads uploads() {
+    return uploads;
+  }
+
+  /** Whether a member runs a version without files and workers. */
+  public boolean hasOldMember() {
+    return reach.get().members().stream().anyMatch(node -> isTooOld(reach, node));
+  }
+
+  /** How many files the fleet would lose with a node. Blocks. */
+  public long lastCopies(NodeId node) {
+    return isTooOld(reach, node) ? 0 : keeper.lastCopies(node);
+  }
+
+  /** How many files are on this node only, since no other node takes them. */
+  public long singleCopies() {
+    return keeper.singleCopies();
+  }
+
+  /** Starts to answer other nodes, and to look after the files of this one. */
+  public void start() {
+    context.spawn(
+        "files", FileEndpoint.create(context.node(), files.fetcher(), keeper, context.blocking()));
+    context.repeatBlocking("keeping files", ROUND_EVERY, keeper::round);
+    CacheScrubber.Pace scrub = context.settings().cache().scrub();
+    context.repeatBlocking(
+        "verifying files", scrub.every(), () -> keeper.scrub(scrub.bytesPerSecond()));
+  }
+
+  /** The routes for files. */
+  public List<Route> routes() {
+    return FileRoutes.over(files, uploads, limits.retention());
+  }
+}

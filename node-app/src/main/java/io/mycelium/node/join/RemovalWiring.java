@@ -1,0 +1,247 @@
+package io.mycelium.node.join;
+
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetReply;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.worker.EphemeralWorkers;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.audit.setting.SettingChange;
+import io.mycelium.audit.setting.SettingId;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.RemovalApi;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.settings.UncopiedLogs;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.drain.DrainedFleet;
+import io.mycelium.node.api.drain.NodeRemovals;
+import io.mycelium.node.api.drain.RemovalPorts;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.gateway.KnownRoster;
+import io.mycelium.node.gateway.WorkerDepartures;
+import io.mycelium.node.security.SecurityWiring;
+import io.mycelium.node.setting.FleetSettingStore;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/** Wires the removal of nodes, {@code mycelium leave}, and the sweep for vanished workers. */
+public final class RemovalWiring implements WorkerDepartures.Supervisor {
+  private static final Version SINCE = Version.parse("0.3.0");
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  /** A check of the versions asks every node, so a wave of departures shares one. */
+  private static final Duration VERSIONS_HOLD = Duration.ofSeconds(30);
+
+  private static final ListQuery NEWEST_WAITING =
+      new ListQuery("submitted", "", "", null, null, true, 100, "");
+
+  private final NodeContext context;
+
+  private final FleetApi api;
+  private final FleetSettingStore settings;
+  private final SecurityWiring security;
+  private final Optional<KnownRoster> roster;
+  private final WorkerDepartures departures;
+  private volatile Deadline versionsPassed = Deadline.after(Duration.ZERO);
+
+  /** Starts nothing yet. */
+  public RemovalWiring(
+      NodeContext context,
+      Optional<KnownRoster> roster,
+      FleetApi api,
+      FleetSettingStore settings,
+      SecurityWiring security) {
+    this.context = context;
+
+    this.api = api;
+    this.settings = settings;
+    this.security = security;
+    this.roster = roster;
+    this.departures =
+        new WorkerDepartures(
+            new WorkerDepartures.Ports(
+                roster.map(KnownRoster::roster),
+                this,
+                this::olderMember,
+                this::uncopiedLogs,
+                this::unset,
+                this::departed,
+                System::nanoTime));
+  }
+
+  /** Starts the sweep, and returns the routes. */
+  public List<Route> start(DrainedFleet drains, Function<NodeId, Resource> lastCopies) {
+    roster.ifPresent(
+        own -> {
+          own.admission().requireForEphemeral(this::requireNoOlderMember);
+          context.repeatBlocking(
+              "looking for vanished workers", EphemeralWorkers.PERIOD, () -> sweep(own));
+        });
+    NodeRemovals removals =
+        new NodeRemovals(
+            new RemovalPorts(
+                context.node(),
+                drains,
+                api.queries()::list,
+                node -> lastCopies.apply(node).as(NodesApi.LastCopiesFacts.class),
+                api.commands()::release,
+                departures));
+    return List.of(
+        Route.of(
+            RemovalApi.REMOVE_NODE,
+            (request, order) -> {
+              NodeId node = new NodeId(request.path("node"));
+              return Resource.of(node.value(), removals.order(node, order, request.who()));
+            }),
+        JoinRoutes.leaving(
+            roster.map(KnownRoster::admission),
+            new LeavingWorkers(departures, api.commands(), this::boundTasks)::step));
+  }
+
+  /** Leaves out the tasks of residents and services, and those that do not answer. */
+  private List<String> boundTasks(NodeId worker) {
+    List<Resource> waiting;
+    try {
+      waiting = api.queries().page(ResourceKind.TASKS, NEWEST_WAITING).items();
+    } catch (UnavailableException | JournalUnavailableException notKnown) {
+      return List.of();
+    }
+    List<CompletableFuture<Stream<String>>> answers =
+        waiting.stream()
+            .map(task -> new TaskId(task.name()))
+            .filter(id -> ResidentName.ofTask(id).isEmpty() && ServiceName.ofTask(id).isEmpty())
+            .map(id -> ifBound(id, worker))
+            .toList();
+    return answers.stream().flatMap(CompletableFuture::join).toList();
+  }
+
+  private CompletableFuture<Stream<String>> ifBound(TaskId task, NodeId worker) {
+    return context
+        .entities()
+        .<TaskCommand, TaskReply>ask(
+            TaskActor.KEY, task.value(), TaskCommand.Describe::new, ANSWER_LIMIT)
+        .toCompletableFuture()
+        .handle(
+            (reply, _) ->
+                reply instanceof TaskReply.Description known
+                        && worker.equals(known.body().work().requirements().node())
+                    ? Stream.of(task.value())
+                    : Stream.empty());
+  }
+
+  private void sweep(KnownRoster own) {
+    List<FleetMember> nodes = own.members();
+    Cluster cluster = Cluster.get(context.system());
+    if (nodes.stream().anyMatch(FleetMember::worker)
+        && cluster.selfMember().address().equals(cluster.state().getLeader())) {
+      departures.sweep(nodes, context.self().expulsion().revoked()::has);
+    }
+  }
+
+  @Override
+  public List<FleetReply.NodeLine> nodes() {
+    try {
+      FleetReply reply =
+          context
+              .entities()
+              .<FleetCommand, FleetReply>ask(
+                  FleetSupervisor.KEY, FleetSupervisor.ID, FleetCommand.Describe::new, ANSWER_LIMIT)
+              .toCompletableFuture()
+              .join();
+      return ((FleetReply.Description) reply).nodes();
+    } catch (CompletionException e) {
+      throw new UnavailableException("the fleet can't list its nodes now; try again", e);
+    }
+  }
+
+  @Override
+  public void forget(NodeId worker) {
+    context
+        .entities()
+        .tell(FleetSupervisor.KEY, FleetSupervisor.ID, new FleetCommand.ForgetWorker(worker));
+  }
+
+  /**
+   * Workers read neither the roster's marks nor the supervisor's events, so any version will do.
+   */
+  private Optional<String> olderMember() {
+    if (!versionsPassed.isOver()) {
+      return Optional.empty();
+    }
+    Supplier<List<Resource>> members =
+        () ->
+            api.queries().list(ResourceKind.NODES).stream()
+                .filter(node -> !node.text("worker").equals("true"))
+                .toList();
+    Optional<Outcome.Refused> refusal =
+        new VersionGate(members, context.names())
+            .refusal("removing a worker without the root", SINCE);
+    if (refusal.isEmpty()) {
+      versionsPassed = Deadline.after(VERSIONS_HOLD);
+    }
+    refusal.filter(why -> why.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
+    return refusal.map(Outcome.Refused::message);
+  }
+
+  private void requireNoOlderMember() {
+    Optional<String> older = olderMember();
+    if (older.isPresent()) {
+      throw new ApiException(ApiError.CONFLICT, older.get());
+    }
+  }
+
+  private OptionalInt uncopiedLogs(NodeId worker) {
+    if (context.workers().connected(worker).isEmpty()) {
+      return OptionalInt.empty();
+    }
+    return NodeRelay.of(context)
+        .call(worker, UncopiedLogs.ROUTE, Map.of())
+        .filter(answer -> answer.json().matches("[0-9]{1,9}"))
+        .map(answer -> OptionalInt.of(Integer.parseInt(answer.json())))
+        .orElse(OptionalInt.empty());
+  }
+
+  private List<String> unset(String name, Principal who) {
+    List<SettingId> own =
+        settings.latest().values().keySet().stream()
+            .filter(id -> id.on().equals("node=" + name))
+            .toList();
+    own.forEach(id -> settings.change(new SettingChange(id, null), who));
+    return own.stream().map(SettingId::key).toList();
+  }
+
+  private void departed(FleetMember worker, Principal who) {
+    context.self().expulsion().revoked().departed(new NodeId(worker.id()));
+    security.record(
+        "worker.removed",
+        Map.of("node", worker.id(), "name", worker.name(), "principal", who.name()));
+  }
+}

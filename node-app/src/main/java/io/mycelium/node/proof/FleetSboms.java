@@ -1,0 +1,78 @@
+package io.mycelium.node.proof;
+
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.audit.replay.BundleSboms;
+import io.mycelium.audit.replay.Sboms;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.node.api.actors.BundleOrders;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The SBOMs of the bundles that this member or another one has. */
+public final class FleetSboms implements Sboms {
+  /** The relayed route by which another member is asked; it is no part of the HTTP API. */
+  public static final String ROUTE = "GET sbom";
+
+  private static final int FOUND = 200;
+  private static final int MISSING = 404;
+
+  /** Below the limit of a message between nodes. */
+  private static final int MAX_ANSWER_CHARACTERS = 900_000;
+
+  private final NodeContext context;
+  private final Sboms own;
+  private final Map<Digest, List<String>> read = new ConcurrentHashMap<>();
+
+  /** Reads from the source folder and from this cache. */
+  public FleetSboms(NodeContext context, ComponentDiskCache cache) {
+    Path source = context.self().directory().source();
+    this.context = context;
+    this.own = new BundleSboms((bundle, index) -> BundleOrders.read(source, cache, bundle, index));
+  }
+
+  @Override
+  public Optional<List<String>> libraries(Manifest bundle) {
+    Optional<List<String>> found =
+        Optional.ofNullable(read.get(bundle.root()))
+            .or(
+                () ->
+                    own.libraries(bundle)
+                        .or(() -> ofOthers(bundle))
+                        .map(purls -> purls.stream().map(String::intern).toList()));
+    found.ifPresent(purls -> read.put(bundle.root(), purls));
+    return found;
+  }
+
+  private Optional<List<String>> ofOthers(Manifest bundle) {
+    Map<String, String> query = Map.of("root", bundle.root().hex());
+    return context.cluster().get().reachable().stream()
+        .filter(member -> Sboms.isOpenIn(bundle) && !member.equals(context.node()))
+        .flatMap(member -> NodeRelay.of(context).call(member, ROUTE, query).stream())
+        .filter(answer -> answer.status() == FOUND)
+        .findFirst()
+        .map(answer -> answer.json().lines().toList());
+  }
+
+  /** Answers another member, with a package URL on each line. */
+  public RelayEndpoint.Answer serve(RelayEndpoint.Request request) {
+    return context
+        .registry()
+        .verified()
+        .bundles()
+        .map(release -> release.verified().manifest())
+        .filter(bundle -> bundle.root().hex().equals(request.query().get("root")))
+        .findFirst()
+        .flatMap(own::libraries)
+        .map(purls -> String.join("\n", purls))
+        .filter(text -> text.length() <= MAX_ANSWER_CHARACTERS)
+        .map(text -> new RelayEndpoint.Answer(FOUND, text))
+        .orElse(new RelayEndpoint.Answer(MISSING, ""));
+  }
+}

@@ -1,0 +1,260 @@
+package io.mycelium.node.proof;
+
+import io.mycelium.actors.checkpoint.CheckpointEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.audit.proof.ArchivedJournal;
+import io.mycelium.audit.proof.CheckpointSigner;
+import io.mycelium.audit.proof.ExportAnnex;
+import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.LastVerification;
+import io.mycelium.audit.proof.NodeCheckpoints;
+import io.mycelium.audit.proof.NodeKey;
+import io.mycelium.audit.proof.Witnesses;
+import io.mycelium.audit.replay.FleetAudit;
+import io.mycelium.audit.replay.JournalAudit;
+import io.mycelium.audit.replay.ReplayPoints;
+import io.mycelium.audit.replay.Sboms;
+import io.mycelium.audit.saved.ViewSaver;
+import io.mycelium.distribution.cbor.CborException;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.machine.identity.Endorsement;
+import io.mycelium.node.api.Metric;
+import io.mycelium.node.erasure.StoredTaskKeys;
+import io.mycelium.node.wiring.LocalNode;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires this node's checkpoints, and the audits that read the log with its archives. */
+public final class ProofWiring implements Witnesses, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ProofWiring.class);
+  private static final Duration SIGN_LIMIT = Duration.ofSeconds(20);
+
+  /** Clocks may differ by this much, so only a later time is certainly in the future. */
+  private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+
+  private final NodeContext context;
+  private final Sboms sboms;
+  private final JournalProof proof;
+  private final LastVerification remembered;
+  private final ArchivedJournal archived;
+  private final CheckpointSigner signer;
+  private final ReplayPoints points;
+  private final ScheduledExecutorService rounds =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("checkpoints").factory());
+
+  /** Signs nothing yet. */
+  public ProofWiring(NodeContext context, Sboms sboms) {
+    LocalNode self = context.self();
+    Path archives = self.directory().archives();
+    JournalReader journal = context.journal();
+    this.sboms = sboms;
+    NodeKey key = NodeKey.of(self.identity());
+    InstantSource clock = InstantSource.system();
+    this.context = context;
+    this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
+    this.archived = new ArchivedJournal(journal, archives);
+    this.points =
+        new ReplayPoints(
+            context.folders().replayPoints(), archived, this::basis, ViewSaver.MIN_UNSAVED);
+    this.proof =
+        new JournalProof(
+            journal,
+            archives,
+            Endorsement.trustOf(self.directory(), self.identity()),
+            key,
+            this,
+            clock,
+            () -> new ExportAnnex(context.names().get(), sboms.of(context.registry().verified())));
+    Path verification = self.directory().root().resolve(LastVerification.FILE);
+    this.remembered = new LastVerification(proof, verification, clock);
+  }
+
+  /** Starts to sign, and to answer other nodes. */
+  public void start() {
+    context.spawn("checkpoints", CheckpointEndpoint.create(() -> signer.checkpoints().encoded()));
+    long intervalMs = Math.max(1, context.settings().checkpointInterval().toMillis());
+    var _ = rounds.scheduleWithFixedDelay(this::round, 0, intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Verifies and exports the log, and remembers the last result. */
+  public LastVerification proof() {
+    return remembered;
+  }
+
+  /** The log with its archives. */
+  public JournalReader journal() {
+    return archived;
+  }
+
+  /** The inputs of saved views besides the events. An alarm makes the earlier ones unusable. */
+  public String basis() {
+    return archived.revision() + signer.checkpoints().alarm();
+  }
+
+  /** Whether the event log does not extend what this node has signed. */
+  public boolean hasAlarm() {
+    return !signer.checkpoints().alarm().isEmpty();
+  }
+
+  /** The points at which {@link #audit} begins its replays. */
+  public ReplayPoints points() {
+    return points;
+  }
+
+  /** Replays the log with its archives; the notes of an answer say what it can't prove. */
+  public FleetAudit audit() {
+    FleetAudit audit =
+        new JournalAudit(
+            archived,
+            context.registry()::verified,
+            points,
+            new JournalAudit.Beside(
+                sboms, StoredTaskKeys.of(context)::read, InstantSource.system()));
+    return (query, progress) -> {
+      Map<String, Object> answer = new LinkedHashMap<>(audit.answer(query, progress));
+
+      if (answer.get("notes") instanceof List<?> notes) {
+        answer.put("notes", Stream.concat(notes.stream(), doubts(answer).stream()).toList());
+      }
+      return answer;
+    };
+  }
+
+  private List<String> doubts(Map<String, Object> answer) {
+    List<String> doubts = new ArrayList<>();
+    archived
+        .missing()
+        .forEach(
+            file -> doubts.add("the archive %s is missing, and with it tasks".formatted(file)));
+    Instant now = InstantSource.system().instant();
+    if (answer.getOrDefault("time", answer.get("to")) instanceof String time
+        && Instant.parse(time).isAfter(now.plus(CLOCK_SKEW))) {
+      doubts.add(
+          "%s is in the future; the answer covers the log as it was at %s".formatted(time, now));
+    }
+    String alarm = signer.checkpoints().alarm();
+    if (!alarm.isEmpty()) {
+      doubts.add("this node has raised an alarm, so the answer may be false: " + alarm);
+    }
+    return doubts;
+  }
+
+  /** The metrics of the checkpoints. */
+  public List<Metric> metrics() {
+    return List.of(
+        new Metric(
+            "mycelium_audit_alarm",
+            "1 if the event log does not extend what this node has signed",
+            Metric.Type.GAUGE,
+            Map.of(),
+            hasAlarm() ? 1 : 0),
+        new Metric(
+            "mycelium_audit_signed_events",
+            "Events that this node's latest checkpoint covers",
+            Metric.Type.GAUGE,
+            Map.of(),
+            (double) signer.signedEvents()));
+  }
+
+  @Override
+  public Collected collect() {
+    Map<NodeId, NodeCheckpoints> nodes = new LinkedHashMap<>();
+    nodes.put(context.node(), signer.checkpoints());
+    for (CheckpointEndpoint.Held answer : CheckpointEndpoint.ofOthers(context.system())) {
+      try {
+        NodeCheckpoints held = NodeCheckpoints.decode(answer.checkpoints());
+        nodes.putIfAbsent(held.verified(proof.trust()).node(), held);
+      } catch (CborException | IllegalArgumentException e) {
+        LOG.warn("a node answered with invalid checkpoints: {}", e.getMessage());
+      }
+    }
+    List<String> silent =
+        context.reach().get().members().stream()
+            .filter(member -> !nodes.containsKey(member))
+            .map(member -> "node %s did not send its checkpoints".formatted(member.shortForm()))
+            .toList();
+    return new Collected(List.copyOf(nodes.values()), List.of(context.folders().root()), silent);
+  }
+
+  @Override
+  public void signNow() {
+    try {
+      var _ = signWithin(SIGN_LIMIT);
+    } catch (ExecutionException e) {
+      throw new AuditException(
+          Outcome.Reason.UNAVAILABLE,
+          "no checkpoint can be signed: "
+              + Optional.ofNullable(e.getCause()).orElse(e).getMessage(),
+          e);
+    }
+  }
+
+  /** False if the node is still reading the log; its older checkpoints serve meanwhile. */
+  private boolean signWithin(Duration limit) throws ExecutionException {
+    try {
+      return rounds
+          .submit(
+              () -> {
+                signer.sign();
+                return true;
+              })
+          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @Override
+  public void doubt() {
+    signer.doubt();
+    rounds.execute(this::round);
+  }
+
+  private void round() {
+    try {
+      signer.sign();
+    } catch (JournalUnavailableException e) {
+      LOG.debug("no checkpoint while the journal is unreachable", e);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("no checkpoint was signed", e);
+    }
+  }
+
+  /** Signs once more, so that a stopped fleet has next to no unproven events. */
+  @Override
+  public void close() {
+    try {
+      var _ = signWithin(STOP_LIMIT);
+    } catch (ExecutionException e) {
+      LOG.debug("no last checkpoint was signed", e);
+    }
+    rounds.shutdownNow();
+    archived.close();
+  }
+}

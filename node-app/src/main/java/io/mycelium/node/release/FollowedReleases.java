@@ -1,0 +1,155 @@
+package io.mycelium.node.release;
+
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.registry.HeadWitnesses;
+import io.mycelium.actors.registry.ReleaseLogReads;
+import io.mycelium.actors.registry.ReleaseReader;
+import io.mycelium.actors.registry.SeenHead;
+import io.mycelium.actors.spore.LogHead;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.KeyGroup;
+import io.mycelium.fleet.api.Report;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessFacts;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
+import io.mycelium.node.wiring.NodeContext;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Behavior;
+
+/** How this node follows the release log: whom it asks, who vouches, and what it obeys at once. */
+public final class FollowedReleases {
+  private static final Duration WITNESSES_LIMIT = Duration.ofSeconds(5);
+
+  private final NodeContext context;
+  private final SporeBoard spores;
+  private final ComponentRegistry registry;
+  private final SeenHead seen;
+  private final OutsideWitnesses outside;
+
+  private final CountDownLatch caughtUp = new CountDownLatch(1);
+
+  /** Reads from disk how far this node had come. */
+  public FollowedReleases(NodeContext context) {
+    this.context = context;
+    this.spores = context.spores();
+    this.registry = context.registry();
+    this.seen =
+        SeenHeadFile.open(
+            context.folders().seenReleases(),
+            registry.log().head(),
+            context.folders().settledClock());
+    this.outside = new OutsideWitnesses(context.settings().witnesses());
+  }
+
+  /**
+   * The actor that keeps the registry up to date.
+   *
+   * @param announce tells others how far the log was verified here
+   * @param every how often it reads although no card has announced news
+   */
+  public Behavior<ReleaseReader.Command> reader(Consumer<LogHead> announce, Duration every) {
+    return ReleaseReader.create(
+        new ReleaseReader.Ports(
+            registry,
+            new ReleaseLogReads(context.entities()),
+            seen,
+            this::vouching,
+            InstantSource.system(),
+            context.blocking(),
+            context.self().expulsion()::obey,
+            caughtUp::countDown,
+            announce,
+            every));
+  }
+
+  /** How far the log is used, why not further, and what everybody has signed who vouches for it. */
+  public Report witnesses() {
+    ReleaseLog log = registry.verified();
+    Map<NodeId, NodeCard> cards = spores.current().cards();
+    List<Resource> items = new ArrayList<>();
+    for (HeadWitnesses.Vouch vouch : members(log).vouches()) {
+      NodeCard card = cards.get(new NodeId(vouch.witness()));
+      if (card != null) {
+        items.add(witness("member", vouch, card.signed()));
+      }
+    }
+    KeyGroup named = log.root().witnesses();
+    if (named != null) {
+      outside
+          .signed(log.firstKey().id(), named)
+          .forEach(
+              (head, signed) ->
+                  items.add(
+                      witness(
+                          "outside",
+                          HeadWitnesses.outside(named, List.of(head)).vouches().getFirst(),
+                          signed)));
+    }
+    WitnessReportFacts facts =
+        new WitnessReportFacts(registry.lastIndex(), log.head().lastIndex(), registry.waitsFor());
+    return new Report(facts.fields(), items);
+  }
+
+  private static Resource witness(String kind, HeadWitnesses.Vouch vouch, byte[] signed) {
+    return Resource.of(
+        kind + "/" + vouch.witness(),
+        new WitnessFacts(
+            vouch.witness(),
+            kind,
+            vouch.head().size(),
+            vouch.head().treeHead().hex(),
+            vouch.at(),
+            signed));
+  }
+
+  private HeadWitnesses members(ReleaseLog log) {
+    return HeadWitnesses.among(
+        spores.witnesses().orLater(log.appointment()).without(WitnessSet.revokedIn(log)),
+        context.reach().get().members(),
+        spores.current().cards());
+  }
+
+  private List<HeadWitnesses> vouching(ReleaseLog log) {
+    HeadWitnesses members = members(log);
+    KeyGroup named = log.root().witnesses();
+    return named == null
+        ? List.of(members)
+        : List.of(members, HeadWitnesses.outside(named, outside.read(log.firstKey().id(), named)));
+  }
+
+  /**
+   * Waits until the release log was read to its end once; false when that took too long. Waits a
+   * little more for its witnesses, but a node without them runs what it used before.
+   */
+  public boolean await(Duration limit) throws InterruptedException {
+    if (!caughtUp.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+      return false;
+    }
+    CountDownLatch used = new CountDownLatch(1);
+    try (ComponentRegistry.Listening _ =
+        registry.listen(
+            () -> {
+              if (usesAllSeen()) {
+                used.countDown();
+              }
+            })) {
+      boolean _ = usesAllSeen() || used.await(WITNESSES_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    }
+  }
+
+  private boolean usesAllSeen() {
+    return registry.lastIndex() >= seen.floor().signed().lastIndex();
+  }
+}

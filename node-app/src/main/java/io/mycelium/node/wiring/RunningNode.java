@@ -1,0 +1,12 @@
+package io.mycelium.node.wiring;
+
+import io.mycelium.machine.warden.ControlLine;
+
+/** A member or a worker that has started in this process. */
+public interface RunningNode {
+  /** Carries out an order of the warden. */
+  void obey(ControlLine line);
+
+  /** Leaves the fleet in order, and returns when everything has stopped. */
+  void stop();
+}

@@ -1,0 +1,8 @@
+/**
+ * The base of every feature's wiring: this node, its {@code NodeContext}, and its ways to the agent
+ * and to other nodes.
+ */
+@NullMarked
+package io.mycelium.node.wiring;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,10 @@
+package io.mycelium.node.worker;
+
+import io.mycelium.distribution.peer.Transport;
+
+/**
+ * A worker's connections to the members.
+ *
+ * @param transport that of the members' data planes
+ */
+record WorkerLink(KnownMembers members, Uplink uplink, LinkCalls calls, Transport transport) {}
