@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -44,6 +45,11 @@ public record ProcessUsage(long memoryBytes, long threads) {
   /** The most private memory that one process of a tree has. */
   public static long largestPrivateBytes(ProcessHandle root) {
     return tree(root).stream().mapToLong(pid -> sum(PRIVATE, status(pid))).max().orElse(0) << 10;
+  }
+
+  /** The first child of a process, found without reading all processes of the machine. */
+  public static Optional<ProcessHandle> firstChild(ProcessHandle root) {
+    return tree(root).stream().skip(1).findFirst().map(Long::parseLong).flatMap(ProcessHandle::of);
   }
 
   /** Once the first thread of a process has exited, only the others show its memory. */

@@ -51,9 +51,14 @@ final class AttemptLimits {
     return memoryBytes;
   }
 
-  /** Throws if a limit is exceeded. */
-  void check(ProcessHandle root) throws AttemptException {
-    ProcessUsage usage = ProcessUsage.of(root, slot.memoryBytes());
+  /** Throws if these processes and their descendants exceed a limit. */
+  void check(List<ProcessHandle> roots) throws AttemptException {
+    List<ProcessUsage> trees =
+        roots.stream().map(root -> ProcessUsage.of(root, slot.memoryBytes())).toList();
+    ProcessUsage usage =
+        new ProcessUsage(
+            trees.stream().mapToLong(ProcessUsage::memoryBytes).sum(),
+            trees.stream().mapToLong(ProcessUsage::threads).sum());
     memoryBytes = usage.memoryBytes();
     if (usage.threads() > slot.node().processes().pids()) {
       throw overProcesses("the program ran %d processes and threads".formatted(usage.threads()));

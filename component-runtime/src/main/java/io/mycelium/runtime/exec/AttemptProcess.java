@@ -8,6 +8,7 @@ import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
+import io.mycelium.runtime.confinement.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** The child process of an attempt with all its descendants. */
@@ -42,11 +45,28 @@ final class AttemptProcess {
   private final ProgramSlot.Parts slot;
   private final LimitedProcess limited;
   private final ProcessTree tree;
+  private final Linger linger;
+  private final String stdout;
+  private Optional<ProcessHandle> init = Optional.empty();
 
-  private AttemptProcess(ProgramSlot.Parts slot, LimitedProcess limited, ProcessTree tree) {
+  /**
+   * How long other processes may outlast the program, as a {@code tee} does to finish its work.
+   *
+   * @param forWork whether after a success the rules of {@link Leftovers} replace the limit
+   */
+  record Linger(Duration limit, boolean forWork) {}
+
+  private AttemptProcess(
+      ProgramSlot.Parts slot,
+      LimitedProcess limited,
+      ProcessTree tree,
+      Linger linger,
+      String stdout) {
     this.slot = slot;
     this.limited = limited;
     this.tree = tree;
+    this.linger = linger;
+    this.stdout = stdout;
   }
 
   /** Starts it. The calling thread must live until {@link #end} has returned. */
@@ -69,17 +89,26 @@ final class AttemptProcess {
     // A sandbox ends its own processes, and a move into a control group takes milliseconds.
     Confinement used =
         slot.sandbox() == null || confinement.hasLimits() ? confinement : Confinement.none("");
+    AtomicReference<String> stdout = new AtomicReference<>("");
     LimitedProcess limited =
         LimitedProcess.start(
             builder,
             new LimitedProcess.Inherited(limits.files(), input, false),
-            pid ->
-                used.hold(
-                    node + "-attempt-" + PID + "-" + number,
-                    pid,
-                    // The margin lets a measurement see the excess, and report it.
-                    new Confinement.Limits(ceilingBytes, limits.pids() + limits.pids() / 8)));
-    return new AttemptProcess(slot, limited, ProcessTree.of(mark));
+            pid -> {
+              // The program has not begun, so it has not redirected its standard output.
+              stdout.set(Leftover.target(pid, "1"));
+              return used.hold(
+                  node + "-attempt-" + PID + "-" + number,
+                  pid,
+                  // The margin lets a measurement see the excess, and report it.
+                  new Confinement.Limits(ceilingBytes, limits.pids() + limits.pids() / 8));
+            });
+    return new AttemptProcess(
+        slot,
+        limited,
+        ProcessTree.of(mark),
+        linger(slot, attempt),
+        Objects.requireNonNull(stdout.get()));
   }
 
   private static ProcessBuilder builder(
@@ -122,19 +151,59 @@ final class AttemptProcess {
             linger(slot, attempt)));
   }
 
-  /** How long other processes may outlast the program, as a {@code tee} does to finish its work. */
-  private static Duration linger(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  private static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {
     Duration grace = attempt.isCheck() ? Duration.ZERO : slot.node().programs().stopGrace();
-    return attempt.standing() ? Collections.min(List.of(grace, MAX_STANDING_LINGER)) : grace;
+    return attempt.standing()
+        ? new Linger(Collections.min(List.of(grace, MAX_STANDING_LINGER)), false)
+        : new Linger(grace, !attempt.isCheck());
   }
 
-  /** Waits for the processes that have outlasted the program, as a sandbox has done by itself. */
+  /**
+   * Waits at most this long, and returns the roots of the trees of processes that the attempt still
+   * waits for: the program's, or those that are left after its success.
+   */
+  List<ProcessHandle> awaited(Duration time) throws InterruptedException {
+    if (!process().waitFor(time)) {
+      return List.of(process().toHandle());
+    }
+    if (slot.sandbox() != null || !hasSucceeded() || tree.living(Optional.empty()).isEmpty()) {
+      return List.of();
+    }
+    Deadline.pauseUnlessInterrupted(time);
+    Map<Long, ProcessHandle> left = tree.living(Optional.empty());
+    return left.values().stream()
+        .filter(each -> each.parent().filter(is -> left.containsKey(is.pid())).isEmpty())
+        .toList();
+  }
+
+  /** Whether the program has succeeded, so that all processes that still run are leftovers. */
+  boolean hasSucceeded() {
+    if (!linger.forWork()) {
+      return false;
+    }
+    if (slot.sandbox() == null) {
+      return !process().isAlive() && process().exitValue() == 0;
+    }
+    init = init.or(() -> ProcessUsage.firstChild(process().toHandle()));
+    return init.filter(Sandbox::awaitsOthers).isPresent();
+  }
+
+  /** Looks at the leftovers. */
+  List<Leftover> leftovers(Path outputs) {
+    Path seen = slot.sandbox() == null ? outputs : ProgramFolders.SANDBOXED.outputs();
+    return tree.living(init).values().stream()
+        .filter(each -> each.pid() != process().pid() && !Sandbox.awaitsOthers(each))
+        .flatMap(each -> Leftover.read(each.pid(), stdout, seen).stream())
+        .toList();
+  }
+
+  /** Gives the other processes their limited time, as a sandbox has done by itself. */
   void awaitOthers(TaskInvocation attempt, BooleanSupplier isCancelled)
       throws InterruptedException {
-    if (slot.sandbox() != null || attempt.isCheck()) {
+    if (slot.sandbox() != null || attempt.isCheck() || hasSucceeded()) {
       return;
     }
-    long steps = linger(slot, attempt).dividedBy(LINGER_STEP);
+    long steps = linger.limit().dividedBy(LINGER_STEP);
     while (!isCancelled.getAsBoolean() && !tree.living(Optional.empty()).isEmpty()) {
       if (--steps < 0) {
         if (process().waitFor() == 0) {

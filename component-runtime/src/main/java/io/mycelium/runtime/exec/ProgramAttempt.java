@@ -127,19 +127,26 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
-    Path stdout = new StdoutFile(invocation.folders().root()).path();
+    StdoutFile stdout = new StdoutFile(invocation.folders().root());
     AttemptLimits measured =
         new AttemptLimits(
             slot,
-            List.of(folders.outputs(), folders.temporary(), stdout),
+            List.of(folders.outputs(), folders.temporary(), stdout.path()),
             invocation.listener()::outOfRoom);
     AttemptOutput output = null;
     boolean drained;
+    boolean onlyHelpers;
     try {
       output =
           new AttemptOutput(
               child.process(), invocation, slot.node().programs().maxDiskBytes(), slot.threads());
-      awaitExit(child, output, measured);
+      Path outputs = folders.outputs().toRealPath();
+      LeftoverWatch leftovers =
+          new LeftoverWatch(
+              () -> Leftovers.of(child.leftovers(outputs), stdout.sizeBytes()),
+              slot.node().programs().stopGrace(),
+              invocation.listener()::log);
+      onlyHelpers = awaitExit(child, output, measured, leftovers);
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {
       left = child.end();
@@ -152,7 +159,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
           "program-failed",
           "a process of the program could not be ended: let it wait for the processes it starts");
     }
-    int status = child.process().waitFor();
+    if (onlyHelpers) {
+      invocation.listener().log(AttemptProcess.KILLED);
+    }
+    // A sandbox that was killed with its helpers does not have the program's status.
+    int status = onlyHelpers ? 0 : child.process().waitFor();
     if (status == 0) {
       return new TaskOutcome.Succeeded(output.result());
     }
@@ -160,22 +171,32 @@ final class ProgramAttempt implements RunningTask, Runnable {
         .outcome();
   }
 
-  /** Returns when the process has exited, or when its grace period is over. */
-  private void awaitExit(AttemptProcess child, AttemptOutput output, AttemptLimits measured)
+  /**
+   * Returns when the program and the work that it has left are done, or when its grace period is
+   * over. The result tells whether it has succeeded and left idle helpers behind.
+   */
+  private boolean awaitExit(
+      AttemptProcess child, AttemptOutput output, AttemptLimits measured, LeftoverWatch leftovers)
       throws AttemptException, InterruptedException {
     limits = measured;
     long begun = nanos.getAsLong();
     boolean terminated = false;
-    while (!child.process().waitFor(checkInterval(nanos.getAsLong() - begun))) {
+    while (true) {
+      List<ProcessHandle> running = child.awaited(checkInterval(nanos.getAsLong() - begun));
+      if (running.isEmpty()) {
+        return false;
+      }
       Long killAt = killAtNanos;
       if (killAt != null) {
         if (nanos.getAsLong() - killAt >= 0) {
-          return;
+          return false;
         }
         terminated = terminated || child.terminate();
+      } else if (child.hasSucceeded() && leftovers.onlyHelpersAreLeft(nanos.getAsLong())) {
+        return true;
       }
       output.check();
-      measured.check(child.process().toHandle());
+      measured.check(running);
     }
   }
 

@@ -31,6 +31,12 @@ public final class Sandbox {
 
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
 
+  private static final double STEP_SECONDS = AttemptProcess.LINGER_STEP.toMillis() / 1000.0;
+
+  /** The script into which process 1 turns after a success, so that the node can tell. */
+  private static final String AWAIT_OTHERS =
+      "while kill -s 0 -- -1; do command -p sleep %s; done; exit 0".formatted(STEP_SECONDS);
+
   private static final List<String> SYSTEM =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
 
@@ -79,7 +85,7 @@ public final class Sandbox {
         Map<String, String> variables,
         ProgramFolders node,
         boolean network,
-        Duration linger)
+        AttemptProcess.Linger linger)
         throws IOException {
       ProgramFolders inside = ProgramFolders.SANDBOXED;
       List<String> words = new ArrayList<>(start);
@@ -210,21 +216,30 @@ public final class Sandbox {
 
   /**
    * Process 1 of the namespace, which reaps orphans and runs the command as its child. It then
-   * waits for the other processes, up to this limit. The kernel ends those that are left before
-   * bubblewrap sees it exit. Its own messages are not the program's log.
+   * waits for the other processes, up to the limit or until it is killed. The kernel ends those
+   * that are left before bubblewrap sees it exit. Its own messages are not the program's log.
    */
-  private static String init(Duration linger) {
+  private static String init(AttemptProcess.Linger linger) {
     return """
       exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); status=$? steps=%d
+      if %b && [ $status = 0 ] && kill -s 0 -- -1; then exec /bin/sh -c '%s'; fi
       while kill -s 0 -- -1; do
         [ $((steps -= 1)) -ge 0 ] || { [ $status != 0 ] || echo "%s" >&3; break; }
         command -p sleep %s
       done
       exit $status"""
         .formatted(
-            linger.dividedBy(AttemptProcess.LINGER_STEP),
+            linger.limit().dividedBy(AttemptProcess.LINGER_STEP),
+            linger.forWork(),
+            AWAIT_OTHERS,
             AttemptProcess.KILLED,
-            AttemptProcess.LINGER_STEP.toMillis() / 1000.0);
+            STEP_SECONDS);
+  }
+
+  /** Whether this process 1 has seen its command succeed, and waits for the others. */
+  static boolean awaitsOthers(ProcessHandle init) {
+    return ProcFile.read(Path.of("/proc", Long.toString(init.pid()), "cmdline"))
+        .equals("/bin/sh\0-c\0" + AWAIT_OTHERS + "\0");
   }
 
   private static List<String> mount(String how, Path from, Path to) {

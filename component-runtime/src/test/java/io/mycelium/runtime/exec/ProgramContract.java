@@ -195,6 +195,33 @@ abstract class ProgramContract {
   }
 
   @Test
+  void exit_waitsBeyondTheGrace_forProcessesThatGoOnWorking() throws IOException {
+    ProgramFixture.Attempt piped =
+        node.run(
+            """
+            (for i in 1 2 3 4; do echo $i; sleep 0.2; done) | sort -r >"$MYCELIUM_OUTPUTS/f" &
+            """);
+    ProgramFixture.Attempt late =
+        node.run("(sleep 0.8; echo late >\"$MYCELIUM_OUTPUTS/f\") >/dev/null 2>&1 &");
+
+    assertThat(List.of(piped.text(), late.text())).containsOnly("");
+    assertThat(piped.folders().outputs().resolve("f")).hasContent("4\n3\n2\n1");
+    assertThat(late.folders().outputs().resolve("f")).hasContent("late");
+    assertThat(late.log()).singleElement().asString().contains("the task waits for");
+  }
+
+  @Test
+  void exit_failsIfAnIdleProcessMayStillWrite() throws IOException {
+    String reader = "mkfifo $TMPDIR/p; echo begun; cat <>$TMPDIR/p";
+    ProgramFixture.Attempt file = node.run(reader + " >\"$MYCELIUM_OUTPUTS/a b\" &");
+    ProgramFixture.Attempt result = node.run(reader + " &");
+
+    assertThat(file.text()).contains("[program-failed]", "'cat'", "output file 'a b'", "'wait'");
+    assertThat(file.folders().outputs()).isEmptyDirectory();
+    assertThat(result.text()).contains("[program-failed]", "'cat'", "standard output");
+  }
+
+  @Test
   void cancel_sendsSigterm_andSigkillAfterTheGrace() throws IOException {
     ProgramFixture.Attempt polite =
         node.run("trap 'echo cleaned >&2; exit' TERM; sleep 600 & echo up >&2; wait")

@@ -65,6 +65,31 @@ final class SandboxTest extends ProgramContract {
   }
 
   @Test
+  void exit_endsAnIdleServer_althoughItHasTheStandardOutput() throws IOException {
+    String script =
+        """
+        import os, socket
+        server = socket.create_server(('127.0.0.1', 0))
+        if os.fork() == 0: server.accept()
+        print('done')
+        """;
+    ProgramFixture.Attempt attempt = node.start(node.load(script, "python3", "run"), "");
+
+    assertThat(attempt.text()).isEqualTo("done\n");
+    assertThat(attempt.log()).containsExactly(AttemptProcess.KILLED);
+  }
+
+  @Test
+  void limitsAndCancel_reachTheProcessesThatAreWaitedFor() throws IOException {
+    assertThat(node.run("(sleep 0.7; dd if=/dev/zero of=/dev/null bs=400M) &").text())
+        .contains("[memory-limit]");
+    ProgramFixture.Attempt endless =
+        node.run("(sleep 0.7; echo up >&2; sleep 600; :) &").whenLogged("up");
+    endless.running().cancel();
+    assertThat(endless.text()).isEqualTo("cancelled");
+  }
+
+  @Test
   void variables_ofTheComponent_doNotReachBubblewrap() throws IOException {
     node.env.put("LD_DEBUG", "files");
     ProgramFixture.Attempt attempt = node.run("");

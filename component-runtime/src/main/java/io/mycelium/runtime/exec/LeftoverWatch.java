@@ -1,0 +1,68 @@
+package io.mycelium.runtime.exec;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Looks at the {@link Leftovers} of one attempt once in each grace period. */
+final class LeftoverWatch {
+  /** The kernel counts processor time too coarsely for a shorter period. */
+  private static final Duration MIN_PERIOD = Duration.ofMillis(500);
+
+  private final Supplier<Leftovers> look;
+  private final Duration period;
+  private final Consumer<String> log;
+  private @Nullable Leftovers last;
+  private long lastNanos;
+  private boolean announced;
+
+  LeftoverWatch(Supplier<Leftovers> look, Duration grace, Consumer<String> log) {
+    this.look = look;
+    this.period = Collections.max(List.of(grace, MIN_PERIOD));
+    this.log = log;
+  }
+
+  /**
+   * Whether only helpers are left, which have been idle for a period.
+   *
+   * @throws AttemptException if all have been idle, but one may still write
+   */
+  boolean onlyHelpersAreLeft(long nowNanos) throws AttemptException {
+    Leftovers before = last;
+    if (before != null && nowNanos - lastNanos < period.toNanos()) {
+      return false;
+    }
+    Leftovers now = look.get();
+    last = now;
+    lastNanos = nowNanos;
+    if (before == null) {
+      return false;
+    }
+    if (now.workedSince(before, period)) {
+      announce(now);
+      return false;
+    }
+    Optional<String> unfinished = now.unfinished();
+    if (unfinished.isPresent()) {
+      throw new AttemptException(
+          "program-failed",
+          ("the program has exited, but its process %s, and was killed after %d ms without work"
+                  + " (mycelium.programs.stop-grace): let the program 'wait' for it, or end it")
+              .formatted(unfinished.get(), period.toMillis()));
+    }
+    return true;
+  }
+
+  private void announce(Leftovers working) {
+    if (!announced) {
+      announced = true;
+      log.accept(
+          "(the program has exited, and the task waits for its processes %s: let the program end those that never finish)"
+              .formatted(working.names()));
+    }
+  }
+}

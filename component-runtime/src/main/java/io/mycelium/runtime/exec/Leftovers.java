@@ -1,0 +1,105 @@
+package io.mycelium.runtime.exec;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The processes that have outlasted a successful program, at one moment, and the rules for them.
+ * The attempt waits while they work. Once all are idle they are killed, which fails the attempt if
+ * one may still have had something to write.
+ *
+ * @param all by their ids
+ * @param stdoutBytes the size of the program's standard output
+ */
+record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
+  private static final String SLEEP = "sleep";
+
+  /** An idle server uses less than this part of a processor. */
+  private static final int IDLE_SHARE = 20;
+
+  /** Leaves out each {@code sleep} that no other process waits for, since nothing follows it. */
+  static Leftovers of(List<Leftover> found, long stdoutBytes) {
+    Set<Long> ids = found.stream().map(Leftover::pid).collect(Collectors.toSet());
+    Map<Long, Leftover> all = new TreeMap<>();
+    found.stream()
+        .filter(each -> !each.name().equals(SLEEP) || ids.contains(each.parent()))
+        .forEach(each -> all.put(each.pid(), each));
+    return new Leftovers(all, stdoutBytes);
+  }
+
+  /** Whether any has worked in the time since an earlier look. */
+  boolean workedSince(Leftovers earlier, Duration time) {
+    return !all.isEmpty()
+        && (stdoutBytes != earlier.stdoutBytes
+            || !all.keySet().equals(earlier.all.keySet())
+            || all.values().stream()
+                .anyMatch(now -> worked(earlier.all.getOrDefault(now.pid(), now), now, time)));
+  }
+
+  /** A script that waits for its {@code sleep} will go on. */
+  private static boolean worked(Leftover before, Leftover now, Duration time) {
+    return now.runs()
+        || now.name().equals(SLEEP)
+        || now.cpuMs() - before.cpuMs() > time.toMillis() / IDLE_SHARE
+        || !now.outputs().equals(before.outputs());
+  }
+
+  /** Their names, for a message. */
+  String names() {
+    return all.values().stream()
+        .map(each -> "'" + each.name() + "'")
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
+  /** The process whose end may cut an output, and how; empty if all are helpers. */
+  Optional<String> unfinished() {
+    Stream<String> writers =
+        all.values().stream()
+            .flatMap(
+                each ->
+                    each.outputs().keySet().stream()
+                        .map(
+                            file ->
+                                "'%s' still had the output file '%s' open"
+                                    .formatted(each.name(), file)));
+    return Stream.concat(writers, families().stream().flatMap(each -> unfinished(each).stream()))
+        .findFirst();
+  }
+
+  /** A server mostly has the standard output, and often a script around it, without using them. */
+  private static Optional<String> unfinished(List<Leftover> family) {
+    if (family.stream().anyMatch(Leftover::listens)) {
+      return Optional.empty();
+    }
+    return family.stream()
+        .filter(Leftover::hasStdout)
+        .findFirst()
+        .map(each -> "'%s' still had the standard output open".formatted(each.name()))
+        .or(
+            () ->
+                Optional.of(family.getFirst())
+                    .filter(_ -> family.size() > 1)
+                    .map(
+                        each ->
+                            "'%s' still waited for '%s'"
+                                .formatted(each.name(), family.getLast().name())));
+  }
+
+  /** The processes, grouped by their oldest ancestor among them. */
+  private Collection<List<Leftover>> families() {
+    return all.values().stream().collect(Collectors.groupingBy(this::ancestor)).values();
+  }
+
+  private long ancestor(Leftover process) {
+    Leftover parent = all.get(process.parent());
+    return parent == null ? process.pid() : ancestor(parent);
+  }
+}
