@@ -164,6 +164,7 @@ final class DashboardEndToEnd {
     show("tasks?state=failed", "h1", "Tasks");
     awaitRows("broken");
     show("tasks/nobody", "main", "Not found");
+    show("keys", "main", "Keys", "Signs", "root");
   }
 
   @Test

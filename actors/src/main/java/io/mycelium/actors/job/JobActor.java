@@ -1,25 +1,22 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.ReconcilingEntity;
 import io.mycelium.actors.task.TaskReply;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The event-sourced entity of one job. {@link JobDecisions} decides the events, and {@link
  * JobTasks} drives the open items. Items that end during one write share the next.
  */
-public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState> {
+public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobState> {
   /** The type; the entity id is the job's name. */
   public static final EntityTypeKey<JobCommand> KEY = EntityTypeKey.create(JobCommand.class, "Job");
 
@@ -28,11 +25,15 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
 
   static final EventCodec<JobState> STATES = EventCodec.of(JobState.class);
 
+  /** The declaration of this type of entity. */
+  public static final EntityType<JobCommand, JobEvent, JobState> TYPE =
+      new EntityType<>(
+          KEY, EVENTS, STATES, JobState.EMPTY, new JobCommand.Wake(), new JobCommand.Stop());
+
   private final JobName name;
   private final JobPorts ports;
   private final JobTasks tasks;
   private final ActorRef<JobCommand> self;
-  private final ActorRef<ClusterSharding.ShardCommand> shard;
 
   /** Whether a {@code Wake} of the entity to itself is on its way; launches set it too. */
   private final AtomicBoolean waking = new AtomicBoolean();
@@ -40,48 +41,32 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
   /** Whether the job was described since the last tick, which keeps an ended one in memory. */
   private boolean watched;
 
-  private JobActor(
-      JobName name,
-      JobPorts ports,
-      ActorContext<JobCommand> context,
-      ActorRef<ClusterSharding.ShardCommand> shard) {
-    super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
+  private JobActor(JobName name, JobPorts ports, Host<JobCommand> host) {
+    super(TYPE, name.value(), host, ports.entities(), ports.clock());
     this.name = name;
     this.ports = ports;
-    this.self = context.getSelf();
-    this.shard = shard;
+    this.self = host.context().getSelf();
     this.tasks =
         new JobTasks(
             name,
             ports,
-            context.messageAdapter(TaskReply.class, JobCommand.FromTask::new),
+            host.context().messageAdapter(TaskReply.class, JobCommand.FromTask::new),
             this::wake);
   }
 
   /** The entity of a job; {@code shard} is asked to passivate it while it is not open. */
   public static Behavior<JobCommand> create(
       JobName name, JobPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new JobActor(name, ports, context, shard)
-                        .repeating(timers, new JobCommand.Tick(), ports.tick())));
+    return hosted(
+        shard,
+        host ->
+            new JobActor(name, ports, host)
+                .repeating(host.timers(), new JobCommand.Tick(), ports.tick()));
   }
 
   @Override
-  protected JobState empty() {
-    return JobState.EMPTY;
-  }
-
-  @Override
-  protected JobState after(JobState state, JobEvent event) {
-    return state.after(event);
-  }
-
-  @Override
-  protected Optional<EventCodec<JobState>> states() {
-    return Optional.of(STATES);
+  protected boolean isOpen(JobState state) {
+    return state.isOpen();
   }
 
   @Override
@@ -120,13 +105,7 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
       }
       case JobCommand.Wake() -> collect(state);
       case JobCommand.Tick() -> tick(state);
-      case JobCommand.Stop() -> {
-        if (state.isOpen()) {
-          // Sharding buffers this until the shard has moved, and so restarts the entity there.
-          ports.entities().tell(KEY, name.value(), new JobCommand.Wake());
-        }
-        yield Decision.stop();
-      }
+      case JobCommand.Stop() -> stop(state);
     };
   }
 
@@ -142,7 +121,7 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
 
   private Decision<JobEvent, JobState> tick(JobState state) {
     if (!state.isOpen() && !watched) {
-      shard.tell(new ClusterSharding.Passivate<>(self));
+      passivate();
     }
     watched = false;
     tasks.repeat(state);

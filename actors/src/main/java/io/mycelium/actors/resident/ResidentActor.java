@@ -1,9 +1,10 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.ReconcilingEntity;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.TaskCauses;
 import io.mycelium.actors.task.TaskReply;
@@ -12,21 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The event-sourced entity of one resident. {@link ResidentDecisions} decides which tasks start and
  * stop; this class persists the events, and {@link OwnedTasks} sends the commands.
  */
 public final class ResidentActor
-    extends AuditedEntity<ResidentCommand, ResidentEvent, ResidentState> {
+    extends ReconcilingEntity<ResidentCommand, ResidentEvent, ResidentState> {
   /** The type; the entity id is the resident's name. */
   public static final EntityTypeKey<ResidentCommand> KEY =
       EntityTypeKey.create(ResidentCommand.class, "Resident");
@@ -39,23 +36,28 @@ public final class ResidentActor
 
   static final EventCodec<ResidentState> STATES = EventCodec.of(ResidentState.class);
 
+  /** The declaration of this type of entity. */
+  public static final EntityType<ResidentCommand, ResidentEvent, ResidentState> TYPE =
+      new EntityType<>(
+          KEY,
+          EVENTS,
+          STATES,
+          ResidentState.EMPTY,
+          new ResidentCommand.Wake(),
+          new ResidentCommand.Stop());
+
   private final ResidentName name;
   private final ResidentPorts ports;
   private final Cause own;
   private final OwnedTasks tasks;
-  private final Runnable passivate;
 
   /** The tasks of the last state that was asked for, since each answer of a task needs them. */
   private List<OwnedTasks.Owned> owned = List.of();
 
   private ResidentState ownedOf = ResidentState.EMPTY;
 
-  private ResidentActor(
-      ResidentName name,
-      ResidentPorts ports,
-      ActorContext<ResidentCommand> context,
-      ActorRef<ClusterSharding.ShardCommand> shard) {
-    super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
+  private ResidentActor(ResidentName name, ResidentPorts ports, Host<ResidentCommand> host) {
+    super(TYPE, name.value(), host, ports.entities(), ports.clock());
     this.name = name;
     this.ports = ports;
     this.own = TaskCauses.ofOwner("resident:" + name);
@@ -63,35 +65,22 @@ public final class ResidentActor
         new OwnedTasks(
             ports.entities(),
             own,
-            context.messageAdapter(TaskReply.class, ResidentCommand.FromTask::new));
-    ActorRef<ResidentCommand> self = context.getSelf();
-    this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(self));
+            host.context().messageAdapter(TaskReply.class, ResidentCommand.FromTask::new));
   }
 
   /** The entity of a resident; {@code shard} is asked to passivate it while it has no rule. */
   public static Behavior<ResidentCommand> create(
       ResidentName name, ResidentPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new ResidentActor(name, ports, context, shard)
-                        .repeating(timers, new ResidentCommand.Tick(), ports.tick())));
+    return hosted(
+        shard,
+        host ->
+            new ResidentActor(name, ports, host)
+                .repeating(host.timers(), new ResidentCommand.Tick(), ports.tick()));
   }
 
   @Override
-  protected ResidentState empty() {
-    return ResidentState.EMPTY;
-  }
-
-  @Override
-  protected ResidentState after(ResidentState state, ResidentEvent event) {
-    return state.after(event);
-  }
-
-  @Override
-  protected Optional<EventCodec<ResidentState>> states() {
-    return Optional.of(STATES);
+  protected boolean isOpen(ResidentState state) {
+    return state.rule() != null;
   }
 
   @Override
@@ -124,19 +113,13 @@ public final class ResidentActor
       case ResidentCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case ResidentCommand.RecordOffline(var worker, var run, var replyTo) ->
           storeIf(state.started() > 0, new ResidentEvent.RanOffline(worker, run), replyTo);
-      case ResidentCommand.Tick() -> tick(state);
+      case ResidentCommand.Tick() -> whileOpen(state, this::tick);
       case ResidentCommand.FromTask(var reply) ->
           tasks.answered(owned(state), reply, now())
               ? reconcile(state, situation(state))
               : Decision.none();
       case ResidentCommand.Wake() -> Decision.none();
-      case ResidentCommand.Stop() -> {
-        if (state.rule() != null) {
-          // Sharding buffers this until the shard has moved, and so restarts the entity there.
-          ports.entities().tell(KEY, name.value(), new ResidentCommand.Wake());
-        }
-        yield Decision.stop();
-      }
+      case ResidentCommand.Stop() -> stop(state);
     };
   }
 
@@ -155,10 +138,6 @@ public final class ResidentActor
   }
 
   private Decision<ResidentEvent, ResidentState> tick(ResidentState state) {
-    if (state.rule() == null) {
-      passivate.run();
-      return Decision.none();
-    }
     Situation situation = situation(state);
     tasks.poll(owned(state), situation.now());
     return reconcile(state, situation);

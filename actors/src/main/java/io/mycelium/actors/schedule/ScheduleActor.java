@@ -1,31 +1,29 @@
 package io.mycelium.actors.schedule;
 
-import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.ReconcilingEntity;
 import io.mycelium.actors.job.Launch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The event-sourced entity of one schedule. Each round launches the active runs, which also tells
  * their status, and then stores the step that {@link ScheduleDecisions} decides.
  */
 public final class ScheduleActor
-    extends AuditedEntity<ScheduleCommand, ScheduleEvent, ScheduleState> {
+    extends ReconcilingEntity<ScheduleCommand, ScheduleEvent, ScheduleState> {
   /** The type; the entity id is the schedule's name. */
   public static final EntityTypeKey<ScheduleCommand> KEY =
       EntityTypeKey.create(ScheduleCommand.class, "Schedule");
@@ -34,6 +32,16 @@ public final class ScheduleActor
   public static final EventCodec<ScheduleEvent> EVENTS = EventCodec.of(ScheduleEvent.class);
 
   static final EventCodec<ScheduleState> STATES = EventCodec.of(ScheduleState.class);
+
+  /** The declaration of this type of entity. */
+  public static final EntityType<ScheduleCommand, ScheduleEvent, ScheduleState> TYPE =
+      new EntityType<>(
+          KEY,
+          EVENTS,
+          STATES,
+          ScheduleState.EMPTY,
+          new ScheduleCommand.Wake(),
+          new ScheduleCommand.Stop());
 
   private static final Duration WHILE_RUNNING = Duration.ofSeconds(2);
 
@@ -44,46 +52,26 @@ public final class ScheduleActor
   private final SchedulePorts ports;
   private final ActorRef<ScheduleCommand> self;
   private final TimerScheduler<ScheduleCommand> timers;
-  private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final Map<String, CompletableFuture<Launch>> round = new HashMap<>();
   private String delay = "";
 
-  private ScheduleActor(
-      ScheduleName name,
-      SchedulePorts ports,
-      ActorRef<ScheduleCommand> self,
-      TimerScheduler<ScheduleCommand> timers,
-      ActorRef<ClusterSharding.ShardCommand> shard) {
-    super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
+  private ScheduleActor(ScheduleName name, SchedulePorts ports, Host<ScheduleCommand> host) {
+    super(TYPE, name.value(), host, ports.entities(), ports.clock());
     this.name = name;
     this.ports = ports;
-    this.self = self;
-    this.timers = timers;
-    this.shard = shard;
+    this.self = host.context().getSelf();
+    this.timers = host.timers();
   }
 
   /** The entity of a schedule; {@code shard} is asked to passivate it while it has no rule. */
   public static Behavior<ScheduleCommand> create(
       ScheduleName name, SchedulePorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new ScheduleActor(name, ports, context.getSelf(), timers, shard)));
+    return hosted(shard, host -> new ScheduleActor(name, ports, host));
   }
 
   @Override
-  protected ScheduleState empty() {
-    return ScheduleState.EMPTY;
-  }
-
-  @Override
-  protected ScheduleState after(ScheduleState state, ScheduleEvent event) {
-    return state.after(event);
-  }
-
-  @Override
-  protected Optional<EventCodec<ScheduleState>> states() {
-    return Optional.of(STATES);
+  protected boolean isOpen(ScheduleState state) {
+    return state.set() != null;
   }
 
   @Override
@@ -114,15 +102,9 @@ public final class ScheduleActor
       case ScheduleCommand.Remove(_, var replyTo) ->
           store(state.set() == null ? List.of() : List.of(new ScheduleEvent.Removed()), replyTo);
       case ScheduleCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
-      case ScheduleCommand.Tick() -> tick(state);
+      case ScheduleCommand.Tick() -> whileOpen(state, this::tick);
       case ScheduleCommand.Wake() -> Decision.none();
-      case ScheduleCommand.Stop() -> {
-        if (state.set() != null) {
-          // Sharding buffers this until the shard has moved, and so restarts the entity there.
-          ports.entities().tell(KEY, name.value(), new ScheduleCommand.Wake());
-        }
-        yield Decision.stop();
-      }
+      case ScheduleCommand.Stop() -> stop(state);
     };
   }
 
@@ -159,10 +141,6 @@ public final class ScheduleActor
   }
 
   private Decision<ScheduleEvent, ScheduleState> tick(ScheduleState state) {
-    if (state.set() == null) {
-      shard.tell(new ClusterSharding.Passivate<>(self));
-      return Decision.none();
-    }
     if (round.isEmpty() && !state.active().isEmpty()) {
       launch(state);
       return Decision.none();

@@ -1,9 +1,10 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.ReconcilingEntity;
 import io.mycelium.actors.resident.OwnedTasks;
 import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.actors.resident.ResidentRule;
@@ -24,21 +25,30 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.apache.pekko.persistence.typed.PersistenceId;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The event-sourced entity of one service. {@link ServiceDecisions} decides; this class persists
  * the events, and then tells the tasks and the members.
  */
-public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEvent, ServiceState> {
+public final class ServiceActor
+    extends ReconcilingEntity<ServiceCommand, ServiceEvent, ServiceState> {
   /** The codec of the stored events. */
   public static final EventCodec<ServiceEvent> EVENTS = EventCodec.of(ServiceEvent.class);
 
   static final EventCodec<ServiceState> STATES = EventCodec.of(ServiceState.class);
+
+  /** The declaration of this type of entity. */
+  public static final EntityType<ServiceCommand, ServiceEvent, ServiceState> TYPE =
+      new EntityType<>(
+          ServiceCommand.KEY,
+          EVENTS,
+          STATES,
+          ServiceState.EMPTY,
+          new ServiceCommand.Wake(),
+          new ServiceCommand.Stop());
 
   /** A replica must not wait behind the tasks of a job. */
   private static final Scheduling URGENT =
@@ -50,18 +60,14 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   private final OwnedTasks tasks;
   private final ServiceMembers members;
   private final ServiceTimes times = new ServiceTimes();
-  private final Runnable passivate;
   private final Runnable subscribe;
 
   /** Noted on arrival: after a failed write, a stashed command can be handled after later ones. */
   private @Nullable List<ActorRef<ServiceRouting>> newestListing;
 
-  private ServiceActor(
-      ServiceName name,
-      ResidentPorts ports,
-      ActorContext<ServiceCommand> context,
-      ActorRef<ClusterSharding.ShardCommand> shard) {
-    super(PersistenceId.of(ServiceCommand.KEY.name(), name.value()), EVENTS, ports.clock());
+  private ServiceActor(ServiceName name, ResidentPorts ports, Host<ServiceCommand> host) {
+    super(TYPE, name.value(), host, ports.entities(), ports.clock());
+    ActorContext<ServiceCommand> context = host.context();
     this.name = name;
     this.ports = ports;
     this.own = TaskCauses.ofOwner("service:" + name);
@@ -71,7 +77,6 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
             own,
             context.messageAdapter(TaskReply.class, ServiceCommand.FromTask::new));
     this.members = new ServiceMembers(name);
-    this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
     ActorRef<Receptionist.Listing> listings =
         context.messageAdapter(
             Receptionist.Listing.class,
@@ -90,27 +95,16 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   /** The entity of a service; {@code shard} is asked to passivate it while it has no rule. */
   public static Behavior<ServiceCommand> create(
       ServiceName name, ResidentPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new ServiceActor(name, ports, context, shard)
-                        .repeating(timers, new ServiceCommand.Tick(), ports.tick())));
+    return hosted(
+        shard,
+        host ->
+            new ServiceActor(name, ports, host)
+                .repeating(host.timers(), new ServiceCommand.Tick(), ports.tick()));
   }
 
   @Override
-  protected ServiceState empty() {
-    return ServiceState.EMPTY;
-  }
-
-  @Override
-  protected ServiceState after(ServiceState state, ServiceEvent event) {
-    return state.after(event);
-  }
-
-  @Override
-  protected Optional<EventCodec<ServiceState>> states() {
-    return Optional.of(STATES);
+  protected boolean isOpen(ServiceState state) {
+    return state.rule() != null;
   }
 
   /** A listing may have been dropped while the journal was away. */
@@ -153,7 +147,7 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
           Decision.reply(
               replyTo::tell, gone(state).orElseGet(() -> requests(state).earlier(version)));
       case ServiceCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
-      case ServiceCommand.Tick() -> tick(state);
+      case ServiceCommand.Tick() -> whileOpen(state, this::tick);
       case ServiceCommand.FromTask(var reply) ->
           tasks.answered(owned(state), reply, now()) ? reconcile(state) : Decision.none();
       case ServiceCommand.Report report -> {
@@ -166,13 +160,7 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
         yield Decision.none();
       }
       case ServiceCommand.Wake() -> Decision.none();
-      case ServiceCommand.Stop() -> {
-        if (state.rule() != null) {
-          // Sharding buffers this until the shard has moved, and so restarts the entity there.
-          ports.entities().tell(ServiceCommand.KEY, name.value(), new ServiceCommand.Wake());
-        }
-        yield Decision.stop();
-      }
+      case ServiceCommand.Stop() -> stop(state);
     };
   }
 
@@ -216,10 +204,6 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   }
 
   private Decision<ServiceEvent, ServiceState> tick(ServiceState state) {
-    if (state.rule() == null) {
-      passivate.run();
-      return Decision.none();
-    }
     tasks.poll(owned(state), now());
     members.push(state, now());
     return reconcile(state);

@@ -1,10 +1,6 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.agent.memory.MemorySettings;
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.MemorySize;
@@ -88,17 +84,18 @@ public sealed interface AuditQuery {
   /** The causes of an instance's state at a time. */
   record WhyInstance(String node, ComponentId component, Instant time) implements AuditQuery {}
 
-  /** The rule of a resident, and why it started and stopped its tasks, up to a time. */
-  record WhyResident(ResidentName resident, Instant time) implements AuditQuery {}
+  /** The causes of the state of a resource whose kind is in {@link Trails}, up to a time. */
+  record WhyResource(ResourceKind kind, String name, Instant time) implements AuditQuery {
+    /** Refuses a malformed name. */
+    public WhyResource {
+      name = Trails.of(kind).orElseThrow().name(name);
+    }
 
-  /** The rule of a service, and why it started and stopped its replicas, up to a time. */
-  record WhyService(ServiceName service, Instant time) implements AuditQuery {}
-
-  /** Who started a job, and which items failed, up to a time. */
-  record WhyJob(JobName job, Instant time) implements AuditQuery {}
-
-  /** The rule of a schedule, and why its runs happened or not, up to a time. */
-  record WhySchedule(ScheduleName schedule, Instant time) implements AuditQuery {}
+    /** The trail of its kind. */
+    public Trail trail() {
+      return Trails.of(kind).orElseThrow();
+    }
+  }
 
   /**
    * The use up to a time, replayed under other limits. A limit that is null stays as recorded.

@@ -15,8 +15,6 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.release.ReleaseEvent;
 import io.mycelium.actors.release.ReleaseState;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.ComponentId;
@@ -34,8 +32,6 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.trust.KeyId;
-import io.mycelium.fleet.api.AuditException;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
@@ -119,9 +115,7 @@ final class CauseChain {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
     addErasure(task.order().task());
-    addResident(task.order().task());
-    jobs().addOrigin(task.order().task());
-    services().addOrigin(task.order().task());
+    Trails.ALL.forEach(trail -> trail.addOrigin(task.order().task(), trailSteps()));
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
@@ -175,40 +169,13 @@ final class CauseChain {
     return trail.summary(history, releases, time);
   }
 
-  /** Collects the steps of jobs and schedules. */
-  JobTrail jobs() {
-    return new JobTrail(history, time, this::add, notes::add);
+  /** Collects the steps of a resource such as a job, and returns its state in a sentence. */
+  String ofResource(Trail trail, String name) {
+    return trail.explain(name, trailSteps());
   }
 
-  /** Collects the steps of services. */
-  ServiceTrail services() {
-    return new ServiceTrail(history, time, this::add, notes::add);
-  }
-
-  /** Collects the last steps of a resident, and returns its state in a sentence. */
-  String ofResident(ResidentName name) {
-    ResidentTrail trail = new ResidentTrail(name, null);
-    ResidentState state = history.replay(Kind.RESIDENT, name.value(), time, trail);
-    if (state.equals(ResidentState.EMPTY)) {
-      throw new AuditException(
-          Outcome.Reason.NOT_FOUND,
-          "there was no resident '%s' up to %s; 'mycelium get residents' lists the present ones"
-              .formatted(name, time));
-    }
-    trail.forEach(this::add);
-    trail.omitted().ifPresent(notes::add);
-    return trail.summary(state, time);
-  }
-
-  /** The rule behind a resident's task, and why the resident started and stopped the task. */
-  private void addResident(TaskId task) {
-    ResidentName.ofTask(task)
-        .ifPresent(
-            name -> {
-              ResidentTrail trail = new ResidentTrail(name, task);
-              var _ = history.replay(Kind.RESIDENT, name.value(), time, trail);
-              trail.forEach(this::add);
-            });
+  private Steps trailSteps() {
+    return new Steps(history, time, this::add, notes::add);
   }
 
   /** Collects the changes of a live setting, and returns its values in a sentence. */

@@ -1,6 +1,7 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Folding;
@@ -11,25 +12,12 @@ import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobEvent;
-import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseEvent;
 import io.mycelium.actors.release.ReleaseState;
-import io.mycelium.actors.resident.ResidentActor;
-import io.mycelium.actors.resident.ResidentEvent;
-import io.mycelium.actors.resident.ResidentState;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleEvent;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.service.ServiceActor;
-import io.mycelium.actors.service.ServiceCommand;
-import io.mycelium.actors.service.ServiceEvent;
-import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -81,17 +69,9 @@ final class History {
     static final Kind<ReleaseEvent, ReleaseState> RELEASE =
         new Kind<>(prefixOf(ReleaseActor.KEY), ReleaseActor.EVENTS, ReleaseState.EMPTY);
 
-    static final Kind<ResidentEvent, ResidentState> RESIDENT =
-        new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
-
-    static final Kind<ServiceEvent, ServiceState> SERVICE =
-        new Kind<>(prefixOf(ServiceCommand.KEY), ServiceActor.EVENTS, ServiceState.EMPTY);
-
-    static final Kind<JobEvent, JobState> JOB =
-        new Kind<>(prefixOf(JobActor.KEY), JobActor.EVENTS, JobState.EMPTY);
-
-    static final Kind<ScheduleEvent, ScheduleState> SCHEDULE =
-        new Kind<>(prefixOf(ScheduleActor.KEY), ScheduleActor.EVENTS, ScheduleState.EMPTY);
+    static <E, S extends Folding<E, S>> Kind<E, S> of(EntityType<?, E, S> type) {
+      return new Kind<>(prefixOf(type.key()), type.events(), type.empty());
+    }
 
     static String prefixOf(EntityTypeKey<?> key) {
       return key.name() + "|";

@@ -3,7 +3,6 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -126,21 +125,10 @@ public final class JournalAudit implements FleetAudit {
               InstanceId id = Lookup.instance(history, node, component, time);
               yield why(id.toString(), time, chain.ofInstance(id), chain, notes);
             }
-            case AuditQuery.WhyResident(ResidentName resident, Instant time) -> {
-              CauseChain chain = chain(history, time, notes);
-              yield why(resident.value(), time, chain.ofResident(resident), chain, notes);
-            }
-            case AuditQuery.WhyService(var service, Instant time) -> {
-              CauseChain chain = chain(history, time, notes);
-              yield why(service.value(), time, chain.services().of(service), chain, notes);
-            }
-            case AuditQuery.WhyJob(var job, Instant time) -> {
-              CauseChain chain = chain(history, time, notes);
-              yield why(job.value(), time, chain.jobs().ofJob(job), chain, notes);
-            }
-            case AuditQuery.WhySchedule(var schedule, Instant time) -> {
-              CauseChain chain = chain(history, time, notes);
-              yield why(schedule.value(), time, chain.jobs().ofSchedule(schedule), chain, notes);
+            case AuditQuery.WhyResource asked -> {
+              CauseChain chain = chain(history, asked.time(), notes);
+              String summary = chain.ofResource(asked.trail(), asked.name());
+              yield why(asked.name(), asked.time(), summary, chain, notes);
             }
             case AuditQuery.WhySetting(String key, Instant time) -> {
               CauseChain chain = chain(history, time, notes);

@@ -1,9 +1,8 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.EntityType;
+import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.release.ReleaseState;
-import io.mycelium.actors.resident.ResidentState;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.service.ServiceState;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.persistence.JournalReader;
@@ -22,19 +21,9 @@ public final class PastRules {
     history.requireBegun(time);
   }
 
-  /** The state of a service. */
-  public ServiceState service(String name) {
-    return history.at(Kind.SERVICE, name, time);
-  }
-
-  /** The state of a resident. */
-  public ResidentState resident(String name) {
-    return history.at(Kind.RESIDENT, name, time);
-  }
-
-  /** The state of a schedule. */
-  public ScheduleState schedule(String name) {
-    return history.at(Kind.SCHEDULE, name, time);
+  /** The state of an entity, such as a service. */
+  public <E, S extends Folding<E, S>> S state(EntityType<?, E, S> type, String name) {
+    return history.at(Kind.of(type), name, time);
   }
 
   /** The state of a component's update rules. */

@@ -1,49 +1,82 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.fleet.api.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Picks the events of a resident that explain it or one of its tasks, and puts them in words. */
-final class ResidentTrail implements Consumer<Recorded<ResidentEvent, ResidentState>> {
+final class ResidentTrail extends Trail {
   /** The most events that are kept besides the rule; a failing resident has thousands. */
   private static final int MAX_EVENTS = 300;
 
-  private final ResidentName name;
-  private final @Nullable TaskId task;
-  private final Deque<Recorded<ResidentEvent, ResidentState>> events = new ArrayDeque<>();
-  private @Nullable Recorded<ResidentEvent, ResidentState> rule;
-  private long omitted;
-
-  /** A trail of one task of the resident, or of all if {@code task} is null. */
-  ResidentTrail(ResidentName name, @Nullable TaskId task) {
-    this.name = name;
-    this.task = task;
+  ResidentTrail() {
+    super(
+        ResourceKind.RESIDENTS, "Why a resident started and stopped its tasks", ResidentName::new);
   }
 
   @Override
-  public void accept(Recorded<ResidentEvent, ResidentState> recorded) {
-    if (recorded.event() instanceof ResidentEvent.RuleSet && (task == null || events.isEmpty())) {
-      rule = recorded;
+  String explain(String name, Steps steps) {
+    Latest latest = new Latest(null);
+    ResidentState state = steps.replay(ResidentActor.TYPE, name, latest::add);
+    if (state.equals(ResidentState.EMPTY)) {
+      throw missing(name, steps.time());
     }
-    if (task == null || task.equals(taskOf(recorded.event()))) {
-      events.add(recorded);
+    latest.addTo(steps, name);
+    steps.omitted(latest.omitted);
+    return summary(name, state, steps.time());
+  }
+
+  @Override
+  void addOrigin(TaskId task, Steps steps) {
+    ResidentName.ofTask(task)
+        .ifPresent(
+            name -> {
+              Latest latest = new Latest(task);
+              var _ = steps.replay(ResidentActor.TYPE, name.value(), latest::add);
+              latest.addTo(steps, name.value());
+            });
+  }
+
+  /** The last events of one task, or of all if {@code task} is null, and their rule. */
+  private static final class Latest {
+    private final @Nullable TaskId task;
+    private final Deque<Recorded<ResidentEvent, ResidentState>> events = new ArrayDeque<>();
+    private @Nullable Recorded<ResidentEvent, ResidentState> rule;
+    private long omitted;
+
+    Latest(@Nullable TaskId task) {
+      this.task = task;
     }
-    if (events.size() > MAX_EVENTS) {
-      events.removeFirst();
-      omitted++;
+
+    void add(Recorded<ResidentEvent, ResidentState> recorded) {
+      if (recorded.event() instanceof ResidentEvent.RuleSet && (task == null || events.isEmpty())) {
+        rule = recorded;
+      }
+      if (task == null || task.equals(taskOf(recorded.event()))) {
+        events.add(recorded);
+      }
+      if (events.size() > MAX_EVENTS) {
+        events.removeFirst();
+        omitted++;
+      }
+    }
+
+    void addTo(Steps steps, String name) {
+      if (!events.isEmpty()) {
+        Stream.concat(Stream.ofNullable(rule), events.stream())
+            .forEach(recorded -> steps.add(recorded, sentence(name, recorded)));
+      }
     }
   }
 
@@ -61,23 +94,7 @@ final class ResidentTrail implements Consumer<Recorded<ResidentEvent, ResidentSt
     };
   }
 
-  /** Visits the events with their sentences; the rule may come twice. */
-  void forEach(BiConsumer<Recorded<?, ?>, String> visitor) {
-    if (!events.isEmpty()) {
-      Stream.concat(Stream.ofNullable(rule), events.stream())
-          .forEach(recorded -> visitor.accept(recorded, sentence(recorded)));
-    }
-  }
-
-  /** A note on the events that were left out, if any were. */
-  Optional<String> omitted() {
-    return Optional.of(
-            "%d earlier events are left out; --at shows an earlier time.".formatted(omitted))
-        .filter(_ -> omitted > 0);
-  }
-
-  /** The resident's state in a sentence. */
-  String summary(ResidentState state, Instant time) {
+  private static String summary(String name, ResidentState state, Instant time) {
     if (state.rule() == null) {
       return "At %s, resident %s had been removed.".formatted(time, name);
     }
@@ -90,7 +107,7 @@ final class ResidentTrail implements Consumer<Recorded<ResidentEvent, ResidentSt
         .formatted(time, name, nodes.isEmpty() ? "no task" : "a task on " + nodes);
   }
 
-  private String sentence(Recorded<ResidentEvent, ResidentState> recorded) {
+  private static String sentence(String name, Recorded<ResidentEvent, ResidentState> recorded) {
     String who = Sentences.who(recorded.envelope().cause());
     return switch (recorded.event()) {
       case ResidentEvent.RuleSet(var set) ->

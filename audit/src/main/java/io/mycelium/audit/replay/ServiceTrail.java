@@ -2,73 +2,61 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.Revision;
+import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceEvent;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceState;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
-import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
-import io.mycelium.fleet.api.AuditException;
-import io.mycelium.fleet.api.Outcome;
-import java.time.Instant;
+import io.mycelium.fleet.api.ResourceKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Picks the events that explain a service or one of its replicas, and puts them in words. */
-record ServiceTrail(
-    History history,
-    Instant time,
-    BiConsumer<Recorded<?, ?>, String> steps,
-    Consumer<String> notes) {
+final class ServiceTrail extends Trail {
   /** The most events that are shown besides the rule. */
   private static final int MAX_EVENTS = 300;
 
-  /** Collects the last steps of a service, and returns its state in a sentence. */
-  String of(ServiceName name) {
-    ServiceState state = add(name, _ -> true);
+  ServiceTrail() {
+    super(
+        ResourceKind.SERVICES, "Why a service started and stopped its replicas", ServiceName::new);
+  }
+
+  @Override
+  String explain(String name, Steps steps) {
+    ServiceState state = add(new ServiceName(name), steps, _ -> true);
     if (state.equals(ServiceState.EMPTY)) {
-      throw new AuditException(
-          Outcome.Reason.NOT_FOUND,
-          "there was no service '%s' up to %s; 'mycelium get services' lists the present ones"
-              .formatted(name, time));
+      throw missing(name, steps.time());
     }
     return state.rule() == null
-        ? "At %s, service %s had been removed.".formatted(time, name)
+        ? "At %s, service %s had been removed.".formatted(steps.time(), name)
         : "At %s, service %s had %d of %d healthy replicas."
-            .formatted(time, name, state.in(Replica.Stage.HEALTHY).size(), state.wanted());
+            .formatted(steps.time(), name, state.in(Replica.Stage.HEALTHY).size(), state.wanted());
   }
 
-  /** Collects the steps of the service that a task belongs to, if any. */
-  void addOrigin(TaskId task) {
-    ServiceName.ofTask(task)
-        .ifPresent(
-            name ->
-                add(
-                    name,
-                    event -> event instanceof ServiceEvent.OfReplica of && of.task().equals(task)));
+  @Override
+  void addOrigin(TaskId task, Steps steps) {
+    Predicate<ServiceEvent> shown =
+        event -> event instanceof ServiceEvent.OfReplica of && of.task().equals(task);
+    ServiceName.ofTask(task).ifPresent(name -> add(name, steps, shown));
   }
 
-  private ServiceState add(ServiceName name, Predicate<ServiceEvent> shown) {
+  private static ServiceState add(ServiceName name, Steps steps, Predicate<ServiceEvent> shown) {
     Latest latest = new Latest();
     ServiceState state =
-        history.replay(
-            Kind.SERVICE, name.value(), time, each -> latest.add(each, shown.test(each.event())));
+        steps.replay(
+            ServiceActor.TYPE, name.value(), each -> latest.add(each, shown.test(each.event())));
     if (!latest.events.isEmpty()) {
       Stream.concat(Stream.ofNullable(latest.rule), latest.events.stream())
-          .forEach(each -> steps.accept(each, sentence(name, each)));
+          .forEach(each -> steps.add(each, sentence(name, each)));
     }
-    if (latest.omitted > 0) {
-      notes.accept(
-          "%d earlier events are left out; --at shows an earlier time.".formatted(latest.omitted));
-    }
+    steps.omitted(latest.omitted);
     return state;
   }
 

@@ -162,14 +162,8 @@ final class AuditSource implements NameSource {
           AuditApi.EXPLAIN_NODE.at(node).query("at", time);
       case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
           AuditApi.EXPLAIN_INSTANCE.at(node, component).query("at", time);
-      case AuditQuery.WhyResident(var resident, Instant time) ->
-          AuditApi.EXPLAIN_RESIDENT.at(resident).query("at", time);
-      case AuditQuery.WhyService(var service, Instant time) ->
-          AuditApi.EXPLAIN_SERVICE.at(service).query("at", time);
-      case AuditQuery.WhyJob(var job, Instant time) ->
-          AuditApi.EXPLAIN_JOB.at(job).query("at", time);
-      case AuditQuery.WhySchedule(var schedule, Instant time) ->
-          AuditApi.EXPLAIN_SCHEDULE.at(schedule).query("at", time);
+      case AuditQuery.WhyResource why ->
+          why.trail().operation().at(why.name()).query("at", why.time());
       case AuditQuery.WhySetting(String key, Instant time) ->
           AuditApi.EXPLAIN_SETTING.at().query("key", key).query("at", time);
       case AuditQuery.WhyFile(String digest, Instant time) ->

@@ -1,13 +1,10 @@
 package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.audit.replay.Trails;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.Display;
@@ -28,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -126,17 +124,8 @@ final class AuditWhyCommand implements Callable<Integer> {
         subject.size() == 1
             ? Optional.of(ResourceKind.INSTANCES)
             : ResourceKind.named(subject.getFirst());
-    if (kind.equals(Optional.of(ResourceKind.RESIDENTS))) {
-      return new AuditQuery.WhyResident(new ResidentName(subject.getLast()), time);
-    }
-    if (kind.equals(Optional.of(ResourceKind.SERVICES))) {
-      return new AuditQuery.WhyService(new ServiceName(subject.getLast()), time);
-    }
-    if (kind.equals(Optional.of(ResourceKind.JOBS))) {
-      return new AuditQuery.WhyJob(new JobName(subject.getLast()), time);
-    }
-    if (kind.equals(Optional.of(ResourceKind.SCHEDULES))) {
-      return new AuditQuery.WhySchedule(new ScheduleName(subject.getLast()), time);
+    if (kind.flatMap(Trails::of).isPresent()) {
+      return new AuditQuery.WhyResource(kind.orElseThrow(), subject.getLast(), time);
     }
     if (kind.equals(Optional.of(ResourceKind.TASKS))) {
       return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time);
@@ -149,8 +138,12 @@ final class AuditWhyCommand implements Callable<Integer> {
         List.of(source.names().inResource(ResourceKind.INSTANCES, subject.getLast()).split("/", 2));
     if (!kind.equals(Optional.of(ResourceKind.INSTANCES)) || parts.size() != 2) {
       throw new IllegalArgumentException(
-          "'%s' is neither NODE/COMPONENT nor 'task ID', 'file DIGEST', 'job NAME', 'schedule NAME', 'service NAME', 'resident NAME' or 'node NODE'"
-              .formatted(String.join(" ", subject)));
+          "'%s' is neither NODE/COMPONENT nor 'task ID', 'file DIGEST', %s or 'node NODE'"
+              .formatted(
+                  String.join(" ", subject),
+                  Trails.ALL.stream()
+                      .map(trail -> "'%s NAME'".formatted(trail.kind().singular()))
+                      .collect(Collectors.joining(", "))));
     }
     return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);
   }

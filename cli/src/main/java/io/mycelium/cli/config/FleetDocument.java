@@ -75,15 +75,7 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
         new TreeMap<>(Objects.requireNonNullElse(file.webhooks(), Map.of()));
     webhooks.replaceAll(
         (name, entry) -> entry.urlEnv().isEmpty() ? entry : withUrl(name, entry, environment));
-    return new FleetDocument(
-        new FleetFile(
-            file.services(),
-            file.residents(),
-            file.schedules(),
-            file.updatePolicies(),
-            file.settings(),
-            webhooks),
-        places);
+    return new FleetDocument(file.withWebhooks(webhooks), places);
   }
 
   private WebhookEntry withUrl(

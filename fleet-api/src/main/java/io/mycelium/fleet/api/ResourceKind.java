@@ -3,51 +3,104 @@ package io.mycelium.fleet.api;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What can be listed and described, with the columns that a table shows first. */
+/**
+ * The kinds of resource that can be listed and described. Each declares the columns that a table
+ * shows first, the filters of its list, and whether it is the work of one component.
+ */
 public enum ResourceKind {
   /** The nodes of the fleet. */
-  NODES("node kind state zone incarnation instances address"),
+  NODES(
+      "node kind state zone incarnation instances address",
+      "state node component=components",
+      Scope.FLEET),
   /** The components that have releases, with where they are loaded. */
-  COMPONENTS("component latest releases instances"),
+  COMPONENTS("component latest releases instances", "component node=nodes", Scope.FLEET),
   /** The components on nodes. */
-  INSTANCES("instance version bundle slot generation leases leaked"),
+  INSTANCES(
+      "instance version bundle slot generation leases leaked",
+      "state=slot component node",
+      Scope.FLEET),
   /** The releases, in the order of the release log. */
-  RELEASES("release index publisher size state"),
+  RELEASES("release index publisher size state", "state component time", Scope.FLEET),
   /** What was said in the release log, when and by whom. */
-  STATEMENTS("statement time signers says"),
+  STATEMENTS("statement time signers says", "time", Scope.FLEET),
   /** The tasks. */
-  TASKS("task kind state attempt node progress reason"),
+  TASKS(
+      "task kind state attempt node progress reason",
+      "state component node time=submitted",
+      Scope.WORK),
   /** The rules that keep a task running on each selected node. */
-  RESIDENTS("resident component on state running wanted reason"),
+  RESIDENTS(
+      "resident component on state running wanted reason",
+      "state component node=nodes",
+      Scope.WORK),
   /** Whose signatures count, and for what. */
-  KEYS("key role signs"),
+  KEYS("key role signs", "", Scope.FLEET),
   /** What nodes download, and have downloaded of late; each knows of its own. */
   SWARMS(
       "swarm state progress bytes-per-second efficiency from-peers from-sources duplicate-bytes"
-          + " elapsed-ms"),
+          + " elapsed-ms",
+      "state",
+      Scope.FLEET),
   /** The newer versions of what is loaded, and what is done about each. */
-  UPDATES("update from to decision reason"),
+  UPDATES("update from to decision reason", "", Scope.FLEET),
   /** The jobs, each of which runs one task for each of its items. */
-  JOBS("job component state items succeeded failed running reason"),
+  JOBS(
+      "job component state items succeeded failed running reason",
+      "state component time=submitted",
+      Scope.WORK),
   /** The rules that start a task or a job at the times of a cron line. */
-  SCHEDULES("schedule component cron time-zone state next last reason"),
+  SCHEDULES(
+      "schedule component cron time-zone state next last reason", "state component", Scope.WORK),
   /** The rules that keep healthy replicas behind one port. */
-  SERVICES("service component port replicas state healthy version reason"),
+  SERVICES(
+      "service component port replicas state healthy version reason",
+      "state component",
+      Scope.WORK),
   /** What fails now, or will within 30 days. */
-  PROBLEMS("code subject since says remedy");
+  PROBLEMS("code subject since says remedy", "component time=since", Scope.FLEET);
 
   private final String columns;
+  private final String filters;
+  private final Scope scope;
 
-  ResourceKind(String columns) {
+  private enum Scope {
+    FLEET,
+    WORK
+  }
+
+  /** A filter is written as FILTER=FACT, or alone if it reads the fact of its own name. */
+  ResourceKind(String columns, String filters, Scope scope) {
     this.columns = columns;
+    this.filters = filters;
+    this.scope = scope;
   }
 
   /** The keys of the facts that a table shows, the name first. */
   public List<String> columns() {
     return List.of(columns.split(" "));
+  }
+
+  /** The filters of its list (state, component, node, time), each with the fact that it reads. */
+  public Map<String, String> filters() {
+    return Arrays.stream(filters.split(" "))
+        .filter(filter -> !filter.isEmpty())
+        .map(filter -> List.of(filter.split("=")))
+        .collect(Collectors.toMap(List::getFirst, List::getLast));
+  }
+
+  /** Whether each belongs to one component, and is closed to tokens that are limited to others. */
+  public boolean isWork() {
+    return scope == Scope.WORK;
+  }
+
+  /** The singular name, in messages and as the placeholder of a path. */
+  public String singular() {
+    return path().substring(0, path().length() - 1);
   }
 
   /** The plural name in paths and on the command line. */
@@ -59,7 +112,7 @@ public enum ResourceKind {
   public static Optional<ResourceKind> named(String name) {
     String plain = name.toLowerCase(Locale.ROOT);
     return Arrays.stream(values())
-        .filter(kind -> kind.path().equals(plain) || kind.path().equals(plain + "s"))
+        .filter(kind -> kind.path().equals(plain) || kind.singular().equals(plain))
         .findFirst();
   }
 

@@ -13,6 +13,7 @@ import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.Times;
 import java.time.Instant;
 import java.util.List;
@@ -99,42 +100,6 @@ public final class AuditApi {
               "The chain of causes of an instance's state")
           .with(
               path("node", String.class, "The node's id, or a unique prefix"), time("at"), PROGRESS)
-          .fails(INVALID);
-
-  public static final Operation<Void, Explanation> EXPLAIN_RESIDENT =
-      API.get(
-              "/v1/audit/why/residents/{resident}",
-              "explainResident",
-              json(Explanation.class),
-              "Why a resident started and stopped its tasks")
-          .with(time("at"), PROGRESS)
-          .fails(INVALID);
-
-  public static final Operation<Void, Explanation> EXPLAIN_SERVICE =
-      API.get(
-              "/v1/audit/why/services/{service}",
-              "explainService",
-              json(Explanation.class),
-              "Why a service started and stopped its replicas")
-          .with(time("at"), PROGRESS)
-          .fails(INVALID);
-
-  public static final Operation<Void, Explanation> EXPLAIN_JOB =
-      API.get(
-              "/v1/audit/why/jobs/{job}",
-              "explainJob",
-              json(Explanation.class),
-              "Who started a job, and which of its items failed")
-          .with(time("at"), PROGRESS)
-          .fails(INVALID);
-
-  public static final Operation<Void, Explanation> EXPLAIN_SCHEDULE =
-      API.get(
-              "/v1/audit/why/schedules/{schedule}",
-              "explainSchedule",
-              json(Explanation.class),
-              "Why the runs of a schedule happened or were skipped")
-          .with(time("at"), PROGRESS)
           .fails(INVALID);
 
   public static final Operation<Void, Explanation> EXPLAIN_SETTING =
@@ -423,6 +388,17 @@ public final class AuditApi {
       implements ApiRecord {}
 
   private AuditApi() {}
+
+  /** The operation that explains a resource which users add by name, such as a job. */
+  public static Operation<Void, Explanation> explain(ResourceKind kind, String summary) {
+    return API.get(
+            "/v1/audit/why/%s/{%s}".formatted(kind.path(), kind.singular()),
+            "explain" + ResourcesApi.capitalized(kind.singular()),
+            json(Explanation.class),
+            summary)
+        .with(time("at"), PROGRESS)
+        .fails(INVALID);
+  }
 
   static Detail time(String name) {
     return query(

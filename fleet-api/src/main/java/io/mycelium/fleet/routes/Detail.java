@@ -1,6 +1,7 @@
 package io.mycelium.fleet.routes;
 
 import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ResourceKind;
 
 /** A further property of an {@link Operation}. A {@link Body} is another form of its answer. */
 public sealed interface Detail
@@ -9,7 +10,8 @@ public sealed interface Detail
         Detail.Status,
         Detail.Stream,
         Detail.Failure,
-        Detail.Idempotent {
+        Detail.Idempotent,
+        Detail.Adds {
   /** A client may send the request again, also to another node. */
   Detail IDEMPOTENT = new Idempotent();
 
@@ -30,6 +32,12 @@ public sealed interface Detail
 
   /** See {@link #IDEMPOTENT}. */
   record Idempotent() implements Detail {}
+
+  /**
+   * Marks the operation that adds a resource of a kind by name, and answers with the kind's facts.
+   * The name is the field {@code name} of its body, or the placeholder of the kind in its path.
+   */
+  record Adds(ResourceKind kind) implements Detail {}
 
   /** Describes a placeholder of the path; without this, it is a name or an id. */
   static Parameter path(String name, Class<?> type, String description) {

@@ -38,6 +38,11 @@ public record FleetFile(
     this(services, residents, schedules, updatePolicies, settings, null);
   }
 
+  /** The same file with these webhooks. */
+  public FleetFile withWebhooks(Map<String, WebhookEntry> others) {
+    return new FleetFile(services, residents, schedules, updatePolicies, settings, others);
+  }
+
   /** The fields of the entries that start tasks. */
   public interface TaskFields {
     /** The component of the tasks. */

@@ -7,6 +7,7 @@ import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
@@ -56,7 +57,7 @@ public final class JobsApi {
               JobFacts.class,
               "Submits a job; repeating the same name with the same body is idempotent")
           .takes(Body.json(JobBody.class), MAX_BYTES)
-          .with(Detail.IDEMPOTENT);
+          .with(Detail.IDEMPOTENT, new Detail.Adds(ResourceKind.JOBS));
 
   public static final Operation<Void, Resource> CANCEL_JOB =
       API.order(

@@ -3,8 +3,10 @@ package io.mycelium.fleet.routes;
 import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +49,11 @@ public record Operation<B, A>(
   /** Its details of one kind. */
   public <T extends Detail> List<T> all(Class<T> kind) {
     return details.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  /** The kind of resource that it adds, if it is marked with {@link Detail.Adds}. */
+  public Optional<ResourceKind> addedKind() {
+    return all(Detail.Adds.class).stream().map(Detail.Adds::kind).findFirst();
   }
 
   /** The names of the placeholders in its path. */

@@ -3,9 +3,7 @@ package io.mycelium.fleet.routes;
 import static io.mycelium.fleet.api.ApiError.INVALID;
 import static io.mycelium.fleet.api.ApiError.NOT_FOUND;
 import static io.mycelium.fleet.routes.Body.json;
-import static io.mycelium.fleet.routes.Body.list;
 import static io.mycelium.fleet.routes.Body.report;
-import static io.mycelium.fleet.routes.Body.resource;
 import static io.mycelium.fleet.routes.Detail.query;
 
 import io.mycelium.fleet.api.ApiRecord;
@@ -17,7 +15,9 @@ import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +26,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResourcesApi {
   private static final Group API = new Group("resources");
+  private static final Map<ResourceKind, Class<?>> BUILT_IN =
+      Map.of(
+          ResourceKind.NODES,
+          NodeFacts.class,
+          ResourceKind.INSTANCES,
+          InstanceFacts.class,
+          ResourceKind.TASKS,
+          TaskStatusFacts.class,
+          ResourceKind.SWARMS,
+          SwarmFacts.class,
+          ResourceKind.COMPONENTS,
+          ComponentFacts.class,
+          ResourceKind.RELEASES,
+          ReleaseFacts.class,
+          ResourceKind.STATEMENTS,
+          StatementFacts.class,
+          ResourceKind.KEYS,
+          KeyFacts.class,
+          ResourceKind.UPDATES,
+          UpdateFacts.class,
+          ResourceKind.PROBLEMS,
+          Problem.class);
+
   private static final Detail TARGET =
       query(
           Protocol.TARGET,
@@ -107,25 +130,24 @@ public final class ResourcesApi {
 
   private ResourcesApi() {}
 
-  /** {@link #LIST_RESOURCES} for one kind. */
-  public static Operation<Void, ListPage> listOf(ResourceKind kind) {
+  /** {@link #LIST_RESOURCES} for one kind; only the OpenAPI document needs the facts. */
+  public static Operation<Void, ListPage> listOf(ResourceKind kind, Class<?>... facts) {
     return API.get(
             "/v1/" + kind.path(),
-            "list" + plural(kind),
-            list(facts(kind)),
+            "list" + capitalized(kind.path()),
+            json(ListPage.class, facts),
             "Lists the " + kind.path())
         .with(filters())
         .with(own(kind))
         .fails(INVALID);
   }
 
-  /** {@link #GET_RESOURCE} for one kind. */
-  public static Operation<Void, Resource> oneOf(ResourceKind kind) {
-    String id = "get" + plural(kind).replaceFirst("s$", "");
+  /** {@link #GET_RESOURCE} for one kind; only the OpenAPI document needs the facts. */
+  public static Operation<Void, Resource> oneOf(ResourceKind kind, Class<?>... facts) {
     return API.get(
             "/v1/" + kind.path() + "/{name}",
-            id,
-            resource(facts(kind)),
+            "get" + capitalized(kind.singular()),
+            json(Resource.class, facts),
             "The details of one of the " + kind.path())
         .with(kind == ResourceKind.TASKS ? new Detail[] {WAIT} : own(kind))
         .fails(NOT_FOUND);
@@ -135,8 +157,8 @@ public final class ResourcesApi {
     return kind == ResourceKind.SWARMS ? new Detail[] {TARGET} : new Detail[0];
   }
 
-  private static String plural(ResourceKind kind) {
-    return kind.name().charAt(0) + kind.path().substring(1);
+  static String capitalized(String word) {
+    return Character.toUpperCase(word.charAt(0)) + word.substring(1);
   }
 
   /** The filters and the paging of lists. */
@@ -155,23 +177,13 @@ public final class ResourcesApi {
     };
   }
 
-  private static Class<? extends ApiRecord> facts(ResourceKind kind) {
-    return switch (kind) {
-      case NODES -> NodeFacts.class;
-      case INSTANCES -> InstanceFacts.class;
-      case TASKS -> TaskStatusFacts.class;
-      case RESIDENTS -> ResidentStatusFacts.class;
-      case JOBS -> JobsApi.JobFacts.class;
-      case SCHEDULES -> SchedulesApi.ScheduleFacts.class;
-      case SERVICES -> ServicesApi.ServiceFacts.class;
-      case SWARMS -> SwarmFacts.class;
-      case COMPONENTS -> ComponentFacts.class;
-      case RELEASES -> ReleaseFacts.class;
-      case STATEMENTS -> StatementFacts.class;
-      case KEYS -> KeyFacts.class;
-      case UPDATES -> UpdateFacts.class;
-      case PROBLEMS -> Problem.class;
-    };
+  /** The facts of the kinds; those of a kind that users add are the answer of its operation. */
+  public static Map<ResourceKind, Class<?>> facts(List<Operation<?, ?>> operations) {
+    Map<ResourceKind, Class<?>> facts = new EnumMap<>(BUILT_IN);
+    for (Operation<?, ?> operation : operations) {
+      operation.addedKind().ifPresent(kind -> facts.put(kind, operation.answer().of().getFirst()));
+    }
+    return facts;
   }
 
   /** A call for all resources of a kind. */

@@ -3,6 +3,7 @@ package io.mycelium.fleet.routes;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class SchedulesApi {
               ScheduleFacts.class,
               "Adds a schedule; repeating the same rule is idempotent")
           .takes(Body.json(ScheduleBody.class), JobsApi.MAX_BYTES)
-          .with(Detail.IDEMPOTENT);
+          .with(Detail.IDEMPOTENT, new Detail.Adds(ResourceKind.SCHEDULES));
 
   public static final Operation<Void, Resource> PAUSE_SCHEDULE =
       API.order(

@@ -7,6 +7,7 @@ import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class ServicesApi {
               ServiceFacts.class,
               "Adds a service; repeating the same rule is idempotent")
           .takes(Body.json(ServiceBody.class), TasksApi.MAX_TASK_BYTES)
-          .with(Detail.IDEMPOTENT);
+          .with(Detail.IDEMPOTENT, new Detail.Adds(ResourceKind.SERVICES));
 
   public static final Operation<Void, Resource> REMOVE_SERVICE =
       API.order(

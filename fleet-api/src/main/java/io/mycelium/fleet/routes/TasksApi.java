@@ -23,6 +23,7 @@ import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.Times;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +156,7 @@ public final class TasksApi {
               ResidentStatusFacts.class,
               "Adds a resident; repeating the same rule is idempotent")
           .takes(json(ResidentBody.class), MAX_TASK_BYTES)
-          .with(IDEMPOTENT);
+          .with(IDEMPOTENT, new Detail.Adds(ResourceKind.RESIDENTS));
 
   public static final Operation<Void, Resource> RESTART_RESIDENT =
       API.order(

@@ -19,26 +19,9 @@ public final class ListFilter {
 
   private ListFilter() {}
 
-  /** The filters of a kind, each with the fact that it reads. */
-  private static Map<String, String> facts(ResourceKind kind) {
-    return switch (kind) {
-      case NODES -> Map.of(STATE, STATE, NODE, NODE, COMPONENT, "components");
-      case COMPONENTS -> Map.of(COMPONENT, COMPONENT, NODE, "nodes");
-      case INSTANCES -> Map.of(STATE, "slot", COMPONENT, COMPONENT, NODE, NODE);
-      case RELEASES -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, TIME);
-      case STATEMENTS -> Map.of(TIME, TIME);
-      case TASKS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, NODE, TIME, "submitted");
-      case RESIDENTS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, "nodes");
-      case JOBS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, "submitted");
-      case SCHEDULES, SERVICES -> Map.of(STATE, STATE, COMPONENT, COMPONENT);
-      case SWARMS -> Map.of(STATE, STATE);
-      case PROBLEMS -> Map.of(COMPONENT, COMPONENT, TIME, "since");
-      case KEYS, UPDATES -> Map.of();
-    };
-  }
-
   /** The page of a whole list. Its cursor is the name of its last item. */
   public static ListPage page(ResourceKind kind, List<Resource> all, ListQuery query) {
+    Map<String, String> facts = kind.filters();
     require(kind, STATE, !query.state().isEmpty());
     require(kind, COMPONENT, !query.component().isEmpty());
     require(kind, NODE, !query.node().isEmpty());
@@ -53,7 +36,6 @@ public final class ListFilter {
                 .formatted(query.cursor(), kind.path()));
       }
     }
-    Map<String, String> facts = facts(kind);
     List<Resource> rest =
         ordered.stream()
             .skip(start)
@@ -72,7 +54,7 @@ public final class ListFilter {
   }
 
   private static void require(ResourceKind kind, String filter, boolean given) {
-    Set<String> known = new TreeSet<>(facts(kind).keySet());
+    Set<String> known = new TreeSet<>(kind.filters().keySet());
     if (given && !known.contains(filter)) {
       throw new IllegalArgumentException(
           "%s can't be filtered by %s; their filters: %s"

@@ -2,13 +2,18 @@ package io.mycelium.node.dashboard;
 
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -38,6 +43,8 @@ final class Pages {
   private static final String PREACT =
       "/META-INF/resources/webjars/preact/10.27.2/dist/preact.module.js";
 
+  record Kind(String name, List<String> columns, boolean work) {}
+
   private Pages() {}
 
   static ApiResponse file(ApiRequest request) {
@@ -46,17 +53,30 @@ final class Pages {
     if (type == null) {
       throw missing(name);
     }
+    byte[] content = name.equals("kinds.js") ? kinds() : resource(name);
+    return new ApiResponse.Raw(
+        (_, response, callback) -> send(response, type + "; charset=utf-8", content, callback));
+  }
+
+  private static byte[] resource(String name) {
     try (InputStream in =
         Pages.class.getResourceAsStream(name.equals("preact.js") ? PREACT : name)) {
       if (in == null) {
         throw missing(name);
       }
-      byte[] content = in.readAllBytes();
-      return new ApiResponse.Raw(
-          (_, response, callback) -> send(response, type + "; charset=utf-8", content, callback));
+      return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The module that lists the kinds of resource, so that one without a view gets a table. */
+  private static byte[] kinds() {
+    List<Kind> kinds =
+        Stream.of(ResourceKind.values())
+            .map(kind -> new Kind(kind.path(), kind.columns(), kind.isWork()))
+            .toList();
+    return "export const KINDS = %s;".formatted(Json.write(kinds)).getBytes(StandardCharsets.UTF_8);
   }
 
   /** The address is relative, because a proxy may serve the node below a prefix. */

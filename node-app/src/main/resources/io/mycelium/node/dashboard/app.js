@@ -7,6 +7,7 @@ import { eventsView } from './events.js';
 import { fleetView, nodeView } from './fleet.js';
 import { capital, learnClock, learnNames, localTime, named, nodeName, now } from './format.js';
 import { jobView, jobsView } from './jobs.js';
+import { KINDS } from './kinds.js';
 import { loginView } from './login.js';
 import { render } from './preact.js';
 import { residentView, residentsView } from './residents.js';
@@ -15,7 +16,7 @@ import { serviceView, servicesView } from './services.js';
 import { Pending, factsOf, forget, onRedraw, redraw, trouble, watch } from './store.js';
 import { settingsView } from './settings.js';
 import { submitView } from './submit.js';
-import { declaredTables, extensions, tableView, unknownView } from './tables.js';
+import { declaredTables, extensions, kindView, tableView, unknownView } from './tables.js';
 import { taskView } from './task.js';
 import { tasksView } from './tasks.js';
 import { transfersView } from './transfers.js';
@@ -53,6 +54,8 @@ const VIEWS = new Map(Object.entries({
 }));
 
 const TABLE_ICON = 'M4 5h16v14H4zM4 10h16M10 10v9';
+/** The kinds of work without a view; the view of jobs shows the schedules. */
+const PLAIN_KINDS = KINDS.filter(({ name, work }) => work && !VIEWS.has(name) && name !== 'schedules');
 const THEMES = ['system', 'light', 'dark'];
 let answeredAt = now();
 let focusWanted = false;
@@ -97,7 +100,8 @@ async function leave() {
 }
 
 function sidebar(current, { data: who, error }, tables) {
-  const entries = [...NAVIGATION, ...tables.map((is) => [is.address, is.title, TABLE_ICON])];
+  const entries = [...NAVIGATION, ...PLAIN_KINDS.map((is) => [is.name, capital(is.name), TABLE_ICON]),
+    ...tables.map((is) => [is.address, is.title, TABLE_ICON])];
   return el('aside',
     el('a.brand', { href: '#/fleet' }, el('img', { src: 'icon.svg', alt: '' }), 'Mycelium'),
     el('nav', { 'aria-label': 'Views' }, entries.map(([name, title, icon]) =>
@@ -118,7 +122,8 @@ function shell() {
   const address = route.parts.join('/');
   const declared = tables.find((is) => is.address === address);
   const show = () => tableView(declared);
-  const views = VIEWS.get(route.parts[0] ?? 'fleet') ?? (declared && [address, show, show]);
+  const kind = KINDS.find((is) => is.name === address);
+  const views = VIEWS.get(route.parts[0] ?? 'fleet') ?? (declared && [address, show, show]) ?? (kind && [address, () => kindView(kind)]);
   const shown = content(views);
   return el('.shell',
     el('button.skip', { onClick: focusHeading }, 'Skip to the content'),

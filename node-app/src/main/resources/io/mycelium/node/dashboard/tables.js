@@ -1,6 +1,6 @@
-// The tables that components declare. A declaration is data: it chooses among the cells below.
+// The tables that components declare, and those of kinds without a view. A declaration is data: it chooses among the cells below.
 import { path, withQuery } from './api.js';
-import { byText, bytes, named, plural, words } from './format.js';
+import { byText, bytes, capital, named, plural, words } from './format.js';
 import { changed, route } from './route.js';
 import { factsOf, need, watch } from './store.js';
 import { badge, commas, el, empty, header, link, nodeLink, none, table, taskLink, when, whyLink } from './ui.js';
@@ -61,9 +61,25 @@ export function tableView(declared) {
     header(title, `${plural(rows.length, 'row')}${cursor || next ? ' on this page' : ''}, from ${component}`),
     table(rows, (row) => row.name, [...columns.map((each) => column(each, item)), ...(tasks ? TASK_COLUMNS : [])],
       empty(`No ${words(name)}`, declared.empty)),
-    el('.actions.pager',
-      cursor && el('a.button', { href: changed({ cursor: '' }) }, 'First'),
-      next && el('a.button', { href: changed({ cursor: next }) }, 'Next')),
+    pager(cursor, next),
+  ];
+}
+
+const pager = (cursor, next) => el('.actions.pager',
+  cursor && el('a.button', { href: changed({ cursor: '' }) }, 'First'),
+  next && el('a.button', { href: changed({ cursor: next }) }, 'Next'));
+
+/** The plain table of a kind of resource that has no view of its own. */
+export function kindView({ name, columns, work }) {
+  const { cursor } = route.query;
+  const [{ items, next }] = need(watch(withQuery(path`/v1/${name}`, { limit: PAGE, cursor }), { every: 3000 }));
+  const plain = columns.map((field) =>
+    column({ field, title: capital(words(field)), type: field === 'state' ? field : 'text' }, columns[0]));
+  const why = ['', (row) => whyLink(name, row.name), 'right'];
+  return [
+    header(capital(name)),
+    table(items, (row) => row.name, work ? [...plain, why] : plain, empty(`No ${name}`)),
+    pager(cursor, next),
   ];
 }
 

@@ -1,6 +1,7 @@
 // The events that led to the state of a task, a job, a schedule, a service, an instance or a node.
 import { path, withQuery } from './api.js';
-import { localIso, localTime, named, nodeName } from './format.js';
+import { capital, localIso, localTime, named, nodeName } from './format.js';
+import { KINDS } from './kinds.js';
 import { route } from './route.js';
 import { factsOf, need, watch } from './store.js';
 import { el, empty, header, link, notes, notice } from './ui.js';
@@ -21,7 +22,7 @@ function subject(kind, name) {
     case 'residents': return [path`residents/${name}`, `Resident ${name}`, path`#/residents/${name}`];
     case 'nodes': return [path`nodes/${name}`, nodeName(name), path`#/nodes/${name}`];
     case 'instances': return [path`instances/${node}/${component}`, `${component} on ${nodeName(node)}`, path`#/components/${component}`];
-    default: return [];
+    default: return KINDS.some((is) => is.work && is.name === kind) ? [path`${kind}/${name}`, `${capital(kind.slice(0, -1))} ${name}`, path`#/${kind}`] : [];
   }
 }
 

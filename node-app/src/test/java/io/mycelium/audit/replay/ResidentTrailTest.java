@@ -6,7 +6,6 @@ import static io.mycelium.audit.replay.WrittenLog.second;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.resident.ResidentEvent;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.actors.task.Work;
@@ -15,6 +14,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -57,7 +57,7 @@ final class ResidentTrailTest {
 
   @Test
   void whyResident_tellsTheRuleAndEachStartAndEnd() {
-    assertThat(sentences(new AuditQuery.WhyResident(new ResidentName("agent"), second(1))))
+    assertThat(sentences(new AuditQuery.WhyResource(ResourceKind.RESIDENTS, "Agent", second(1))))
         .containsExactly(
             "'ada' added resident agent: operation 'serve' of counter on all.",
             "Resident agent started task resident.agent.1 in version 1.0.0 on node N: matches.",

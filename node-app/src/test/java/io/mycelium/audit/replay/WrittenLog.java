@@ -14,6 +14,7 @@ import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.actors.node.Capacity;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskEvent;
@@ -125,7 +126,7 @@ final class WrittenLog implements JournalReader {
   }
 
   void resident(String name, String principal, ResidentEvent event) {
-    write(Kind.RESIDENT, name, Cause.of(principal, "test"), event);
+    write(Kind.of(ResidentActor.TYPE), name, Cause.of(principal, "test"), event);
   }
 
   void submit(String id, String component) {

@@ -86,6 +86,9 @@ final class LoginRoutesTest {
           .hasValueSatisfying(
               policy -> assertThat(policy).startsWith("default-src 'none'; script-src 'self';"));
       assertThat(send(api, "GET /dashboard/preact.js").body()).contains("export{");
+      assertThat(send(api, "GET /dashboard/kinds.js").body())
+          .startsWith("export const KINDS = [{")
+          .contains("\"keys\"", "[\"key\",\"role\",\"signs\"]");
       assertThat(send(api, "GET /").headers().firstValue("Location")).hasValue("dashboard/");
       for (String file : List.of("Pages.class", "none.js", "%2Freference.conf", "x%2Fapp.js")) {
         assertThat(send(api, "GET /dashboard/" + file).statusCode()).as(file).isEqualTo(404);

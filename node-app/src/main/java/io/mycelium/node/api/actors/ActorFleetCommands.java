@@ -16,6 +16,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PinOrder;
 import io.mycelium.fleet.api.PolicyOrder;
@@ -29,11 +30,10 @@ import io.mycelium.node.api.DrainOrder;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.api.drain.NodeDrains;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -41,7 +41,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Implements the API's commands by sending them to the entities. */
 final class ActorFleetCommands implements FleetCommands {
-  private static final long ASK_AGAIN_MS = 200;
+  private static final Duration ASK_AGAIN = Duration.ofMillis(200);
 
   private final EntityClient asking;
   private final ComponentRegistry registry;
@@ -132,7 +132,6 @@ final class ActorFleetCommands implements FleetCommands {
   /** Admits and submits a task; {@code finish} may replace the reply of its entity. */
   private Outcome accept(
       TaskId task, NetworkTask body, Cause cause, Principal who, UnaryOperator<TaskReply> finish) {
-    CountDownLatch never = new CountDownLatch(1);
     try {
       Optional<Outcome> denied =
           prerequisites.refusalOfNode(body.work()).or(() -> admit(task, body, who));
@@ -140,12 +139,10 @@ final class ActorFleetCommands implements FleetCommands {
         return denied.get();
       }
       TaskReply reply = submit(task, body, cause);
-      long tries = KnownLog.LIMIT.toMillis() / ASK_AGAIN_MS;
+      long tries = KnownLog.LIMIT.dividedBy(ASK_AGAIN);
       // The task's entity may be on a node whose release log does not have this release yet.
       while (isUnreleased(reply) && isReleasedHere(body) && tries-- > 0) {
-        if (never.await(ASK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
-          break;
-        }
+        Deadline.pause(ASK_AGAIN);
         reply = submit(task, body, cause);
       }
       if (isBehind(reply, body)) {

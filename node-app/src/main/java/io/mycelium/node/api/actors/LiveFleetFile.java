@@ -4,6 +4,7 @@ import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.replay.PastRules;
@@ -74,10 +75,14 @@ public record LiveFleetFile(
   private FleetFile export(Principal who, PastRules past) {
     return new FleetFile(
         Section.byName(
-            names(ServiceCommand.KEY), name -> serviceSection(who).entry(past.service(name))),
-        Section.byName(names(ResidentActor.KEY), name -> residents(who).entry(past.resident(name))),
+            names(ServiceCommand.KEY),
+            name -> serviceSection(who).entry(past.state(ServiceActor.TYPE, name))),
         Section.byName(
-            names(ScheduleActor.KEY), name -> schedules(who, Set.of()).entry(past.schedule(name))),
+            names(ResidentActor.KEY),
+            name -> residents(who).entry(past.state(ResidentActor.TYPE, name))),
+        Section.byName(
+            names(ScheduleActor.KEY),
+            name -> schedules(who, Set.of()).entry(past.state(ScheduleActor.TYPE, name))),
         Section.byName(
             names(ReleaseActor.KEY), name -> UpdatePolicySection.entry(past.release(name))),
         SettingSection.byScope(past.settings()),

@@ -12,6 +12,7 @@ import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.peer.BundleAccess;
@@ -28,8 +29,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -39,7 +38,7 @@ final class PreheatOrders {
   /** How long a new instance, or one that has not read the release yet, is asked again. */
   private static final Duration READY_LIMIT = Duration.ofSeconds(10);
 
-  private static final long ASK_AGAIN_MS = 200;
+  private static final Duration ASK_AGAIN = Duration.ofMillis(200);
 
   private static final PreheatReply SILENT = new PreheatReply.Refused("it did not answer", true);
 
@@ -154,8 +153,7 @@ final class PreheatOrders {
       CopyPlan plan, ComponentId component, Version version, Cause cause) {
     List<PreheatReply> replies = new ArrayList<>();
     plan.places().forEach(place -> replies.add(SILENT));
-    CountDownLatch never = new CountDownLatch(1);
-    for (long tries = READY_LIMIT.toMillis() / ASK_AGAIN_MS; tries > 0; tries--) {
+    for (long tries = READY_LIMIT.dividedBy(ASK_AGAIN); tries > 0; tries--) {
       Map<Integer, CompletableFuture<PreheatReply>> asked = new LinkedHashMap<>();
       for (int i = 0; i < replies.size(); i++) {
         if (replies.get(i) instanceof PreheatReply.Refused refused && refused.retryable()) {
@@ -163,7 +161,7 @@ final class PreheatOrders {
         }
       }
       asked.forEach((i, answer) -> replies.set(i, EntityClient.answer(answer).orElse(SILENT)));
-      if (asked.isEmpty() || isInterrupted(never)) {
+      if (asked.isEmpty() || isInterruptedInPause()) {
         break;
       }
     }
@@ -178,13 +176,9 @@ final class PreheatOrders {
         (ActorRef<PreheatReply> replyTo) -> new ComponentCommand.Preheat(version, cause, replyTo));
   }
 
-  private static boolean isInterrupted(CountDownLatch never) {
-    try {
-      return never.await(ASK_AGAIN_MS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return true;
-    }
+  private static boolean isInterruptedInPause() {
+    Deadline.pauseUnlessInterrupted(ASK_AGAIN);
+    return Thread.currentThread().isInterrupted();
   }
 
   private static Optional<String> refusedEverywhere(List<PreheatReply> replies) {

@@ -1,24 +1,22 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
+import io.mycelium.audit.replay.Trails;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * The routes below {@code /v1/audit}. A caller that accepts server-sent events gets {@code
@@ -30,16 +28,19 @@ final class AuditRoutes {
   private AuditRoutes() {}
 
   static List<Route> over(FleetAudit audit) {
-    return List.of(
+    Stream<Route> ofKinds =
+        Trails.ALL.stream()
+            .map(trail -> query(trail.operation(), audit, request -> why(trail.kind(), request)));
+    return Stream.concat(others(audit), ofKinds).toList();
+  }
+
+  private static Stream<Route> others(FleetAudit audit) {
+    return Stream.of(
         query(AuditApi.GET_FLEET_AT, audit, AuditRoutes::at),
         query(AuditApi.DIFF_FLEET, audit, AuditRoutes::diff),
         query(AuditApi.EXPLAIN_TASK, audit, AuditRoutes::whyTask),
         query(AuditApi.EXPLAIN_NODE, audit, AuditRoutes::whyNode),
         query(AuditApi.EXPLAIN_INSTANCE, audit, AuditRoutes::whyInstance),
-        query(AuditApi.EXPLAIN_RESIDENT, audit, AuditRoutes::whyResident),
-        query(AuditApi.EXPLAIN_SERVICE, audit, AuditRoutes::whyService),
-        query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob),
-        query(AuditApi.EXPLAIN_SCHEDULE, audit, AuditRoutes::whySchedule),
         query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
         query(
             AuditApi.EXPLAIN_SETTING,
@@ -81,24 +82,8 @@ final class AuditRoutes {
         request.path("node"), request.component(), request.timeOrNow("at"));
   }
 
-  private static AuditQuery whyResident(ApiRequest request) {
-    Instant time = request.timeOrNow("at");
-    return new AuditQuery.WhyResident(new ResidentName(request.path("resident")), time);
-  }
-
-  private static AuditQuery whyService(ApiRequest request) {
-    Instant time = request.timeOrNow("at");
-    return new AuditQuery.WhyService(new ServiceName(request.path("service")), time);
-  }
-
-  private static AuditQuery whyJob(ApiRequest request) {
-    Instant time = request.timeOrNow("at");
-    return new AuditQuery.WhyJob(new JobName(request.path("job")), time);
-  }
-
-  private static AuditQuery whySchedule(ApiRequest request) {
-    Instant time = request.timeOrNow("at");
-    return new AuditQuery.WhySchedule(new ScheduleName(request.path("schedule")), time);
+  private static AuditQuery why(ResourceKind kind, ApiRequest request) {
+    return new AuditQuery.WhyResource(kind, request.path(kind.singular()), request.timeOrNow("at"));
   }
 
   private static AuditQuery whyFile(ApiRequest request) {

@@ -14,13 +14,10 @@ import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.Operation;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
-import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.SecurityApi;
-import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.ViewsApi;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -54,32 +51,6 @@ public final class ComponentScope {
           ViewsApi.GET_CLOCK,
           ViewsApi.GET_TASK_ACTIVITY,
           ViewsApi.GET_MEMORY_OF_EACH_NODE);
-
-  /** The kinds of work that are added by name, by the route that adds them. */
-  private static final Map<Operation<?, ?>, ResourceKind> ADDING =
-      Map.of(
-          TasksApi.ADD_RESIDENT,
-          ResourceKind.RESIDENTS,
-          ServicesApi.ADD_SERVICE,
-          ResourceKind.SERVICES,
-          JobsApi.SUBMIT_JOB,
-          ResourceKind.JOBS,
-          SchedulesApi.ADD_SCHEDULE,
-          ResourceKind.SCHEDULES);
-
-  /** The placeholders that name work. */
-  private static final Map<String, ResourceKind> NAMING =
-      Map.of(
-          "task",
-          ResourceKind.TASKS,
-          "resident",
-          ResourceKind.RESIDENTS,
-          "service",
-          ResourceKind.SERVICES,
-          "job",
-          ResourceKind.JOBS,
-          "schedule",
-          ResourceKind.SCHEDULES);
 
   private final BiFunction<ResourceKind, String, Optional<Resource>> describe;
 
@@ -133,13 +104,13 @@ public final class ComponentScope {
     if (operation.equals(TasksApi.SUBMIT_TASK) || operation.equals(TasksApi.SUBMIT_TASKS)) {
       return Optional.of(ofTasks(operation, body(request)));
     }
-    if (ADDING.containsKey(operation)) {
+    ResourceKind added = operation.addedKind().filter(ResourceKind::isWork).orElse(null);
+    if (added != null) {
       JsonNode body = body(request);
+      String name = request.path().getOrDefault(added.singular(), body.path("name").asText());
       // The name may be that of another component's work, which the request would replace.
       return Optional.of(
-          Stream.concat(
-                  ofWork(body.has("task") ? body.path("task") : body),
-                  existing(ADDING.get(operation), body.path("name").asText()))
+          Stream.concat(ofWork(body.has("task") ? body.path("task") : body), existing(added, name))
               .toList());
     }
     if (operation.equals(TasksApi.SEARCH_LOGS)) {
@@ -154,15 +125,15 @@ public final class ComponentScope {
       }
       return Optional.of(
           ResourceKind.named(request.path("kind"))
-              .filter(kind -> NAMING.containsValue(kind) || kind == ResourceKind.PROBLEMS)
+              .filter(kind -> kind.isWork() || kind == ResourceKind.PROBLEMS)
               .stream()
               .map(kind -> componentOf(found(kind, request.path("name"))))
               .toList());
     }
-    return NAMING.entrySet().stream()
-        .filter(each -> request.path().containsKey(each.getKey()))
+    return Stream.of(ResourceKind.values())
+        .filter(kind -> kind.isWork() && request.path().containsKey(kind.singular()))
         .findFirst()
-        .map(each -> List.of(componentOf(found(each.getValue(), request.path(each.getKey())))));
+        .map(kind -> List.of(componentOf(found(kind, request.path(kind.singular())))));
   }
 
   private List<String> ofTasks(Operation<?, ?> operation, JsonNode body) {

@@ -7,15 +7,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.option.OptionType;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
-import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.NodeFacts;
-import io.mycelium.fleet.routes.SchedulesApi;
-import io.mycelium.fleet.routes.ServicesApi;
+import io.mycelium.fleet.routes.Operation;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
@@ -58,13 +58,11 @@ public final class NamedNodeRoutes {
     Optional<ResourceKind> kind = ResourceKind.named(request.path().getOrDefault("kind", ""));
     Map<String, String> path = withIds(request.path());
 
+    Operation<?, ?> operation = route.operation();
     boolean json =
-        TasksApi.SUBMIT_TASK.equals(route.operation())
-            || TasksApi.SUBMIT_TASKS.equals(route.operation())
-            || JobsApi.SUBMIT_JOB.equals(route.operation())
-            || SchedulesApi.ADD_SCHEDULE.equals(route.operation())
-            || ServicesApi.ADD_SERVICE.equals(route.operation())
-            || TasksApi.ADD_RESIDENT.equals(route.operation())
+        TasksApi.SUBMIT_TASK.equals(operation)
+            || TasksApi.SUBMIT_TASKS.equals(operation)
+            || (operation != null && operation.addedKind().isPresent())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
     ApiResponse response =
@@ -120,10 +118,16 @@ public final class NamedNodeRoutes {
         object.put("node", id(object.path("node").asText()));
       }
     }
-    if (fields.path("options") instanceof ObjectNode options && options.hasNonNull("not-on")) {
-      Map<String, String> typed = Map.of("not-on", TaskBody.option(options.get("not-on")));
-      List<String> ids = TaskSubmission.items(typed, "not-on").stream().map(this::id).toList();
-      options.put("not-on", String.join(",", ids));
+    for (var option : TaskOptionTable.all()) {
+      String name = option.name();
+      if (option.type() instanceof OptionType.Nodes
+          && fields.path("options") instanceof ObjectNode options
+          && options.hasNonNull(name)) {
+        Map<String, String> typed = Map.of(name, TaskBody.option(options.get(name)));
+        options.put(
+            name,
+            String.join(",", TaskSubmission.items(typed, name).stream().map(this::id).toList()));
+      }
     }
     if (fields instanceof ObjectNode resident && resident.path("on").isTextual()) {
       Selector on = Selector.parse(resident.path("on").asText(), node -> new NodeId(id(node)));

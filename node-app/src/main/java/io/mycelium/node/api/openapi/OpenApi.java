@@ -49,7 +49,13 @@ public final class OpenApi {
   }
 
   private OpenApiDocument document(List<Route> routes) {
-    routes.forEach(this::add);
+    Map<ResourceKind, Class<?>> facts =
+        ResourcesApi.facts(
+            routes.stream()
+                .<Operation<?, ?>>map(Route::operation)
+                .filter(Objects::nonNull)
+                .toList());
+    routes.forEach(route -> add(route, facts));
     // No operation names these, but released documents have them, and others may refer to them.
     schemas.name("List", schemas.list(List.of()));
     schemas.name("Report", schemas.report(object("type", "object"), List.of()));
@@ -71,18 +77,19 @@ public final class OpenApi {
             responses));
   }
 
-  private void add(Route route) {
+  private void add(Route route, Map<ResourceKind, Class<?>> facts) {
     Operation<?, ?> operation = route.operation();
     if (operation != null) {
       add(operation, route);
-      for (ResourceKind kind : ResourceKind.values()) {
-        if (operation.equals(ResourcesApi.GET_RESOURCE)) {
-          add(ResourcesApi.oneOf(kind), route);
-        } else if (operation.equals(ResourcesApi.LIST_RESOURCES)
-            && kind != ResourceKind.STATEMENTS) {
-          add(ResourcesApi.listOf(kind), route);
-        }
-      }
+      facts.forEach(
+          (kind, type) -> {
+            if (operation.equals(ResourcesApi.GET_RESOURCE)) {
+              add(ResourcesApi.oneOf(kind, type), route);
+            } else if (operation.equals(ResourcesApi.LIST_RESOURCES)
+                && kind != ResourceKind.STATEMENTS) {
+              add(ResourcesApi.listOf(kind, type), route);
+            }
+          });
     } else if (route.template().startsWith("/v1/")) {
       put(
           route.template(),

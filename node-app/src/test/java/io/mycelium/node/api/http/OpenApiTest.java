@@ -12,8 +12,12 @@ import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.SchedulesApi;
+import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetTables;
 import io.mycelium.node.api.FleetViews;
@@ -38,6 +42,9 @@ final class OpenApiTest {
           Stream.of(
                   FakeRemote.routes(new FakeFleet().api()),
                   JoinRoutes.refusing(),
+                  Stream.of(JobsApi.SUBMIT_JOB, SchedulesApi.ADD_SCHEDULE, ServicesApi.ADD_SERVICE)
+                      .map(adding -> Route.responding(adding, _ -> ApiResponse.ok(Map.of())))
+                      .toList(),
                   TableRoutes.over(FakeRemote.port(FleetTables.class, new FakeFleet().api())),
                   ViewRoutes.over(
                       FakeRemote.port(FleetViews.class, new FakeFleet().api()),
@@ -83,6 +90,14 @@ final class OpenApiTest {
     assertThat(file.findValuesAsText("$ref"))
         .isNotEmpty()
         .allMatch(reference -> file.at(reference.substring(1)).isObject());
+  }
+
+  @Test
+  void eachKind_isDescribedWithItsFacts() {
+    for (ResourceKind kind : ResourceKind.values()) {
+      assertThat(file.path("paths").has("/v1/" + kind.path() + "/{name}")).as(kind.path()).isTrue();
+    }
+    assertThat(file.at("/paths/~1v1~1jobs/get/responses/200").toString()).contains("Job");
   }
 
   @Test
