@@ -440,6 +440,24 @@
             </java>
           </configuration>
         </plugin>
+        <!-- For ./mycelium mutate, which names the classes and their tests. -->
+        <plugin>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <version>1.30.2</version>
+          <dependencies>
+            <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>1.2.3</version></dependency>
+          </dependencies>
+          <configuration>
+            <parseSurefireConfig>false</parseSurefireConfig>
+            <parseSurefireArgLine>false</parseSurefireArgLine>
+            <!-- The modules that are only built have none. -->
+            <failWhenNoMutations>false</failWhenNoMutations>
+            <jvmArgs><arg>-Xmx256m</arg><arg>-XX:+UseSerialGC</arg><arg>-XX:TieredStopAtLevel=1</arg></jvmArgs>
+            <timeoutConstant>2000</timeoutConstant>
+            <outputFormats><format>CSV</format><format>HTML</format></outputFormats>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -71,7 +71,7 @@ final class LauncherTest {
   @Test
   void help_inACheckout_namesItsOwnCommands() throws Exception {
     assertThat(checkout.done("--help"))
-        .containsSubsequence("--help", "  test ", "  lint ", "  package ");
+        .containsSubsequence("--help", "  test ", "  lint ", "  mutate ", "  package ");
   }
 
   @Test
@@ -81,6 +81,14 @@ final class LauncherTest {
     assertThat(checkout.refused("lint")).contains("apt-get install shellcheck", "lint java");
     assertThat(checkout.refused("lint", "jav")).contains("no linter 'jav'");
     assertThat(checkout.done("lint", "java")).contains("-Plint");
+  }
+
+  @Test
+  void mutate_ofAnUnknownPackageOrAMovedClass_saysWhatToDo() throws Exception {
+    FakeCheckout.script(temp.resolve("tools/mvn"), "exit 9");
+
+    assertThat(checkout.refused("mutate", "tasks")).contains("'tasks'", "packages are task ");
+    assertThat(checkout.refused("mutate", "token")).contains("mutation-targets", "TokenDecisions");
   }
 
   @Test
