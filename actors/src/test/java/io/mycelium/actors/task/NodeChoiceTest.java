@@ -1,0 +1,102 @@
+package io.mycelium.actors.task;
+
+import static io.mycelium.actors.task.Tasks.GIB;
+import static io.mycelium.actors.task.Tasks.KEEPER;
+import static io.mycelium.actors.task.Tasks.SEARCH;
+import static io.mycelium.actors.task.Tasks.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.task.FleetView.Capacity;
+import io.mycelium.actors.task.FleetView.NodeFacts;
+import io.mycelium.actors.task.FleetView.Usage;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The effect of a node's capacity, files and drain on where tasks go. */
+final class NodeChoiceTest {
+  private static final long MIB = 1 << 20;
+  private static final Capacity USUAL = new Capacity(0.5, GIB, 2 * GIB, GIB);
+
+  private static NodeFacts facts(int number, Capacity capacity, boolean drained) {
+    return new NodeFacts(
+        node(number), 1, NodeKind.RHIZOMORPH, "north", capacity, _ -> false, true, drained);
+  }
+
+  private static FleetView fleet(Capacity first, Capacity second) {
+    return Tasks.fleet(List.of(facts(1, first, false), facts(2, second, false)), SEARCH);
+  }
+
+  /** The nodes of many tasks, so that no tie passes for a preference. */
+  private static List<NodeId> chosen(NetworkTask body, FleetView view) {
+    return IntStream.range(0, 20)
+        .mapToObj(number -> Placement.of(new TaskId("t-" + number), body, view, Set.of()))
+        .filter(Placement.Here.class::isInstance)
+        .map(placement -> ((Placement.Here) placement).node())
+        .distinct()
+        .toList();
+  }
+
+  /** Node 1 has the task's input, these other tasks, and this capacity. */
+  private static List<NodeId> chosenForInput(long bytes, long tasks, Capacity capacity) {
+    return chosen(
+        Tasks.reading(new TaskFile("input", bytes, Tasks.BOOK.digest())),
+        fleet(capacity, USUAL)
+            .with(
+                (node, _, _) ->
+                    node.equals(node(1))
+                        ? new Usage(tasks, false, true, bytes)
+                        : new Usage(0, false, true)));
+  }
+
+  @Test
+  void node_withMoreFreeMemoryOrIdleProcessors_isPreferred() {
+    assertThat(chosen(Tasks.search(), fleet(USUAL, new Capacity(0.5, 3 * GIB, 4 * GIB, GIB))))
+        .containsExactly(node(2));
+    assertThat(chosen(Tasks.search(), fleet(USUAL, new Capacity(0.8, GIB, 2 * GIB, GIB))))
+        .containsExactly(node(2));
+  }
+
+  @Test
+  void node_withExactlyTheRoomForTheRelease_isUsed_andOneThatIsNotReadySaysSo() {
+    Capacity exact = new Capacity(0.5, GIB / 4, GIB, 1_000);
+    Capacity starting = new Capacity(0, 0, 0, 0);
+
+    assertThat(chosen(Tasks.search(), fleet(starting, exact))).containsExactly(node(2));
+    assertThat(Placement.of(Tasks.TASK, Tasks.search(), fleet(starting, starting), Set.of()))
+        .asString()
+        .contains("not ready");
+  }
+
+  @Test
+  void node_withTheInputs_isWorthMoreOtherTasks_theLargerTheInputsAre() {
+    assertThat(chosenForInput(2 * MIB, 4, USUAL)).containsExactly(node(1));
+    assertThat(chosenForInput(2 * MIB, 5, USUAL)).containsExactly(node(2));
+    assertThat(chosenForInput(100 * MIB, 7, USUAL)).containsExactly(node(1));
+  }
+
+  @Test
+  void node_withTheInputs_needsNoDiskSpaceForThem() {
+    assertThat(chosenForInput(100 * MIB, 0, new Capacity(0.5, GIB, 2 * GIB, MIB)))
+        .containsExactly(node(1));
+  }
+
+  @Test
+  void drainedNode_servesItsData_onlyToABoundTaskOrAsTheLastResort() {
+    NetworkTask any = new NetworkTask.RunComponent(KEEPER, VersionRange.ANY, Tasks.work("read"));
+    NetworkTask bound = any.with(Tasks.demanding(new Work.Requirements(0, null, node(1))));
+    FleetView two = Tasks.fleet(List.of(facts(1, USUAL, true), facts(2, USUAL, false)), KEEPER);
+    FleetView alone = Tasks.fleet(List.of(facts(1, USUAL, true)), KEEPER, SEARCH);
+
+    assertThat(chosen(any, two)).containsExactly(node(2));
+    assertThat(chosen(bound, two)).containsExactly(node(1));
+    assertThat(chosen(any, alone)).containsExactly(node(1));
+    assertThat(chosen(Tasks.search(), alone)).isEmpty();
+  }
+}

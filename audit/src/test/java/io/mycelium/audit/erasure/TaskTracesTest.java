@@ -1,0 +1,141 @@
+package io.mycelium.audit.erasure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The files and nodes that an erasure finds in the journal. */
+final class TaskTracesTest {
+  private static final TaskId OWN = new TaskId("own");
+  private static final TaskId OTHER = new TaskId("other");
+  private static final ComponentId COMPONENT = new ComponentId("count");
+  private static final TaskFile INPUT = file("input");
+
+  private final TaskJournal journal = new TaskJournal();
+
+  private static NodeId node(int number) {
+    return new NodeId("%064x".formatted(number));
+  }
+
+  private static TaskFile file(String name) {
+    return new TaskFile(name, name.length(), Digest.of(name.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static Work reading(TaskFile... files) {
+    Work.OnCutOff stop = new Work.OnCutOff.Stop();
+    return new Work("main", new byte[0], Work.Requirements.NONE, stop, Duration.ofHours(1))
+        .withFiles(List.of(files));
+  }
+
+  /** Only the task {@link #OWN} is erasable. */
+  private void submit(TaskId task, Work work) {
+    NetworkTask body = new NetworkTask.RunComponent(COMPONENT, VersionRange.ANY, work);
+    byte[] header = task.equals(OWN) ? new byte[32] : null;
+    journal.write(
+        task, new TaskEvent.Submitted(task, body, INPUT.digest(), TaskJournal.CAUSE, header));
+  }
+
+  private void run(long attempt, NodeId node) {
+    Lease lease = new Lease(OWN, attempt, node, COMPONENT, Version.parse("1.0.0"), 1, 1, 1);
+    journal.write(
+        OWN,
+        new TaskEvent.Placed(attempt, node, 1, List.of()),
+        new TaskEvent.Running(attempt, List.of(lease)));
+  }
+
+  private TaskTraces traces(TaskId task) {
+    return TaskTraces.of(journal, task).orElseThrow();
+  }
+
+  private TaskTraces.Shared shared() {
+    return traces(OWN).sharedWith(journal, OWN, _ -> {});
+  }
+
+  @Test
+  void traces_ofSeveralAttempts_nameEveryNodeAndEveryFileWithContent() {
+    TaskFile empty = new TaskFile("empty", 0, Digest.of(new byte[0]));
+    Scheduling after = new Scheduling(0, 0, null, List.of(OTHER), 0, List.of());
+    submit(OWN, reading(INPUT, empty).with(after));
+    journal.write(OWN, new TaskEvent.PredecessorSucceeded(OTHER, List.of(file("inherited"))));
+    run(1, node(1));
+    journal.write(
+        OWN, new TaskEvent.AttemptLost(1, "lost", false), new TaskEvent.LogKept(1, file("log-1")));
+    run(2, node(2));
+    AttemptFiles left = new AttemptFiles(List.of(file("output")), file("log-2"));
+    journal.write(OWN, new TaskEvent.Succeeded(2, new byte[0], left));
+
+    List<Digest> files =
+        Stream.of("input", "inherited", "log-1", "output", "log-2")
+            .map(name -> file(name).digest())
+            .toList();
+    assertThat(traces(OWN))
+        .isEqualTo(new TaskTraces(true, true, 2, Set.of(node(1), node(2)), Set.copyOf(files)));
+  }
+
+  @Test
+  void traces_ofAnOpenTaskWithoutAKey_saySo_andAnUnknownTaskHasNone() {
+    submit(OTHER, reading());
+
+    assertThat(traces(OTHER)).isEqualTo(new TaskTraces(false, false, 0, Set.of(), Set.of()));
+    assertThat(TaskTraces.of(journal, OWN)).isEmpty();
+  }
+
+  @Test
+  void traces_withAFileThatNoEventNames_keepTheirOwnToo() {
+    submit(OWN, reading(INPUT));
+
+    assertThat(traces(OWN).with(List.of(file("stdout").digest())).files())
+        .containsExactly(INPUT.digest(), file("stdout").digest());
+  }
+
+  @Test
+  void file_thatAnotherTaskHasOnALaterPage_isKeptForThatTask() {
+    submit(OWN, reading(INPUT, file("private")));
+    run(1, node(1));
+    submit(OTHER, reading(INPUT, file("unrelated")));
+    List<Long> progress = new ArrayList<>();
+
+    assertThat(traces(OWN).sharedWith(journal, OWN, progress::add))
+        .isEqualTo(new TaskTraces.Shared(Map.of(INPUT.digest(), OTHER), Set.of(node(1))));
+    assertThat(progress).containsExactly(2L, 4L);
+  }
+
+  @Test
+  void file_ofATaskThatIsErased_isNotKept_andGoesFromThatTasksNodesToo() {
+    submit(OWN, reading(INPUT));
+    submit(OTHER, reading(INPUT));
+    journal.write(new Erasure(OTHER, false, 0, List.of(), List.of(), 0));
+    assertThat(shared().users()).as("after only the request").containsOnlyKeys(INPUT.digest());
+
+    journal.write(new Erasure(OTHER, true, 2, List.of(node(3)), List.of(), 0));
+    journal.write(new Erasure(OTHER, true, 2, List.of(node(4)), List.of(), 0));
+    assertThat(shared()).isEqualTo(new TaskTraces.Shared(Map.of(), Set.of(node(3), node(4))));
+  }
+
+  @Test
+  void erasure_inItsStoredForm_keepsAllFields() {
+    Erasure erasure = new Erasure(OWN, true, 2, List.of(node(1)), List.of(INPUT.digest()), 99);
+
+    assertThat(Erasure.parse(erasure.json())).isEqualTo(erasure);
+  }
+}
