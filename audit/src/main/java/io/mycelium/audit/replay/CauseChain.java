@@ -56,9 +56,6 @@ import org.jspecify.annotations.Nullable;
  * node.
  */
 final class CauseChain {
-  /** The most steps in one answer. */
-  static final int MAX_STEPS = 1_000;
-
   /** A task may learn of a node's loss before the supervisor has recorded it. */
   private static final Duration LOSS_DELAY = Duration.ofSeconds(10);
 
@@ -66,14 +63,14 @@ final class CauseChain {
   private final PastReleases releases;
   private final Instant time;
   private final Set<String> notes;
-  private final Map<Long, Step> steps = new HashMap<>();
-  private final Map<ComponentId, Set<Version>> versions = new HashMap<>();
+  private final StepList steps;
+  private final ReleaseSteps versions;
   private boolean writtenBeforeMergedClocks;
 
   /** Whether the subject is a task, whose answer has no steps of other tasks. */
   private boolean ofOneTask;
 
-  private record Step(HybridTime time, long index, Map<String, Object> facts) {}
+  
 
   /** An incarnation of a node that took work with it no later than a time. */
   private record Loss(NodeId node, long incarnation, Instant by) {}
@@ -83,6 +80,8 @@ final class CauseChain {
     this.releases = releases;
     this.time = time;
     this.notes = notes;
+    this.steps = new StepList(notes);
+    this.versions = new ReleaseSteps(history, releases, steps);
   }
 
   /** Collects the steps of a task, and returns its state in a sentence. */
@@ -100,7 +99,7 @@ final class CauseChain {
               if (first.isEmpty()) {
                 first.add(recorded);
               }
-              add(recorded, Sentences.ofTask(id, recorded))
+              steps.add(recorded, Sentences.ofTask(id, recorded))
                   .putAll(files(recorded.event()).fields());
               if (recorded.before().after(recorded.event()) instanceof TaskState.Attempting now) {
                 now.needs()
@@ -122,7 +121,7 @@ final class CauseChain {
       addAll(instance, trail.entries(history.instance(point, instance, time, trail)));
     }
     addLosses(losses);
-    addReleases();
+    versions.addStatements();
     String where =
         task instanceof TaskState.Attempting now ? " on " + Sentences.node(now.node()) : "";
     return "At %s, task %s had the state %s%s, in attempt %d."
@@ -138,7 +137,7 @@ final class CauseChain {
                 .filter(erasure -> erasure.task().equals(task))
                 .ifPresent(
                     erasure ->
-                        add(
+                        steps.add(
                                 index,
                                 envelope.time(),
                                 envelope.cause(),
@@ -175,12 +174,12 @@ final class CauseChain {
   }
 
   private Steps trailSteps() {
-    return new Steps(history, time, this::add, notes::add);
+    return new Steps(history, time, steps::add, notes::add);
   }
 
   /** Collects the changes of a live setting, and returns its values in a sentence. */
   String ofSetting(String key) {
-    return new SettingTrail(history, time).explain(SettingId.shortKey(key), this::add);
+    return new SettingTrail(history, time).explain(SettingId.shortKey(key), steps::add);
   }
 
   /** Collects the steps of an instance, and returns its state in a sentence. */
@@ -198,7 +197,7 @@ final class CauseChain {
             .filter(recorded -> recorded.event() instanceof ComponentEvent.SlotLost)
             .map(lost -> new Loss(id.node(), lost.before().lost(), lost.time()))
             .toList());
-    addReleases();
+    versions.addStatements();
     String slots =
         InstanceTrail.explained(state).stream()
             .map(
@@ -223,26 +222,19 @@ final class CauseChain {
     FleetState fleet = history.replay(Kind.FLEET, FleetSupervisor.ID, time, trail);
     FleetState.Node node =
         fleet.node(id).orElseThrow(() -> Lookup.missing(ResourceKind.NODES, id.value(), time));
-    trail.steps().forEach(recorded -> add(recorded, RoleSentences.of(recorded)));
+    trail.steps().forEach(recorded -> steps.add(recorded, RoleSentences.of(recorded)));
     var _ =
         history.replay(
             Kind.NODE,
             id.value(),
             time,
-            recorded -> RoleSentences.ofNode(id, recorded).ifPresent(text -> add(recorded, text)));
+            recorded -> RoleSentences.ofNode(id, recorded).ifPresent(text -> steps.add(recorded, text)));
     return RoleSentences.summary(time, id, node, fleet.roles());
   }
 
   /** The collected steps, causes first. */
   List<Resource> steps() {
-    Comparator<Step> byTime =
-        writtenBeforeMergedClocks
-            ? Comparator.comparing(step -> step.time().wall())
-            : Comparator.comparing(Step::time);
-    return steps.values().stream()
-        .sorted(byTime.thenComparingLong(Step::index))
-        .map(step -> new Resource(Long.toString(step.index()), step.facts()))
-        .toList();
+    return steps.sorted(writtenBeforeMergedClocks);
   }
 
   private void addAll(InstanceId id, List<InstanceTrail.Entry> entries) {
@@ -250,8 +242,8 @@ final class CauseChain {
     for (InstanceTrail.Entry entry : entries) {
       Version version = entry.version();
       Recorded<ComponentEvent, ComponentState> recorded = entry.recorded();
-      versions.computeIfAbsent(id.component(), _ -> new TreeSet<>()).add(version);
-      Map<String, Object> facts = add(recorded, Sentences.ofInstance(id, version, recorded));
+      versions.mention(id.component(), version);
+      Map<String, Object> facts = steps.add(recorded, Sentences.ofInstance(id, version, recorded));
       facts.putAll(
           new CauseStepFacts.Subject(id.node().value(), id.component() + "@" + version).fields());
       TaskId task = recorded.envelope().cause().task();
@@ -265,7 +257,7 @@ final class CauseChain {
             loadedForTask.add(e.generation());
           }
           addSubmission(task, id.node(), recorded.time());
-          addVersionChoice(id, version, recorded.time());
+          versions.addVersionChoice(id, version, recorded.time());
         }
         case ComponentEvent.SlotActivated e ->
             writtenBeforeMergedClocks |= task == null && loadedForTask.contains(e.generation());
@@ -290,7 +282,7 @@ final class CauseChain {
             .fields());
   }
 
-  /** Who submitted a task, and its last placement on a node by a time. */
+  /** Adds the submission of a task, and its last placement on a node by a time. */
   private void addSubmission(@Nullable TaskId task, NodeId node, Instant by) {
     if (task == null || ofOneTask) {
       return;
@@ -304,7 +296,7 @@ final class CauseChain {
             recorded -> {
               if (recorded.event() instanceof TaskEvent.Submitted
                   || recorded.event() instanceof TaskEvent.Retried) {
-                add(recorded, Sentences.ofTask(task.value(), recorded));
+                steps.add(recorded, Sentences.ofTask(task.value(), recorded));
               } else if (recorded.event() instanceof TaskEvent.Placed placed
                   && placed.node().equals(node)
                   && (placements.isEmpty() || !recorded.time().isAfter(by))) {
@@ -312,7 +304,7 @@ final class CauseChain {
                 placements.add(recorded);
               }
             });
-    placements.forEach(placed -> add(placed, Sentences.ofTask(task.value(), placed)));
+    placements.forEach(placed -> steps.add(placed, Sentences.ofTask(task.value(), placed)));
     if (state instanceof TaskState.Absent) {
       notes.add(
           task.value().startsWith(Roles.PRELOAD_HOLDER)
@@ -325,37 +317,6 @@ final class CauseChain {
     }
   }
 
-  /** The last pin, rollout or move that chose a version before it was loaded. */
-  private void addVersionChoice(InstanceId id, Version version, Instant by) {
-    Map<String, Recorded<ReleaseEvent, ReleaseState>> last = new HashMap<>();
-    String release = id.component() + "@" + version;
-    var _ =
-        history.replay(
-            Kind.RELEASE,
-            id.component().value(),
-            by,
-            recorded -> {
-              String who = Sentences.who(recorded.envelope().cause());
-              String text =
-                  switch (recorded.event()) {
-                    case ReleaseEvent.Pinned e
-                        when e.version().equals(version)
-                            && (e.node() == null || id.node().equals(e.node())) ->
-                        "%s was pinned by %s.".formatted(release, who);
-                    case ReleaseEvent.RolloutStarted e when e.to().equals(version) ->
-                        "A rollout from %s to %s was started by %s."
-                            .formatted(e.from(), release, who);
-                    case ReleaseEvent.CurrentMoved e when e.version().equals(version) ->
-                        "%s became the fleet's version: %s.".formatted(release, e.reason());
-                    default -> "";
-                  };
-              if (!text.isEmpty()) {
-                last.clear();
-                last.put(text, recorded);
-              }
-            });
-    last.forEach((text, recorded) -> add(recorded, text));
-  }
 
   private void addLosses(List<Loss> losses) {
     if (losses.isEmpty()) {
@@ -374,73 +335,12 @@ final class CauseChain {
                 String text =
                     "The fleet declared node %s (incarnation %d) lost."
                         .formatted(node, incarnation);
-                add(recorded, text).putAll(new CauseStepFacts.Subject(node.value(), null).fields());
+                steps.add(recorded, text).putAll(new CauseStepFacts.Subject(node.value(), null).fields());
               }
             });
   }
 
-  /** The statements that published and withdrew each version that a step names. */
-  private void addReleases() {
-    versions.forEach(
-        (component, used) ->
-            used.stream()
-                .flatMap(version -> releases.log().bundle(component, version).stream())
-                .forEach(
-                    release -> {
-                      release.bundles().forEach(each -> addStatement(each.index(), each));
-                      release.withdrawn().ifPresent(is -> addStatement(is.index(), release));
-                    }));
-  }
 
-  private void addStatement(long index, Release release) {
-    Manifest manifest = release.verified().manifest();
-    String name = manifest.component() + "@" + manifest.version();
-    String platform =
-        manifest.platform().equals(Declaration.ANY_PLATFORM) ? "" : " for " + manifest.platform();
-    PastReleases.Append append = Objects.requireNonNull(releases.appends().get(index));
-    List<String> signers =
-        releases.log().entriesFrom(index, 1).getFirst().signers().stream().map(KeyId::hex).toList();
-    String did =
-        release
-            .withdrawn()
-            .filter(withdrawn -> withdrawn.index() == index)
-            .map(
-                is ->
-                    "%s %s (%s)".formatted(is.revoked() ? "revoked" : "yanked", name, is.reason()))
-            .orElse("published " + name + platform);
-    String text =
-        "%s %s in statement %d, signed by key %s."
-            .formatted(
-                Sentences.who(append.cause()), did, index, String.join(" and key ", signers));
-    Map<String, Object> facts = add(append.feedIndex(), append.time(), append.cause(), text);
-    facts.putAll(
-        new CauseStepFacts.Source(PastReleases.ENTITY, index, "release-log.appended").fields());
-    facts.putAll(new CauseStepFacts.Subject(null, name).fields());
-    facts.putAll(
-        new CauseStepFacts.Evidence(
-                manifest.publisher().hex(), signers, manifest.root().hex(), null)
-            .fields());
-  }
 
-  private Map<String, Object> add(Recorded<?, ?> recorded, String text) {
-    Envelope envelope = recorded.envelope();
-    Map<String, Object> facts = add(recorded.index(), envelope.time(), envelope.cause(), text);
-    facts.putAll(
-        new CauseStepFacts.Source(
-                envelope.persistenceId(), envelope.sequenceNr(), envelope.payload().type())
-            .fields());
-    return facts;
-  }
 
-  private Map<String, Object> add(long index, HybridTime at, Cause cause, String text) {
-    String task = cause.task() == null ? null : cause.task().value();
-    Map<String, Object> facts =
-        new CauseStepFacts.Sentence(index, at.wall(), text, cause.principal(), task).fields();
-    if (steps.size() < MAX_STEPS) {
-      steps.putIfAbsent(index, new Step(at, index, facts));
-    } else {
-      notes.add("Only %d steps are shown; 'mycelium events' has all events.".formatted(MAX_STEPS));
-    }
-    return facts;
-  }
 }

@@ -183,7 +183,7 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
   }
 
   private void select(Entry entry) {
-    if (selected.size() <= CauseChain.MAX_STEPS) {
+    if (selected.size() <= StepList.MAX_STEPS) {
       selected.put(entry.recorded().envelope().sequenceNr(), entry);
     }
   }
