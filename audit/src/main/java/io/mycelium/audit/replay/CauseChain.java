@@ -1,8 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -13,11 +10,8 @@ import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
-import io.mycelium.actors.release.ReleaseEvent;
-import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -28,26 +22,18 @@ import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.views.DownloadView;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.audit.views.TaskView;
-import io.mycelium.distribution.bundle.Declaration;
-import io.mycelium.distribution.bundle.Manifest;
-import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +55,6 @@ final class CauseChain {
 
   /** Whether the subject is a task, whose answer has no steps of other tasks. */
   private boolean ofOneTask;
-
-  
 
   /** An incarnation of a node that took work with it no later than a time. */
   private record Loss(NodeId node, long incarnation, Instant by) {}
@@ -99,7 +83,8 @@ final class CauseChain {
               if (first.isEmpty()) {
                 first.add(recorded);
               }
-              steps.add(recorded, Sentences.ofTask(id, recorded))
+              steps
+                  .add(recorded, Sentences.ofTask(id, recorded))
                   .putAll(files(recorded.event()).fields());
               if (recorded.before().after(recorded.event()) instanceof TaskState.Attempting now) {
                 now.needs()
@@ -137,7 +122,8 @@ final class CauseChain {
                 .filter(erasure -> erasure.task().equals(task))
                 .ifPresent(
                     erasure ->
-                        steps.add(
+                        steps
+                            .add(
                                 index,
                                 envelope.time(),
                                 envelope.cause(),
@@ -228,7 +214,8 @@ final class CauseChain {
             Kind.NODE,
             id.value(),
             time,
-            recorded -> RoleSentences.ofNode(id, recorded).ifPresent(text -> steps.add(recorded, text)));
+            recorded ->
+                RoleSentences.ofNode(id, recorded).ifPresent(text -> steps.add(recorded, text)));
     return RoleSentences.summary(time, id, node, fleet.roles());
   }
 
@@ -317,7 +304,6 @@ final class CauseChain {
     }
   }
 
-
   private void addLosses(List<Loss> losses) {
     if (losses.isEmpty()) {
       return;
@@ -335,12 +321,10 @@ final class CauseChain {
                 String text =
                     "The fleet declared node %s (incarnation %d) lost."
                         .formatted(node, incarnation);
-                steps.add(recorded, text).putAll(new CauseStepFacts.Subject(node.value(), null).fields());
+                steps
+                    .add(recorded, text)
+                    .putAll(new CauseStepFacts.Subject(node.value(), null).fields());
               }
             });
   }
-
-
-
-
 }

@@ -3,53 +3,14 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
-import io.mycelium.actors.fleet.FleetEvent;
-import io.mycelium.actors.fleet.FleetState;
-import io.mycelium.actors.fleet.FleetSupervisor;
-import io.mycelium.actors.fleet.Roles;
-import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.instance.ComponentEvent;
-import io.mycelium.actors.instance.ComponentState;
-import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.instance.LeaseHolder;
-import io.mycelium.actors.release.ReleaseEvent;
-import io.mycelium.actors.release.ReleaseState;
-import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.actors.task.TaskState;
-import io.mycelium.api.ComponentId;
-import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
-import io.mycelium.audit.erasure.Erasure;
-import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
-import io.mycelium.audit.setting.SettingId;
-import io.mycelium.audit.views.DownloadView;
-import io.mycelium.audit.views.RecordedViews;
-import io.mycelium.audit.views.TaskView;
-import io.mycelium.distribution.bundle.Declaration;
-import io.mycelium.distribution.bundle.Manifest;
-import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The steps of one explanation, each event once. */
 final class StepList {
@@ -92,7 +53,9 @@ final class StepList {
   /** The steps, causes first; a log whose clocks were not merged is ordered by wall time. */
   List<Resource> sorted(boolean byWallTime) {
     Comparator<Step> byTime =
-        byWallTime ? Comparator.comparing(step -> step.time().wall()) : Comparator.comparing(Step::time);
+        byWallTime
+            ? Comparator.comparing(step -> step.time().wall())
+            : Comparator.comparing(Step::time);
     return steps.values().stream()
         .sorted(byTime.thenComparingLong(Step::index))
         .map(step -> new Resource(Long.toString(step.index()), step.facts()))

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.api.TaskSubmission;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What a fleet runs and how it is set, as {@code apply} takes it and {@code export} writes it. */
@@ -79,7 +81,25 @@ public record FleetFile(
       @Field(orElse = "" + ServicesApi.DEFAULT_CONNECTIONS) int connections,
       @Field(orElse = "\"" + ServicesApi.DEFAULT_IDLE + "\"") String idle,
       @Field(orElse = "\"" + ServicesApi.DEFAULT_DRAIN_TIMEOUT + "\"") String drainTimeout)
-      implements ApiRecord, TaskFields {}
+      implements ApiRecord, TaskFields {
+    /** The rule of a request, whose fields have other names and defaults. */
+    public static ServiceEntry of(ServicesApi.ServiceBody body) {
+      TaskSubmission task = body.task();
+      return new ServiceEntry(
+          body.component(),
+          body.operation(),
+          body.versions(),
+          null,
+          task.input(),
+          TasksApi.TaskBody.texts(task.options()),
+          body.on(),
+          body.replicas(),
+          body.port(),
+          body.connections(),
+          body.idle(),
+          body.drainTimeout());
+    }
+  }
 
   /** A resident. */
   @Field(closed = true)
@@ -92,7 +112,21 @@ public record FleetFile(
       @Field(OPTIONS) Map<String, JsonNode> options,
       @Field(required = true, value = ON) String on,
       @Field(orElse = "1", value = "How many nodes an update replaces at once") int batch)
-      implements ApiRecord, TaskFields {}
+      implements ApiRecord, TaskFields {
+    /** The rule of a request, whose fields have other names and defaults. */
+    public static ResidentEntry of(TasksApi.ResidentBody body) {
+      TaskSubmission task = body.task();
+      return new ResidentEntry(
+          body.component(),
+          body.operation(),
+          body.versions(),
+          null,
+          task.input(),
+          TasksApi.TaskBody.texts(task.options()),
+          body.on(),
+          Objects.requireNonNullElse(body.batch(), 1));
+    }
+  }
 
   /** A schedule. */
   @Field(closed = true)

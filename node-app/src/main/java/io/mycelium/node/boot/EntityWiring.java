@@ -12,8 +12,6 @@ import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.RolloutWaker;
-import io.mycelium.actors.resident.ResidentActor;
-import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskObserver;
@@ -24,7 +22,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.machine.identity.FleetCertificates;
-import io.mycelium.node.api.actors.ResidentOrders;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
 import io.mycelium.node.wiring.NodeContext;
@@ -46,7 +43,6 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 final class EntityWiring {
   private static final Duration WAKE_EVERY = Duration.ofSeconds(1);
   private static final Duration ROLLOUTS_EVERY = Duration.ofSeconds(5);
-  private static final Duration RESIDENTS_EVERY = Duration.ofSeconds(5);
 
   private final NodeContext context;
   private final JournalReader journal;
@@ -123,7 +119,7 @@ final class EntityWiring {
     return time;
   }
 
-  /** Starts to wake the fleet supervisor, open tasks, open rollouts and residents. */
+  /** Starts to wake the fleet supervisor, open tasks and open rollouts. */
   void startWakers() {
     Entities entities = context.entities();
     context.spawn("fleet-waker", FleetWaker.create(entities, ClusterMembership::new, WAKE_EVERY));
@@ -133,13 +129,6 @@ final class EntityWiring {
             context.node(), entities, this::openTasks, ClusterMembership::new, WAKE_EVERY));
     context.spawn(
         "rollout-waker", RolloutWaker.create(entities, this::openRollouts, ROLLOUTS_EVERY));
-    context.repeatBlocking("waking residents", RESIDENTS_EVERY, this::wakeResidents);
-  }
-
-  private void wakeResidents() {
-    for (String name : ResidentOrders.names(journal)) {
-      context.entities().tell(ResidentActor.KEY, name, new ResidentCommand.Wake());
-    }
   }
 
   private Set<String> sclerotia() {

@@ -17,12 +17,6 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.ShardedInstances;
-import io.mycelium.actors.job.ItemPageActor;
-import io.mycelium.actors.job.ItemPageCommand;
-import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobCommand;
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.node.Drains;
@@ -36,17 +30,7 @@ import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
-import io.mycelium.actors.resident.ResidentActor;
-import io.mycelium.actors.resident.ResidentCommand;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentPorts;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleCommand;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.schedule.SchedulePorts;
-import io.mycelium.actors.service.ServiceActor;
-import io.mycelium.actors.service.ServiceCommand;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -65,15 +49,19 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cluster.FleetShards;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.api.actors.Regions;
+import io.mycelium.node.api.actors.ResourceTypes;
 import io.mycelium.node.gateway.WorkerAgent;
 import io.mycelium.persistence.plugin.ReadAhead;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
@@ -86,17 +74,17 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.japi.function.Function;
 
 /**
- * Starts every type of entity in this process. Nodes and their instances live in home shards, all
+ * Starts the shard regions in this process. Nodes and their instances live in home shards, all
  * others are spread over the sclerotia.
  */
-final class FleetEntities {
+final class FleetEntities implements Regions {
   /** The shards of each type that belongs to no node; the same on all nodes for ever. */
   static final int SPREAD_SHARDS = 64;
 
   /**
-   * What entities need of this node.
+   * The parts of this node that entities use.
    *
-   * @param hands the hands of this node
+   * @param agent the port to the node agent
    * @param registry the releases that were verified here
    * @param policies the update rules as this node has heard them
    * @param views the fleet as this node sees it
@@ -105,7 +93,7 @@ final class FleetEntities {
    * @param witness signs what is seen on this node
    * @param sclerotia the node ids that are sclerotia now
    * @param queue the open tasks whose entities live here
-   * @param observer follows those tasks
+   * @param observer follows these tasks
    * @param taskKeys the keys of erasable tasks
    * @param instances the current settings of instances
    * @param clock stamps events
@@ -116,7 +104,7 @@ final class FleetEntities {
    * @param presentWorkers finds the lost ones among the supervisor's workers
    */
   record Ports(
-      AgentPort hands,
+      AgentPort agent,
       ComponentRegistry registry,
       PolicyCache policies,
       FleetViews views,
@@ -147,31 +135,13 @@ final class FleetEntities {
     this.ports = ports;
   }
 
-  /** Starts them; the node must be a member. */
+  /** Starts the regions; the node must be a member. */
   static FleetEntities start(ActorSystem<?> system, Ports ports) {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
-    started.spread();
-    started.residentsAndServices();
+    started.spreadCore();
+    ResourceTypes.startEarly(started, started.residentPorts());
     return started;
-  }
-
-  /** Starts jobs and schedules, whose ports need the node's API. */
-  void startJobs(JobPorts jobs, SchedulePorts schedules) {
-    spread(
-        ItemPageActor.KEY,
-        context -> ItemPageActor.create(context.getEntityId(), ports.clock(), context.getShard()),
-        new ItemPageCommand.Stop());
-    spread(
-        JobActor.KEY,
-        context -> JobActor.create(new JobName(context.getEntityId()), jobs, context.getShard()),
-        new JobCommand.Stop());
-    spread(
-        ScheduleActor.KEY,
-        context ->
-            ScheduleActor.create(
-                new ScheduleName(context.getEntityId()), schedules, context.getShard()),
-        new ScheduleCommand.Stop());
   }
 
   private void homeBound() {
@@ -217,10 +187,10 @@ final class FleetEntities {
 
   /** The instances of another node reach its agent only if it is a worker. */
   private ComponentPorts portsOn(NodeId node, Holders holders, Drains drains) {
-    boolean isHere = node.equals(ports.hands().node());
+    boolean isHere = node.equals(ports.agent().node());
     WorkerAgent worker = new WorkerAgent(node, ports.workers());
     return new ComponentPorts(
-        isHere ? ports.hands() : worker,
+        isHere ? ports.agent() : worker,
         new PolicedReleases(
             node,
             ports.registry(),
@@ -238,7 +208,7 @@ final class FleetEntities {
     return WorkerAgent.withRunner(granted, system.ignoreRef(), ports.workers());
   }
 
-  private void spread() {
+  private void spreadCore() {
     TaskPorts task =
         new TaskPorts(
             entities,
@@ -253,35 +223,35 @@ final class FleetEntities {
             ports.taskKeys());
     spread(
         TaskActor.KEY,
-        context -> TaskActor.create(new TaskId(context.getEntityId()), task, context.getShard()),
-        new TaskCommand.Stop());
+        new TaskCommand.Stop(),
+        (id, shard) -> TaskActor.create(new TaskId(id), task, shard));
     spread(
         ReleaseLogActor.KEY,
-        context -> ReleaseLogActor.create(ports.root(), ports.clock()),
-        new ReleaseLogCommand.Stop());
+        new ReleaseLogCommand.Stop(),
+        (_, _) -> ReleaseLogActor.create(ports.root(), ports.clock()));
     spread(
         ReleaseActor.KEY,
-        context ->
+        new ReleaseCommand.Stop(),
+        (id, _) ->
             ReleaseActor.create(
-                new ComponentId(context.getEntityId()),
+                new ComponentId(id),
                 () ->
                     ComponentVersionRegistry.of(
                         ports.registry().log(), ports.registry().verified()),
                 ports.keys(),
-                ports.clock()),
-        new ReleaseCommand.Stop());
+                ports.clock()));
     spread(
         KeyValueActor.KEY,
-        context -> KeyValueActor.create(context.getEntityId(), ports.clock(), ports.nanos()),
-        new KeyValueCommand.Stop());
+        new KeyValueCommand.Stop(),
+        (id, _) -> KeyValueActor.create(id, ports.clock(), ports.nanos()));
     spread(
         TokenActor.KEY,
-        _ -> TokenActor.create(ports.clock(), ports.settledClock()),
-        new TokenCommand.Stop());
+        new TokenCommand.Stop(),
+        (_, _) -> TokenActor.create(ports.clock(), ports.settledClock()));
     spread(
         ComponentAuditActor.KEY,
-        context -> ComponentAuditActor.create(context.getEntityId(), ports.clock()),
-        new ComponentAuditActor.Command.Stop());
+        new ComponentAuditActor.Command.Stop(),
+        (id, _) -> ComponentAuditActor.create(id, ports.clock()));
     FleetPorts fleet =
         new FleetPorts(
             entities,
@@ -294,32 +264,19 @@ final class FleetEntities {
                 ports.registry()::log,
                 ports.registry()::verified),
             ports.presentWorkers());
-    spread(FleetSupervisor.KEY, context -> FleetSupervisor.create(fleet), new FleetCommand.Stop());
+    spread(FleetSupervisor.KEY, new FleetCommand.Stop(), (_, _) -> FleetSupervisor.create(fleet));
   }
 
-  private void residentsAndServices() {
-    ResidentPorts resident =
-        new ResidentPorts(
-            entities,
-            ports.views()::current,
-            component -> ports.policies().rules(component).fresh(),
-            (component, range) ->
-                ComponentVersionRegistry.of(ports.registry().log()).rangeForTask(component, range),
-            ports.clock(),
-            ports.nanos(),
-            Duration.ofSeconds(1));
-    spread(
-        ResidentActor.KEY,
-        context ->
-            ResidentActor.create(
-                new ResidentName(context.getEntityId()), resident, context.getShard()),
-        new ResidentCommand.Stop());
-    spread(
-        ServiceCommand.KEY,
-        context ->
-            ServiceActor.create(
-                new ServiceName(context.getEntityId()), resident, context.getShard()),
-        new ServiceCommand.Stop());
+  private ResidentPorts residentPorts() {
+    return new ResidentPorts(
+        entities,
+        ports.views()::current,
+        component -> ports.policies().rules(component).fresh(),
+        (component, range) ->
+            ComponentVersionRegistry.of(ports.registry().log()).rangeForTask(component, range),
+        ports.clock(),
+        ports.nanos(),
+        Duration.ofSeconds(1));
   }
 
   private <M> void home(
@@ -330,10 +287,13 @@ final class FleetEntities {
         stop);
   }
 
-  private <M> void spread(
-      EntityTypeKey<M> key, Function<EntityContext<M>, Behavior<M>> behavior, M stop) {
+  @Override
+  public <C> void spread(
+      EntityTypeKey<C> key,
+      C stop,
+      BiFunction<String, ActorRef<ClusterSharding.ShardCommand>, Behavior<C>> entity) {
     init(
-        Entity.of(key, behavior)
+        Entity.<C>of(key, context -> entity.apply(context.getEntityId(), context.getShard()))
             .withMessageExtractor(new HashCodeMessageExtractor<>(SPREAD_SHARDS)),
         FleetShards.rendezvous(system, ports.sclerotia()),
         stop);

@@ -3,12 +3,11 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.actors.KindPorts;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.api.actors.LiveJobs;
-import io.mycelium.node.api.actors.ResidentOrders;
-import io.mycelium.node.api.actors.RuleChecks;
-import io.mycelium.node.api.actors.ServiceOrders;
+import io.mycelium.node.api.actors.ResourceTypes;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.apply.FleetFileRoutes;
@@ -16,7 +15,6 @@ import io.mycelium.node.notify.NotifyWiring;
 import io.mycelium.node.notify.Webhooks;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.wiring.NodeContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,17 +47,12 @@ final class KindWiring {
       FleetEntities regions,
       Ports ports) {
     Webhooks webhooks = ports.notices().webhooks();
-    RuleChecks checks = new RuleChecks(parts, api);
-    ServiceOrders services = new ServiceOrders(parts, checks, ports.whyTaken());
     LiveJobs jobs = new LiveJobs(parts, api, ports.files(), ports.started(), webhooks);
-    List<Route> ofKinds = new ArrayList<>(ServiceWiring.start(context, services));
-    ofKinds.add(ServiceWiring.restartOfResidents(new ResidentOrders(parts), checks));
-    ofKinds.addAll(JobWiring.start(context, regions, jobs));
+    KindPorts kinds = new KindPorts(context, parts, api, regions, jobs, ports.whyTaken());
     return Stream.of(
-            NamedNodeRoutes.over(ofKinds, parts.names(), (_, _) -> Map.of()),
+            NamedNodeRoutes.over(ResourceTypes.start(kinds), parts.names(), (_, _) -> Map.of()),
             ports.notices().start(jobs.ends(), jobs::schedulesOf, ports.started()),
-            FleetFileRoutes.over(
-                new LiveFleetFile(parts, api, services, jobs, ports.settings(), webhooks)))
+            FleetFileRoutes.over(new LiveFleetFile(kinds, ports.settings(), webhooks)))
         .flatMap(List::stream)
         .toList();
   }

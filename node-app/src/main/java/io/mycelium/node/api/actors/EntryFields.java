@@ -27,8 +27,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the fields that services, residents and schedules share between a file and a rule. */
-record EntryFields(NodeNames names) {
+/**
+ * Translates the fields that services, residents and schedules share between an entry and a rule.
+ *
+ * @param ids the id of a node as an entry names it
+ */
+record EntryFields(NodeNames names, UnaryOperator<String> ids) {
+  /** The fields of a route's request, whose nodes are ids already. */
+  static final EntryFields OF_IDS = new EntryFields(NodeNames.NONE, UnaryOperator.identity());
+
   private static final Set<String> OPTIONS_WITH_NODES =
       TaskOptionTable.all().stream()
           .filter(TaskOption::namesNodes)
@@ -39,6 +46,11 @@ record EntryFields(NodeNames names) {
   private static final int MAX_JSON_BYTES = 900;
 
   private static final int MAX_JSON_DEPTH = 16;
+
+  /** The fields of a file, which may call nodes by their names. */
+  EntryFields(NodeNames names) {
+    this(names, names::id);
+  }
 
   TaskTemplate template(FleetFile.TaskFields entry, List<NamedFile> files) {
     JsonNode input = entry.input();
@@ -58,12 +70,12 @@ record EntryFields(NodeNames names) {
         entry.operation(),
         bytes,
         null,
-        withNodes(options, names::id),
+        withNodes(options, ids),
         files);
   }
 
   Selector selector(String on) {
-    return Selector.parse(on, node -> new NodeId(names.id(node)));
+    return Selector.parse(on, node -> new NodeId(ids.apply(node)));
   }
 
   String on(Selector selector) {

@@ -14,28 +14,26 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.StoredItemsFacts;
-import io.mycelium.node.api.JobControl;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Admits the requests for jobs, and sends them to the entities. */
-record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implements JobControl {
+record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
 
-  @Override
-  public Resource store(List<JobItem> items, Submitter by) {
+  /** Stores a page of items. */
+  Resource store(List<JobItem> items, Submitter by) {
     String digest = plans.store(items, by).hex();
     return Resource.of(digest, new StoredItemsFacts(digest, items.size()));
   }
 
-  @Override
-  public Resource submit(JobBody job, Submitter by) {
+  /** Starts a job, unless the same one exists. */
+  Resource submit(JobBody job, Submitter by) {
     JobName name = new JobName(job.name());
     if (ScheduleName.ofRun(name.value()).isPresent()) {
       throw new IllegalArgumentException(
@@ -78,14 +76,14 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
     }
   }
 
-  @Override
-  public Resource cancel(JobName name, Submitter by) {
+  /** Cancels the open items, and starts no others. */
+  Resource cancel(JobName name, Submitter by) {
     var _ = jobs.require(name);
     return order(name, replyTo -> new JobCommand.Cancel(by, replyTo));
   }
 
-  @Override
-  public Resource retry(JobName name, Submitter by) {
+  /** Runs the items that have not succeeded. */
+  Resource retry(JobName name, Submitter by) {
     JobState job = jobs.require(name);
     // The entity refuses any other job.
     if (!job.isOpen() && job.status() != JobState.Status.SUCCEEDED) {
@@ -97,11 +95,6 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
               item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
     }
     return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
-  }
-
-  @Override
-  public ListPage items(JobName name, String state, long from) {
-    return jobs.items(name, state, from);
   }
 
   private Resource order(JobName name, Function<ActorRef<JobReply>, JobCommand> command) {

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
-record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) {
+record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) implements Listing {
   private static final int ASKED_AT_ONCE = 8;
   private static final int LISTED_ITEMS = 500;
   static final int MAX_OPEN_JOBS = 1_000;
@@ -58,13 +58,7 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) {
   }
 
   JobState require(JobName name) {
-    return find(name)
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ApiError.NOT_FOUND,
-                    "there is no job '%s'; 'mycelium get jobs' lists them".formatted(name)))
-        .state();
+    return find(name).orElseThrow(() -> KindRefusals.missing(ResourceKind.JOBS, name)).state();
   }
 
   private Optional<JobReply.Description> ask(JobName name) {
@@ -74,12 +68,20 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) {
         : Optional.empty();
   }
 
-  Optional<Resource> describe(JobName name) {
+  @Override
+  public List<Resource> list() {
+    return page(ResourceKind.JOBS, ListQuery.ALL).items();
+  }
+
+  @Override
+  public Optional<Resource> describe(String typed) {
+    JobName name = new JobName(typed);
     return find(name).map(job -> shown(name, job));
   }
 
   /** Jobs in the order of their times. Only as many entities are asked as the page needs. */
-  ListPage page(ListQuery query) {
+  @Override
+  public ListPage page(ResourceKind kind, ListQuery query) {
     List<String> all = EntityClient.reading(index::oldestFirst);
     List<String> names = query.newestFirst() ? all.reversed() : all;
     int start = names.indexOf(query.cursor()) + 1;
@@ -114,10 +116,10 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) {
                 Gatherers.mapConcurrent(
                     ASKED_AT_ONCE,
                     name -> ask(name).map(job -> summary(name, job, null)).stream().toList()))
-            .flatMap(job -> ListFilter.page(ResourceKind.JOBS, job, filters).items().stream())
+            .flatMap(job -> ListFilter.page(kind, job, filters).items().stream())
             .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
             .toList();
-    ListPage page = ListFilter.page(ResourceKind.JOBS, found, filters);
+    ListPage page = ListFilter.page(kind, found, filters);
     return page.next().isEmpty() && candidates.size() == most
         ? new ListPage(page.items(), candidates.getLast())
         : page;

@@ -30,7 +30,6 @@ import io.mycelium.node.log.LogSources;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.persistence.JournalReader;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -116,29 +115,8 @@ public final class LiveFleet {
     ClusterReach reach = new ClusterReach(parts.system());
     EntityClient submitting =
         new EntityClient(parts.entities(), parts.journal(), parts.journalAnswers());
-    ResidentOrders residents = new ResidentOrders(asking, parts.registry(), parts.journal());
-    ActorFleetQueries readings =
-        new ActorFleetQueries(
-            new ActorFleetQueries.Sources(
-                asking,
-                parts.spores(),
-                parts.workers(),
-                parts.opinions(),
-                parts.registry(),
-                reach,
-                parts.tasks(),
-                residents,
-                new JobQueries(asking, parts.journal()),
-                new ScheduleQueries(asking, parts.journal(), InstantSource.system()),
-                new ServiceQueries(asking, parts.journal()),
-                new StatementTimes(parts.journal()),
-                parts.readiness(),
-                parts.metrics(),
-                ports.problems(),
-                parts.swarms(),
-                parts.witnesses(),
-                parts.settings(),
-                InstantSource.system()));
+    ResidentOrders residents = new ResidentOrders(asking, parts.registry());
+    ActorFleetQueries readings = new ActorFleetQueries(parts, asking, reach, ports.problems());
     VersionGate gate = new VersionGate(() -> readings.list(ResourceKind.NODES), parts.names());
     return new FleetApi(
         readings,
@@ -146,7 +124,7 @@ public final class LiveFleet {
             submitting,
             parts.registry(),
             new StatementOrders(asking, parts.registry(), agent, parts.revoked(), gate),
-            new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
+            readings.rollouts(),
             new PreheatOrders(
                 asking, parts.registry(), parts.spores(), parts.workers(), reach, parts.access()),
             residents,

@@ -1,20 +1,18 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.release.ReleaseActor;
-import io.mycelium.actors.resident.ResidentActor;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.service.ServiceActor;
-import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.replay.PastRules;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFile.WebhookEntry;
-import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.apply.ApplyPlan;
 import io.mycelium.node.apply.FleetFileControl;
 import io.mycelium.node.apply.Section;
@@ -23,28 +21,28 @@ import io.mycelium.node.notify.Webhooks;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingSection;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Joins the sections of the fleet file. */
-public record LiveFleetFile(
-    LiveFleet.Parts parts,
-    FleetApi api,
-    ServiceOrders services,
-    LiveJobs jobs,
-    FleetSettingStore settings,
-    Webhooks webhooks)
+public record LiveFleetFile(KindPorts ports, FleetSettingStore settings, Webhooks webhooks)
     implements FleetFileControl {
+  private static final String SETTINGS = "settings";
+  private static final String POLICIES = "update-policies";
+  private static final String WEBHOOKS = "notify";
+
   /** Refuses a component that has never had a release. Blocks. */
   public static void requirePublished(LiveFleet.Parts parts, ComponentId component) {
     BooleanSupplier published = () -> !parts.registry().log().releases(component).isEmpty();
     if (!published.getAsBoolean()
-        && !(KnownLog.await(parts.registry(), asking(parts)) && published.getAsBoolean())) {
+        && !(KnownLog.await(parts.registry(), new EntityClient(parts.entities(), parts.journal()))
+            && published.getAsBoolean())) {
       throw new ApiException(
           ApiError.NOT_FOUND,
           "component %s has no release; publish it first, or see 'mycelium get releases'"
@@ -54,90 +52,83 @@ public record LiveFleetFile(
 
   @Override
   public FleetFile export(Principal who) {
-    return new FleetFile(
-        serviceSection(who).stored(),
-        residents(who).stored(),
-        schedules(who, Set.of()).stored(),
-        policies(who).stored(),
-        SettingSection.byScope(settings.latest().values()),
-        WebhookSection.entries(webhooks));
+    Map<String, Map<String, ?>> file = new HashMap<>();
+    rules(who, Set.of()).forEach((name, section) -> file.put(name, section.stored()));
+    file.put(POLICIES, policies(who).stored());
+    file.put(SETTINGS, SettingSection.byScope(settings.latest().values()));
+    file.put(WEBHOOKS, WebhookSection.entries(webhooks));
+    return fileOf(file);
   }
 
   @Override
   public FleetFile export(Principal who, Instant time) {
     try {
-      return EntityClient.reading(() -> export(who, new PastRules(parts.journal(), time)));
+      return EntityClient.reading(
+          () -> export(who, new PastRules(ports.context().journal(), time)));
     } catch (AuditException e) {
       throw new ApiException(ApiError.of(e.reason()), String.valueOf(e.getMessage()));
     }
   }
 
+  /** A past webhook would lack its URL, so an undo leaves the webhooks as they are. */
   private FleetFile export(Principal who, PastRules past) {
-    return new FleetFile(
+    Map<String, Map<String, ?>> file = new HashMap<>();
+    rules(who, Set.of()).forEach((name, section) -> file.put(name, entriesAt(past, section)));
+    file.put(
+        POLICIES,
         Section.byName(
-            names(ServiceCommand.KEY),
-            name -> serviceSection(who).entry(past.state(ServiceActor.TYPE, name))),
-        Section.byName(
-            names(ResidentActor.KEY),
-            name -> residents(who).entry(past.state(ResidentActor.TYPE, name))),
-        Section.byName(
-            names(ScheduleActor.KEY),
-            name -> schedules(who, Set.of()).entry(past.state(ScheduleActor.TYPE, name))),
-        Section.byName(
-            names(ReleaseActor.KEY), name -> UpdatePolicySection.entry(past.release(name))),
-        SettingSection.byScope(past.settings()),
-        // A past entry would lack its URL, so an undo leaves the webhooks as they are.
-        null);
+            names(ReleaseActor.KEY), name -> UpdatePolicySection.entry(past.release(name))));
+    file.put(SETTINGS, SettingSection.byScope(past.settings()));
+    return fileOf(file);
+  }
+
+  private <E extends ApiRecord, V, S extends Folding<V, S>> Map<String, E> entriesAt(
+      PastRules past, RuleSection<E, V, S> section) {
+    return Section.byName(
+        names(section.type().key()), name -> section.entry(past.state(section.type(), name)));
+  }
+
+  static FleetFile fileOf(Map<String, Map<String, ?>> sections) {
+    return Records.read(Json.MAPPER.valueToTree(sections), FleetFile.class);
   }
 
   /** Settings, policies and webhooks go first, since new tasks depend on them. */
   @Override
   public ApplyPlan plan(FleetFile file, boolean prune, Principal who) {
     Map<String, WebhookEntry> hooks = Objects.requireNonNullElse(file.webhooks(), Map.of());
-    return new ApplyPlan(prune)
-        .with(
-            "settings", new SettingSection(settings, who), SettingSection.entries(file.settings()))
-        .with("update-policies", policies(who), file.updatePolicies())
-        .with("notify", new WebhookSection(webhooks, hooks, file.schedules(), who), hooks)
-        .with("residents", residents(who), file.residents())
-        .with("services", serviceSection(who), file.services())
-        .with("schedules", schedules(who, hooks.keySet()), file.schedules());
+    ApplyPlan plan =
+        new ApplyPlan(prune)
+            .with(
+                SETTINGS,
+                new SettingSection(settings, who),
+                SettingSection.entries(file.settings()))
+            .with(POLICIES, policies(who), file.updatePolicies())
+            .with(WEBHOOKS, new WebhookSection(webhooks, hooks, file.schedules(), who), hooks);
+    rules(who, hooks.keySet()).forEach((name, section) -> compare(plan, name, section, file));
+    return plan;
   }
 
-  private ServiceSection serviceSection(Principal who) {
-    return new ServiceSection(
-        new ServiceQueries(asking(parts), parts.journal()),
-        services,
-        new RuleChecks(parts, api),
-        fields(),
-        who);
+  private static <E extends ApiRecord> void compare(
+      ApplyPlan plan, String name, RuleSection<E, ?, ?> section, FleetFile file) {
+    var _ = plan.with(name, section, section.entriesOf(file));
   }
 
-  private ResidentSection residents(Principal who) {
-    return new ResidentSection(parts, api.commands(), new RuleChecks(parts, api), fields(), who);
-  }
-
-  private ScheduleSection schedules(Principal who, Set<String> addedWebhooks) {
-    return new ScheduleSection(
-        jobs.scheduleOrders(),
-        fields(),
-        new Submitter(who.name(), who.role().name(), UUID.randomUUID().toString()),
-        addedWebhooks);
+  /** The sections of the kinds of resource, by their names. */
+  private Map<String, RuleSection<?, ?, ?>> rules(Principal who, Set<String> addedWebhooks) {
+    RuleSection.Request request =
+        new RuleSection.Request(who, new EntryFields(ports.context().names().get()), addedWebhooks);
+    Map<String, RuleSection<?, ?, ?>> sections = new LinkedHashMap<>();
+    for (ResourceType type : ResourceTypes.ALL) {
+      type.section(ports, request).ifPresent(section -> sections.put(type.kind().path(), section));
+    }
+    return sections;
   }
 
   private UpdatePolicySection policies(Principal who) {
-    return new UpdatePolicySection(parts, api.commands(), who);
-  }
-
-  private EntryFields fields() {
-    return new EntryFields(parts.names().get());
+    return new UpdatePolicySection(ports.parts(), ports.api().commands(), who);
   }
 
   private List<String> names(EntityTypeKey<?> key) {
-    return new EntityNames(parts.journal(), key).all();
-  }
-
-  private static EntityClient asking(LiveFleet.Parts parts) {
-    return new EntityClient(parts.entities(), parts.journal());
+    return ports.asking().names(key).all();
   }
 }

@@ -1,28 +1,21 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.file.FleetFiles;
-import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.job.Launch;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.FleetApi;
-import io.mycelium.node.api.JobControl;
-import io.mycelium.node.api.ScheduleControl;
 import io.mycelium.node.notify.Notifier;
 import io.mycelium.node.notify.Webhooks;
 import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Makes the ports of jobs and schedules, for the API and for their entities. */
@@ -45,7 +38,7 @@ public final class LiveJobs {
     JournalReader journal = parts.journal();
     EntityClient asking = new EntityClient(parts.entities(), journal);
     VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), parts.names());
-    ResidentOrders residents = new ResidentOrders(asking, parts.registry(), journal);
+    ResidentOrders residents = new ResidentOrders(asking, parts.registry());
     JobAdmission admission =
         new JobAdmission(
             new TaskAdmission(parts.policy(), parts.facts(), asking),
@@ -62,17 +55,11 @@ public final class LiveJobs {
     this.schedules = new ScheduleQueries(asking, journal, InstantSource.system());
   }
 
-  /** The requests for jobs. */
-  public JobControl jobs() {
+  JobOrders jobs() {
     return new JobOrders(plans, launches.admission(), launches.jobs());
   }
 
-  /** The requests for schedules. */
-  public ScheduleControl schedules() {
-    return scheduleOrders();
-  }
-
-  ScheduleOrders scheduleOrders() {
+  ScheduleOrders schedules() {
     return new ScheduleOrders(plans, launches, schedules);
   }
 
@@ -89,25 +76,14 @@ public final class LiveJobs {
   }
 
   /** The launcher of one job's items. */
-  public JobPorts.Launcher launcher(JobName name) {
+  JobPorts.Launcher launcher(JobName name) {
     ItemReader reader = new ItemReader(parts.journal());
     return (job, item) -> inBackground(() -> launches.item(name, job, item, reader));
   }
 
   /** Submits a schedule's run unless it exists, and tells its status. */
-  public CompletableFuture<Launch> launch(ScheduleState schedule, String run) {
+  CompletableFuture<Launch> launch(ScheduleState schedule, String run) {
     return inBackground(() -> launches.run(schedule, run));
-  }
-
-  /** Starts the entities of open jobs and of schedules, which a failover has stopped. Blocks. */
-  public void wake(Predicate<String> share) {
-    launches.jobs().names().open().stream()
-        .filter(share)
-        .forEach(name -> parts.entities().tell(JobActor.KEY, name, new JobCommand.Wake()));
-    schedules.names().open().stream()
-        .filter(share)
-        .forEach(
-            name -> parts.entities().tell(ScheduleActor.KEY, name, new ScheduleCommand.Wake()));
   }
 
   private CompletableFuture<Launch> inBackground(Supplier<Launch> launch) {

@@ -18,58 +18,36 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.FleetFile.ResidentEntry;
 import io.mycelium.node.api.ResidentOrder;
-import io.mycelium.persistence.JournalReader;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.persistence.typed.PersistenceId;
 
 /** Adds, removes and shows residents. Calls block, and may throw {@link UnavailableException}. */
-public final class ResidentOrders {
+final class ResidentOrders implements Listing {
   private final EntityClient asking;
   private final ComponentRegistry registry;
-  private final JournalReader journal;
 
-  /** The orders of one node. */
-  public ResidentOrders(LiveFleet.Parts parts) {
-    this(new EntityClient(parts.entities(), parts.journal()), parts.registry(), parts.journal());
-  }
-
-  ResidentOrders(EntityClient asking, ComponentRegistry registry, JournalReader journal) {
+  ResidentOrders(EntityClient asking, ComponentRegistry registry) {
     this.asking = asking;
     this.registry = registry;
-    this.journal = journal;
   }
 
-  /** The names of the residents that have not been removed. */
-  public static List<String> names(JournalReader journal) {
-    String prefix = ResidentActor.KEY.name() + PersistenceId.DefaultSeparator();
-    // Twice the limit, because residents that are added at the same moment can pass it.
-    return journal.openIds(prefix, prefix, 2 * ResidentActor.MAX_RESIDENTS).stream()
-        .map(id -> id.substring(prefix.length()))
-        .sorted()
-        .toList();
+  @Override
+  public List<Resource> list() {
+    return Listing.ofOpen(
+        asking,
+        ResidentActor.KEY,
+        ResidentCommand.Describe::new,
+        ResidentOrders::shown,
+        ResidentView::silent);
   }
 
-  List<Resource> list() {
-    Map<String, CompletableFuture<ResidentReply>> questions = new LinkedHashMap<>();
-    for (String name : EntityClient.reading(() -> names(journal))) {
-      questions.put(name, asking.once(ResidentActor.KEY, name, ResidentCommand.Describe::new));
-    }
-    List<Resource> residents = new ArrayList<>();
-    questions.forEach(
-        (name, question) ->
-            EntityClient.answer(question)
-                .map(ResidentOrders::shown)
-                .orElseGet(() -> Optional.of(ResidentView.silent(name)))
-                .ifPresent(residents::add));
-    return residents;
+  @Override
+  public Optional<Resource> describe(String name) {
+    return describe(new ResidentName(name));
   }
 
   Optional<Resource> describe(ResidentName name) {
@@ -83,8 +61,19 @@ public final class ResidentOrders {
         : Optional.empty();
   }
 
-  /** The rule of a request; throws {@link IllegalArgumentException} if it is not valid. */
-  public static ResidentRule rule(ResidentOrder order) {
+  /** The order of a request or a file. */
+  static ResidentOrder order(
+      String name, ResidentEntry entry, boolean replace, EntryFields fields) {
+    return new ResidentOrder(
+        new ResidentName(name),
+        fields.selector(entry.on()),
+        fields.template(entry, List.of()).submission("resident"),
+        replace,
+        entry.batch());
+  }
+
+  /** The rule of an order; throws {@link IllegalArgumentException} if it is not valid. */
+  static ResidentRule rule(ResidentOrder order) {
     return rule("resident", order.task(), order.selector(), order.batch());
   }
 
@@ -118,14 +107,14 @@ public final class ResidentOrders {
     if (unreleased.isPresent()) {
       return unreleased.get();
     }
-    List<String> names = EntityClient.reading(() -> names(journal));
+    List<String> names = asking.names(ResidentActor.KEY).open();
     if (names.size() >= ResidentActor.MAX_RESIDENTS && !names.contains(order.name().value())) {
       return new Outcome.Refused(
           Outcome.Reason.CONFLICT,
           "the fleet has %d residents, the limit is %d; remove one"
               .formatted(names.size(), ResidentActor.MAX_RESIDENTS));
     }
-    return order(
+    return send(
         order.name(), replyTo -> new ResidentCommand.Add(rule, order.replace(), cause, replyTo));
   }
 
@@ -154,21 +143,21 @@ public final class ResidentOrders {
   }
 
   /** Begins to replace a resident's tasks. */
-  public Outcome restart(ResidentName name, RuleChecks checks, Principal who) {
+  Outcome restart(ResidentName name, RuleChecks checks, Principal who) {
     checks.checkVersions("a restart of a resident");
     if (asking.untilAnswered(ResidentActor.KEY, name.value(), ResidentCommand.Describe::new)
         instanceof ResidentReply.Description resident) {
       checks.checkAllowed("resident." + name, resident.rule(), who);
     }
     Cause cause = Cause.of(who.name(), "restart-resident");
-    return order(name, replyTo -> new ResidentCommand.Restart(cause, replyTo));
+    return send(name, replyTo -> new ResidentCommand.Restart(cause, replyTo));
   }
 
   Outcome remove(ResidentName name, Cause cause) {
-    return order(name, replyTo -> new ResidentCommand.Remove(cause, replyTo));
+    return send(name, replyTo -> new ResidentCommand.Remove(cause, replyTo));
   }
 
-  private Outcome order(
+  private Outcome send(
       ResidentName name, Function<ActorRef<ResidentReply>, ResidentCommand> command) {
     return switch (asking.order(ResidentActor.KEY, name.value(), command)) {
       case ResidentReply.Description resident -> new Outcome.Done(ResidentView.of(resident));

@@ -1,19 +1,21 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
+import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.api.ComponentId;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFile.ResidentEntry;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.apply.Section;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,7 +26,17 @@ record ResidentSection(
     RuleChecks checks,
     EntryFields fields,
     Principal who)
-    implements Section<ResidentEntry> {
+    implements RuleSection<ResidentEntry, ResidentEvent, ResidentState> {
+  @Override
+  public EntityType<?, ResidentEvent, ResidentState> type() {
+    return ResidentActor.TYPE;
+  }
+
+  @Override
+  public Map<String, ResidentEntry> entriesOf(FleetFile file) {
+    return file.residents();
+  }
+
   @Override
   public Map<String, ResidentEntry> stored() {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
@@ -38,7 +50,8 @@ record ResidentSection(
                 : Optional.empty());
   }
 
-  Optional<ResidentEntry> entry(ResidentState state) {
+  @Override
+  public Optional<ResidentEntry> entry(ResidentState state) {
     return Optional.ofNullable(state.removing() ? null : state.rule()).map(this::entry);
   }
 
@@ -54,23 +67,14 @@ record ResidentSection(
         rule.batchSize());
   }
 
-  private ResidentOrder order(String name, ResidentEntry entry) {
-    return new ResidentOrder(
-        new ResidentName(name),
-        fields.selector(entry.on()),
-        fields.template(entry, List.of()).submission("resident"),
-        true,
-        entry.batch());
-  }
-
   @Override
   public ResidentEntry normalized(String name, ResidentEntry entry) {
-    return entry(ResidentOrders.rule(order(name, entry)));
+    return entry(ResidentOrders.rule(ResidentOrders.order(name, entry, true, fields)));
   }
 
   @Override
   public Runnable change(String name, ResidentEntry entry, Map<String, ResidentEntry> all) {
-    ResidentOrder order = order(name, entry);
+    ResidentOrder order = ResidentOrders.order(name, entry, true, fields);
     EntryFields.requireAtMost(ResidentActor.MAX_RESIDENTS, all, "residents");
     checks.check(order.name(), ResidentOrders.rule(order), who);
     return () -> commands.addResident(order, who).orThrow();

@@ -24,7 +24,7 @@ import java.util.Optional;
  * Checks the rule of a resident or a service against the releases, the security policy and the
  * nodes' versions. Calls block, change nothing, and throw their refusals.
  */
-public final class RuleChecks {
+final class RuleChecks {
   private static final Version SINCE = Version.parse("0.2.0");
   private static final Version OPERATING_SINCE = Version.parse("0.3.0");
 
@@ -34,23 +34,23 @@ public final class RuleChecks {
   private final VersionGate gate;
 
   /** The checks of one node. */
-  public RuleChecks(LiveFleet.Parts parts, FleetApi api) {
+  RuleChecks(LiveFleet.Parts parts, FleetApi api) {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
     this.registry = parts.registry();
-    this.residents = new ResidentOrders(asking, registry, parts.journal());
+    this.residents = new ResidentOrders(asking, registry);
     this.policy = new TaskAdmission(parts.policy(), parts.facts(), asking);
     this.gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), parts.names());
   }
 
   /** Checks a resident. */
-  public void check(ResidentName name, ResidentRule rule, Principal who) {
+  void check(ResidentName name, ResidentRule rule, Principal who) {
     ofResident(rule.batchSize(), rule.work().onCutOff() instanceof Work.OnCutOff.Offline, gate)
         .ifPresent(Outcome::orThrow);
     checkTasks("resident." + name, rule, who);
   }
 
   /** Checks a service, but not its port. */
-  public void check(ServiceName name, ServiceRule rule, Principal who) {
+  void check(ServiceName name, ServiceRule rule, Principal who) {
     gate.refusal("a service", SINCE).ifPresent(Outcome::orThrow);
     ResidentRule tasks = rule.tasks();
     checkTasks("service." + name, tasks, who);

@@ -17,20 +17,18 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
-import io.mycelium.node.api.ScheduleControl;
-import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Admits the requests for schedules, and sends them to the entities. */
-record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules)
-    implements ScheduleControl {
+record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules) {
   static final int MAX_SCHEDULES = 1_000;
 
   /** The rule of a request. Only items that the request itself has are stored. */
@@ -66,25 +64,20 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
     var _ = launches.admission().checked(nextTask(name, rule), rule.plan(), by, _ -> true);
   }
 
-  @Override
-  public Resource add(ScheduleBody body, Submitter by) {
+  /** Adds or replaces a schedule. */
+  Resource add(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
     ScheduleRule rule = rule(body, by);
     requireVersion(rule);
     plans.requireWebhook(rule.plan());
-    List<String> names = schedules.names().open();
-    if (names.size() >= MAX_SCHEDULES && !names.contains(name.value())) {
-      throw new ApiException(
-          ApiError.CONFLICT,
-          "the fleet has %d schedules, which is the limit; remove one".formatted(MAX_SCHEDULES));
-    }
+    KindRefusals.requireRoom(
+        ResourceKind.SCHEDULES, schedules.names().open(), name.value(), MAX_SCHEDULES);
     var _ = launches.admission().admit(nextTask(name, rule), rule.plan(), by, _ -> true);
     return schedules.shown(
         name, order(name, replyTo -> new ScheduleCommand.Add(rule, body.replace(), by, replyTo)));
   }
 
-  @Override
-  public Resource pause(ScheduleName name, boolean paused, Submitter by) {
+  Resource pause(ScheduleName name, boolean paused, Submitter by) {
     ScheduleRule rule = require(name);
     if (!paused) {
       requireAllowed(name, rule, by);
@@ -94,8 +87,8 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
         name, order(name, replyTo -> new ScheduleCommand.Pause(paused, cause, replyTo)));
   }
 
-  @Override
-  public Resource trigger(ScheduleName name, Submitter by) {
+  /** Adds a run now. */
+  Resource trigger(ScheduleName name, Submitter by) {
     requireAllowed(name, require(name), by);
     ScheduleState state =
         order(name, replyTo -> new ScheduleCommand.Trigger(by.cause("trigger-schedule"), replyTo))
@@ -122,8 +115,7 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
     return Resource.of(run, new ScheduleRunFacts(run, status, launch.reason()));
   }
 
-  @Override
-  public Resource remove(ScheduleName name, Submitter by) {
+  Resource remove(ScheduleName name, Submitter by) {
     var _ = require(name);
     var _ =
         schedules
@@ -156,7 +148,11 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
   }
 
   private ScheduleRule require(ScheduleName name) {
-    return schedules.find(name).orElseThrow(() -> missing(name)).state().rule();
+    return schedules
+        .find(name)
+        .orElseThrow(() -> KindRefusals.missing(ResourceKind.SCHEDULES, name))
+        .state()
+        .rule();
   }
 
   private ScheduleReply.Description order(
@@ -164,14 +160,8 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
     return switch (schedules.asking().order(ScheduleActor.KEY, name.value(), command)) {
       case ScheduleReply.Description schedule -> schedule;
       case ScheduleReply.Refused(String text) -> throw new ApiException(ApiError.CONFLICT, text);
-      case ScheduleReply.Unknown() -> throw missing(name);
+      case ScheduleReply.Unknown() -> throw KindRefusals.missing(ResourceKind.SCHEDULES, name);
     };
-  }
-
-  private static ApiException missing(ScheduleName name) {
-    return new ApiException(
-        ApiError.NOT_FOUND,
-        "there is no schedule '%s'; 'mycelium get schedules' lists them".formatted(name));
   }
 
   private static <E extends Enum<E>> E choice(String field, String text, E[] choices) {

@@ -19,14 +19,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Shows schedules. Calls block, and may throw {@code UnavailableException}. */
-record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource clock) {
+record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource clock)
+    implements Listing {
   private static final int NEXT_TIMES = 5;
 
   EntityNames names() {
     return new EntityNames(journal, ScheduleActor.KEY);
   }
 
-  List<Resource> list() {
+  @Override
+  public List<Resource> list() {
     return names().open().stream()
         .map(ScheduleName::new)
         .flatMap(name -> ask(name).map(schedule -> shown(name, schedule)).stream())
@@ -42,7 +44,9 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
     return ask(new ScheduleName(name)).map(found -> found.state().rule().plan().webhook());
   }
 
-  Optional<Resource> describe(ScheduleName name) {
+  @Override
+  public Optional<Resource> describe(String typed) {
+    ScheduleName name = new ScheduleName(typed);
     return find(name).map(schedule -> shown(name, schedule));
   }
 

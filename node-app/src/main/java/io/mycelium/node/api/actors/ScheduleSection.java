@@ -1,12 +1,16 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.ScheduleRule;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
 import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFile.ScheduleEntry;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.node.apply.Section;
@@ -22,7 +26,17 @@ import java.util.Set;
  */
 record ScheduleSection(
     ScheduleOrders orders, EntryFields fields, Submitter by, Set<String> addedWebhooks)
-    implements Section<ScheduleEntry> {
+    implements RuleSection<ScheduleEntry, ScheduleEvent, ScheduleState> {
+  @Override
+  public EntityType<?, ScheduleEvent, ScheduleState> type() {
+    return ScheduleActor.TYPE;
+  }
+
+  @Override
+  public Map<String, ScheduleEntry> entriesOf(FleetFile file) {
+    return file.schedules();
+  }
+
   @Override
   public Map<String, ScheduleEntry> stored() {
     return Section.byName(orders.schedules().names().open(), this::find);
@@ -32,7 +46,8 @@ record ScheduleSection(
     return orders.schedules().find(new ScheduleName(name)).flatMap(found -> entry(found.state()));
   }
 
-  Optional<ScheduleEntry> entry(ScheduleState state) {
+  @Override
+  public Optional<ScheduleEntry> entry(ScheduleState state) {
     return Optional.ofNullable(state.set()).map(set -> entry(set.rule(), state.paused()));
   }
 

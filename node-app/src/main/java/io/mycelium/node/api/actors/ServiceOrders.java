@@ -1,22 +1,19 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.resident.Selector;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.actors.service.ServiceRule;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.Durations;
-import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
+import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,51 +24,45 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** Adds, operates and removes services. Calls block, and throw their refusals. */
-public final class ServiceOrders {
+final class ServiceOrders {
   static final int MAX_SERVICES = 256;
 
-  private final Entities entities;
   private final EntityClient asking;
   private final ServiceQueries services;
   private final TaskBoard tasks;
   private final RuleChecks checks;
   private final IntFunction<Optional<String>> whyTaken;
 
-  /** {@code whyTaken} tells why this member can't listen on a port. */
-  public ServiceOrders(
-      LiveFleet.Parts parts, RuleChecks checks, IntFunction<Optional<String>> whyTaken) {
-    this.entities = parts.entities();
-    this.asking = new EntityClient(entities, parts.journal());
-    this.services = new ServiceQueries(asking, parts.journal());
-    this.tasks = parts.tasks();
-    this.checks = checks;
-    this.whyTaken = whyTaken;
+  ServiceOrders(KindPorts ports) {
+    this.asking = ports.asking();
+    this.services = new ServiceQueries(asking);
+    this.tasks = ports.parts().tasks();
+    this.checks = ports.checks();
+    this.whyTaken = ports.whyTaken();
   }
 
-  /** The rule of a request that names nodes by their ids. */
-  public static ServiceRule rule(ServiceBody body) {
-    return rule(body, body.task(), Selector.parse(body.on(), NodeId::new));
-  }
-
-  /** The rule of a request; throws {@link IllegalArgumentException} if it is not valid. */
-  public static ServiceRule rule(ServiceBody body, TaskSubmission task, Selector selector) {
+  /** The rule of a request or a file; throws {@link IllegalArgumentException} if it is invalid. */
+  static ServiceRule rule(ServiceEntry entry, EntryFields fields) {
     return new ServiceRule(
-        ResidentOrders.rule("service", task, selector, 1),
-        Scaling.parse(body.replicas(), body.connections(), Durations.parse(body.idle())),
-        body.port(),
-        Durations.parse(body.drainTimeout()));
+        ResidentOrders.rule(
+            "service",
+            fields.template(entry, List.of()).submission("service"),
+            fields.selector(entry.on()),
+            1),
+        Scaling.parse(entry.replicas(), entry.connections(), Durations.parse(entry.idle())),
+        entry.port(),
+        Durations.parse(entry.drainTimeout()));
   }
 
   /** Checks and sets a rule. Synchronized, so that two requests to a node can't get one port. */
-  public synchronized Resource add(
-      ServiceName name, ServiceRule rule, boolean replace, Principal who) {
+  synchronized Resource add(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
     checks.check(name, rule, who);
     checkPort(rule.port(), Set.of(name.value()));
     return set(name, rule, replace, who);
   }
 
   /** Refuses a port of another program, or of a service other than those that are rearranged. */
-  public void checkPort(int port, Set<String> rearranged) {
+  void checkPort(int port, Set<String> rearranged) {
     List<ServiceReply.Description> owners =
         services.names().stream()
             .flatMap(name -> ServiceQueries.find(asking, name).stream())
@@ -96,19 +87,14 @@ public final class ServiceOrders {
   }
 
   /** Sets a rule that has passed {@link RuleChecks} and {@link #checkPort}. */
-  public Resource set(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
-    List<String> names = services.names();
-    if (names.size() >= MAX_SERVICES && !names.contains(name.value())) {
-      throw new ApiException(
-          ApiError.CONFLICT,
-          "the fleet has %d services, which is the limit; remove one".formatted(MAX_SERVICES));
-    }
+  Resource set(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
+    KindRefusals.requireRoom(ResourceKind.SERVICES, services.names(), name.value(), MAX_SERVICES);
     Cause cause = cause(who, "add-service");
     return order(name, replyTo -> new ServiceCommand.Add(rule, replace, cause, replyTo));
   }
 
   /** Begins to replace all replicas of a service. */
-  public Resource restart(ServiceName name, Principal who) {
+  Resource restart(ServiceName name, Principal who) {
     checks.checkVersions("a restart of a service");
     checks.checkAllowed("service." + name, described(name).rule().tasks(), who);
     Cause cause = cause(who, "restart-service");
@@ -116,7 +102,7 @@ public final class ServiceOrders {
   }
 
   /** Begins to return to a version that the service has run; null for the one before. */
-  public Resource rollBack(ServiceName name, @Nullable Version version, Principal who) {
+  Resource rollBack(ServiceName name, @Nullable Version version, Principal who) {
     checks.checkVersions("a rollback of a service");
     ServiceReply reply =
         asking.untilAnswered(
@@ -132,7 +118,7 @@ public final class ServiceOrders {
   }
 
   /** Ends the rollback of a service. */
-  public Resource update(ServiceName name, Principal who) {
+  Resource update(ServiceName name, Principal who) {
     checks.checkVersions("the end of a rollback");
     checks.check(name, described(name).rule(), who);
     Cause cause = cause(who, "update-service");
@@ -140,21 +126,14 @@ public final class ServiceOrders {
   }
 
   /** The present replicas of a service, and the last that have stopped. */
-  public List<Resource> replicas(ServiceName name) {
+  List<Resource> replicas(ServiceName name) {
     return ServiceQueries.listed(described(name), tasks::read);
   }
 
   /** Begins to remove a service. */
-  public Resource remove(ServiceName name, Principal who) {
+  Resource remove(ServiceName name, Principal who) {
     Cause cause = cause(who, "remove-service");
     return order(name, replyTo -> new ServiceCommand.Remove(cause, replyTo));
-  }
-
-  /** Starts the entities that a failover has stopped. */
-  public void wake() {
-    services
-        .names()
-        .forEach(name -> entities.tell(ServiceCommand.KEY, name, new ServiceCommand.Wake()));
   }
 
   private static Cause cause(Principal who, String command) {
@@ -181,10 +160,7 @@ public final class ServiceOrders {
 
   private static ApiException refusal(ServiceName name, ServiceReply reply) {
     return switch (reply) {
-      case ServiceReply.Unknown() ->
-          new ApiException(
-              ApiError.NOT_FOUND,
-              "there is no service '%s'; 'mycelium get services' lists them".formatted(name));
+      case ServiceReply.Unknown() -> KindRefusals.missing(ResourceKind.SERVICES, name);
       case ServiceReply.OtherRule() ->
           new ApiException(
               ApiError.CONFLICT,

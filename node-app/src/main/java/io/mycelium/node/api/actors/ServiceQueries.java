@@ -12,48 +12,35 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ServicesApi.ListedReplicaFacts;
 import io.mycelium.fleet.routes.ServicesApi.ReplicaFacts;
 import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
-import io.mycelium.persistence.JournalReader;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and describes services. Calls block, and may throw {@link UnavailableException}. */
-record ServiceQueries(EntityClient asking, JournalReader journal) {
+record ServiceQueries(EntityClient asking) implements Listing {
   List<String> names() {
-    return new EntityNames(journal, ServiceCommand.KEY).open();
+    return asking.names(ServiceCommand.KEY).open();
   }
 
-  List<Resource> list() {
-    Map<String, CompletableFuture<ServiceReply>> questions = new LinkedHashMap<>();
-    names()
-        .forEach(
-            name ->
-                questions.put(
-                    name, asking.once(ServiceCommand.KEY, name, ServiceCommand.Describe::new)));
-    List<Resource> services = new ArrayList<>();
-    questions.forEach(
-        (name, question) -> {
-          ServiceReply reply = EntityClient.answer(question).orElse(null);
-          if (reply == null) {
-            services.add(silent(name));
-          } else if (reply instanceof ServiceReply.Description service) {
-            services.add(shown(service));
-          }
-        });
-    return services;
+  @Override
+  public List<Resource> list() {
+    return Listing.<ServiceCommand, ServiceReply>ofOpen(
+        asking,
+        ServiceCommand.KEY,
+        ServiceCommand.Describe::new,
+        reply -> described(reply).map(ServiceQueries::shown),
+        ServiceQueries::silent);
   }
 
-  Optional<Resource> describe(ServiceName name) {
-    return find(asking, name.value()).map(ServiceQueries::shown);
+  @Override
+  public Optional<Resource> describe(String name) {
+    return find(asking, new ServiceName(name).value()).map(ServiceQueries::shown);
   }
 
   /** Whether the task's id names an existing service. */
@@ -62,8 +49,11 @@ record ServiceQueries(EntityClient asking, JournalReader journal) {
   }
 
   static Optional<ServiceReply.Description> find(EntityClient asking, String name) {
-    return asking.untilAnswered(ServiceCommand.KEY, name, ServiceCommand.Describe::new)
-            instanceof ServiceReply.Description service
+    return described(asking.untilAnswered(ServiceCommand.KEY, name, ServiceCommand.Describe::new));
+  }
+
+  private static Optional<ServiceReply.Description> described(ServiceReply reply) {
+    return reply instanceof ServiceReply.Description service
         ? Optional.of(service)
         : Optional.empty();
   }

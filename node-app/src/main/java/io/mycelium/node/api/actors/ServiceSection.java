@@ -1,16 +1,18 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.resident.ResidentRule;
-import io.mycelium.actors.service.Scaling;
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceEvent;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.actors.service.ServiceState;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
 import io.mycelium.node.apply.Section;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +24,17 @@ record ServiceSection(
     RuleChecks checks,
     EntryFields fields,
     Principal who)
-    implements Section<ServiceEntry> {
+    implements RuleSection<ServiceEntry, ServiceEvent, ServiceState> {
+  @Override
+  public EntityType<?, ServiceEvent, ServiceState> type() {
+    return ServiceActor.TYPE;
+  }
+
+  @Override
+  public Map<String, ServiceEntry> entriesOf(FleetFile file) {
+    return file.services();
+  }
+
   @Override
   public Map<String, ServiceEntry> stored() {
     return Section.byName(
@@ -33,7 +45,8 @@ record ServiceSection(
                 .map(each -> entry(each.rule())));
   }
 
-  Optional<ServiceEntry> entry(ServiceState state) {
+  @Override
+  public Optional<ServiceEntry> entry(ServiceState state) {
     return Optional.ofNullable(state.removing() ? null : state.rule()).map(this::entry);
   }
 
@@ -54,27 +67,15 @@ record ServiceSection(
         Durations.typed(rule.drainTimeout()));
   }
 
-  private ServiceRule rule(ServiceEntry entry) {
-    return new ServiceRule(
-        ResidentOrders.rule(
-            "service",
-            fields.template(entry, List.of()).submission("service"),
-            fields.selector(entry.on()),
-            1),
-        Scaling.parse(entry.replicas(), entry.connections(), Durations.parse(entry.idle())),
-        entry.port(),
-        Durations.parse(entry.drainTimeout()));
-  }
-
   @Override
   public ServiceEntry normalized(String name, ServiceEntry entry) {
-    return entry(rule(entry));
+    return entry(ServiceOrders.rule(entry, fields));
   }
 
   @Override
   public Runnable change(String name, ServiceEntry entry, Map<String, ServiceEntry> all) {
     ServiceName service = new ServiceName(name);
-    ServiceRule rule = rule(entry);
+    ServiceRule rule = ServiceOrders.rule(entry, fields);
     EntryFields.requireAtMost(ServiceOrders.MAX_SERVICES, all, "services");
     all.forEach(
         (other, each) -> {

@@ -1,8 +1,5 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.resident.Selector;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -20,12 +17,10 @@ import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.fleet.routes.TasksApi;
-import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import io.mycelium.node.api.DrainOrder;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.FleetQueries;
-import io.mycelium.node.api.ResidentOrder;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
@@ -35,7 +30,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -75,15 +69,6 @@ public final class Routes {
               return commands.rerun(request.task(), newId, request.who()).orThrow();
             }),
         Route.of(
-            TasksApi.ADD_RESIDENT,
-            (request, body) -> commands.addResident(order(body), request.who()).orThrow()),
-        Route.of(
-            TasksApi.REMOVE_RESIDENT,
-            request ->
-                commands
-                    .removeResident(new ResidentName(request.path("resident")), request.who())
-                    .orThrow()),
-        Route.of(
             NodesApi.DRAIN_NODE,
             request -> commands.drain(drain(request), request.who()).orThrow()),
         Route.of(
@@ -118,15 +103,6 @@ public final class Routes {
       throw new IllegalArgumentException("%s is '%s'; use true or false".formatted(name, text));
     }
     return text.equals("true");
-  }
-
-  private static ResidentOrder order(ResidentBody body) {
-    return new ResidentOrder(
-        new ResidentName(body.name()),
-        Selector.parse(body.on(), NodeId::new),
-        body.task(),
-        body.replace(),
-        Objects.requireNonNullElse(body.batch(), 1));
   }
 
   private static List<Route> others(FleetApi fleet) {

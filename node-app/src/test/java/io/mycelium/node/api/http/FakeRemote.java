@@ -11,6 +11,7 @@ import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.PolicyControl;
 import io.mycelium.node.api.RemoteApi;
+import io.mycelium.node.api.actors.ResidentRoutes;
 import io.mycelium.node.api.openapi.OpenApi;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class FakeRemote {
     RelayRoutes relay = new RelayRoutes(Routes.over(fleet));
     List<Route> routes =
         Stream.of(
+                ResidentRoutes.over(fleet.commands()),
                 PolicyRoutes.over(port(PolicyControl.class, fleet)),
                 RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request))))
             .flatMap(List::stream)

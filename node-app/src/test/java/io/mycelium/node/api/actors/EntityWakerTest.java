@@ -1,4 +1,4 @@
-package io.mycelium.node.boot;
+package io.mycelium.node.api.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class JobWiringTest {
+final class EntityWakerTest {
   @Test
   void name_isWokenByOneOrTwoNodesEachRound_andInTurnByAll() {
     Set<NodeId> nodes =
@@ -21,7 +21,7 @@ final class JobWiringTest {
     for (int round : IntStream.range(0, 10).toArray()) {
       List<NodeId> waking =
           nodes.stream()
-              .filter(node -> JobWiring.share(node, nodes, round).test("nightly"))
+              .filter(node -> EntityWaker.share(node, nodes, round).test("nightly"))
               .toList();
       assertThat(waking).hasSizeBetween(1, 2);
       all.addAll(waking);

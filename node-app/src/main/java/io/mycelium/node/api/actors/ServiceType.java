@@ -1,36 +1,48 @@
-package io.mycelium.node.boot;
+package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
 import io.mycelium.fleet.routes.ServicesApi;
-import io.mycelium.fleet.routes.TasksApi;
-import io.mycelium.node.api.actors.ResidentOrders;
-import io.mycelium.node.api.actors.RuleChecks;
-import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.wiring.NodeContext;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/** Wires services to the API, and wakes their entities. */
-final class ServiceWiring {
-  private static final Duration WAKE_EVERY = Duration.ofSeconds(5);
+/** Binds services to a member. */
+final class ServiceType implements ResourceType {
 
-  private ServiceWiring() {}
+  @Override
+  public ResourceKind kind() {
+    return ResourceKind.SERVICES;
+  }
 
-  /** Starts the waking, and returns the routes besides the list and the description. */
-  static List<Route> start(NodeContext context, ServiceOrders services) {
-    context.repeatBlocking("waking services", WAKE_EVERY, services::wake);
+  @Override
+  public void startEarly(Regions regions, ResidentPorts ports) {
+    regions.spread(
+        ServiceActor.TYPE, (id, shard) -> ServiceActor.create(new ServiceName(id), ports, shard));
+  }
+
+  @Override
+  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
+    return new ServiceQueries(asking);
+  }
+
+  @Override
+  public List<Route> start(KindPorts ports) {
+    ports.waker().wakeAll(kind(), ServiceActor.TYPE);
+    ServiceOrders services = new ServiceOrders(ports);
     return List.of(
         Route.of(
             ServicesApi.ADD_SERVICE,
             (request, body) ->
                 services.add(
                     new ServiceName(body.name()),
-                    ServiceOrders.rule(body),
+                    ServiceOrders.rule(ServiceEntry.of(body), EntryFields.OF_IDS),
                     body.replace(),
                     request.who())),
         Route.of(
@@ -50,14 +62,15 @@ final class ServiceWiring {
             ServicesApi.LIST_REPLICAS, request -> ListPage.of(services.replicas(name(request)))));
   }
 
-  /** The route that restarts a resident, which passes the same checks. */
-  static Route restartOfResidents(ResidentOrders residents, RuleChecks checks) {
-    return Route.of(
-        TasksApi.RESTART_RESIDENT,
-        request ->
-            residents
-                .restart(new ResidentName(request.path("resident")), checks, request.who())
-                .orThrow());
+  @Override
+  public Optional<RuleSection<?, ?, ?>> section(KindPorts ports, RuleSection.Request request) {
+    return Optional.of(
+        new ServiceSection(
+            new ServiceQueries(ports.asking()),
+            new ServiceOrders(ports),
+            ports.checks(),
+            request.fields(),
+            request.who()));
   }
 
   private static ServiceName name(ApiRequest request) {

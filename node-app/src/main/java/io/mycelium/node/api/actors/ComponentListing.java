@@ -1,0 +1,42 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.audit.views.ReleaseView;
+import io.mycelium.fleet.api.Resource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows the components that have releases. */
+record ComponentListing(LiveFleet.Parts parts, EntityClient asking, NodeListing nodes)
+    implements Listing {
+  @Override
+  public List<Resource> list() {
+    Map<ComponentId, List<String>> placed = new HashMap<>();
+    nodes
+        .instanceIds()
+        .forEach(
+            id ->
+                placed
+                    .computeIfAbsent(id.component(), any -> new ArrayList<>())
+                    .add(id.node().value()));
+    var log = parts.registry().log();
+    return log.components().stream()
+        .map(
+            component ->
+                ReleaseView.component(log, component, placed.getOrDefault(component, List.of())))
+        .toList();
+  }
+
+  @Override
+  public Optional<Resource> describe(String name) {
+    return Listing.super.describe(name).map(this::withSettings).map(new VersionPins(asking)::addTo);
+  }
+
+  private Resource withSettings(Resource component) {
+    return ReleaseView.withSettings(
+        component, parts.settings().apply(new ComponentId(component.name())));
+  }
+}

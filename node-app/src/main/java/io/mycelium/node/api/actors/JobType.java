@@ -1,0 +1,77 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.ItemPageCommand;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPorts;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.node.api.http.ApiRequest;
+import io.mycelium.node.api.http.Route;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+
+/** Binds jobs to a member. */
+final class JobType implements ResourceType {
+  private static final Duration TICK = Duration.ofSeconds(5);
+
+  @Override
+  public ResourceKind kind() {
+    return ResourceKind.JOBS;
+  }
+
+  @Override
+  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
+    return new JobQueries(asking, parts.journal());
+  }
+
+  @Override
+  public List<Route> start(KindPorts ports) {
+    JobPorts entity =
+        new JobPorts(ports.context().entities(), ports.jobs()::launcher, ports.clock(), TICK);
+    ports
+        .regions()
+        .spread(
+            ItemPageActor.KEY,
+            new ItemPageCommand.Stop(),
+            (id, shard) -> ItemPageActor.create(id, entity.clock(), shard));
+    ports
+        .regions()
+        .spread(JobActor.TYPE, (id, shard) -> JobActor.create(new JobName(id), entity, shard));
+    ports.waker().wakeShare(kind(), JobActor.TYPE);
+    JobOrders jobs = ports.jobs().jobs();
+    return List.of(
+        Route.of(JobsApi.STORE_ITEMS, (request, page) -> jobs.store(page.items(), by(request))),
+        Route.of(JobsApi.SUBMIT_JOB, (request, job) -> jobs.submit(job, by(request))),
+        Route.of(JobsApi.CANCEL_JOB, request -> jobs.cancel(name(request), by(request))),
+        Route.of(JobsApi.RETRY_JOB, request -> jobs.retry(name(request), by(request))),
+        Route.of(
+            JobsApi.LIST_ITEMS,
+            request ->
+                jobs.jobs()
+                    .items(
+                        name(request), request.query("state", ""), request.number("cursor", 0))));
+  }
+
+  private static JobName name(ApiRequest request) {
+    return new JobName(request.path("job"));
+  }
+
+  /** The caller, with the id by which a repeated request is known. */
+  static Submitter by(ApiRequest request) {
+    String id = request.query("id", "");
+    if (id.length() > Cause.MAX_LENGTH) {
+      throw new IllegalArgumentException(
+          "id has %d characters, the limit is %d; use a UUID"
+              .formatted(id.length(), Cause.MAX_LENGTH));
+    }
+    return new Submitter(
+        request.who().name(),
+        request.who().role().name(),
+        id.isEmpty() ? UUID.randomUUID().toString() : id);
+  }
+}

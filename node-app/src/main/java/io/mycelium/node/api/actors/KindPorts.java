@@ -1,0 +1,38 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.HybridClock;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.wiring.NodeContext;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/**
+ * The parts of a member that the kinds of resource use.
+ *
+ * @param whyTaken tells why this member can't listen on a port
+ */
+public record KindPorts(
+    NodeContext context,
+    LiveFleet.Parts parts,
+    FleetApi api,
+    Regions regions,
+    LiveJobs jobs,
+    IntFunction<Optional<String>> whyTaken) {
+  EntityClient asking() {
+    return new EntityClient(context.entities(), context.journal());
+  }
+
+  EntityWaker waker() {
+    return new EntityWaker(context);
+  }
+
+  RuleChecks checks() {
+    return new RuleChecks(parts, api);
+  }
+
+  /** The clock that stamps events. */
+  InstantSource clock() {
+    return HybridClock.of(context.system());
+  }
+}

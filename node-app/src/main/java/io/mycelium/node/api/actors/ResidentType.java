@@ -1,0 +1,57 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.node.api.http.Route;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Binds residents to a member. */
+final class ResidentType implements ResourceType {
+
+  @Override
+  public ResourceKind kind() {
+    return ResourceKind.RESIDENTS;
+  }
+
+  @Override
+  public void startEarly(Regions regions, ResidentPorts ports) {
+    regions.spread(
+        ResidentActor.TYPE,
+        (id, shard) -> ResidentActor.create(new ResidentName(id), ports, shard));
+  }
+
+  @Override
+  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
+    return new ResidentOrders(asking, parts.registry());
+  }
+
+  @Override
+  public List<Route> start(KindPorts ports) {
+    ports.waker().wakeAll(kind(), ResidentActor.TYPE);
+    ResidentOrders residents = new ResidentOrders(ports.asking(), ports.context().registry());
+    RuleChecks checks = ports.checks();
+    Route restart =
+        Route.of(
+            TasksApi.RESTART_RESIDENT,
+            request ->
+                residents.restart(ResidentRoutes.name(request), checks, request.who()).orThrow());
+    return Stream.concat(ResidentRoutes.over(ports.api().commands()).stream(), Stream.of(restart))
+        .toList();
+  }
+
+  @Override
+  public Optional<RuleSection<?, ?, ?>> section(KindPorts ports, RuleSection.Request request) {
+    return Optional.of(
+        new ResidentSection(
+            ports.parts(),
+            ports.api().commands(),
+            ports.checks(),
+            request.fields(),
+            request.who()));
+  }
+}
