@@ -136,14 +136,4 @@ public record SwarmScenario(
             nodes * bundle.bytes() / (source + nodes * node));
     return Duration.ofNanos((long) (seconds * 1e9));
   }
-
-  /**
-   * The same for content that is passed on in whole chunks (Mundinger, Weber and Weiss, 2008): a
-   * chunk needs so many rounds to reach everybody.
-   */
-  public Duration chunkedBound() {
-    int rounds = 31 - Integer.numberOfLeadingZeros(nodes);
-    return Duration.ofNanos(
-        (long) (fluidBound().toNanos() * (1 + rounds / (double) bundle.chunks())));
-  }
 }

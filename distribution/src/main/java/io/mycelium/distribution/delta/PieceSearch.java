@@ -93,11 +93,6 @@ public final class PieceSearch {
     return window.position();
   }
 
-  /** Whether anything was found. */
-  public boolean hasFound() {
-    return Arrays.stream(places).anyMatch(place -> place != NOWHERE);
-  }
-
   /** Where the bytes of a part of the new content are, in order and without gaps. */
   public List<Run> runs(long offset, int lengthBytes) {
     List<Run> runs = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.swarm;
 
+import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.swarm.SourceState.Flight;
@@ -71,7 +72,8 @@ final class Neighbours {
     }
     source.retriesLeft--;
     int used = limits.trustedRetries() - source.retriesLeft;
-    source.enter(Phase.OFFERED, now + (FIRST_RETRY.toNanos() << used));
+    Duration pause = new Backoff(FIRST_RETRY, limits.stalledAfter()).after(used + 1L);
+    source.enter(Phase.OFFERED, now + pause.toNanos());
   }
 
   void peerGave(long now) {
