@@ -64,13 +64,14 @@ final class TokenUrlTest {
   }
 
   private static String run(Path home, String line) {
+    String[] arguments = line.split(" ", -1);
     StringWriter out = new StringWriter();
     String before = System.setProperty("user.home", home.toString());
     try {
-      RootCommand.commandLine()
+      RootCommand.commandLineFor(arguments)
           .setOut(new PrintWriter(out, true))
           .setErr(new PrintWriter(out, true))
-          .execute(line.split(" ", -1));
+          .execute(arguments);
     } finally {
       System.setProperty("user.home", before);
     }

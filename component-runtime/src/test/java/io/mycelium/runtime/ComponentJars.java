@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
@@ -27,6 +28,9 @@ public final class ComponentJars {
       "import io.mycelium.api.*; import java.util.*; import java.time.*; import java.nio.file.*;"
           + " import java.util.concurrent.*; import java.util.concurrent.locks.LockSupport;";
 
+  /** The jars of components by their bodies, since many tests compile the same one. */
+  private static final Map<String, byte[]> COMPILED = new ConcurrentHashMap<>();
+
   private final Path directory;
 
   /** Packs below this directory. */
@@ -36,17 +40,24 @@ public final class ComponentJars {
 
   /** A named module {@code demo} whose class {@code demo.Main} has this body. */
   public Path component(String jarName, String body) throws IOException {
-    return module(
-        jarName,
-        Map.of(
-            "module-info.java",
-            "module demo { requires io.mycelium.api; }",
-            "demo/Main.java",
-            "package demo; "
-                + IMPORTS
-                + " public final class Main implements Component { "
-                + body
-                + " }"));
+    byte[] known = COMPILED.get(body);
+    if (known != null) {
+      return Files.write(Files.createDirectories(directory).resolve(jarName + ".jar"), known);
+    }
+    Path jar =
+        module(
+            jarName,
+            Map.of(
+                "module-info.java",
+                "module demo { requires io.mycelium.api; }",
+                "demo/Main.java",
+                "package demo; "
+                    + IMPORTS
+                    + " public final class Main implements Component { "
+                    + body
+                    + " }"));
+    COMPILED.put(body, Files.readAllBytes(jar));
+    return jar;
   }
 
   /** Any sources as a jar, compiled against the API and these jars. */
@@ -78,7 +89,12 @@ public final class ComponentJars {
       path.append(File.pathSeparatorChar).append(dependency);
     }
     List<String> options =
-        List.of("-d", classes.toString(), named ? "--module-path" : "-cp", path.toString());
+        List.of(
+            "-proc:none",
+            "-d",
+            classes.toString(),
+            named ? "--module-path" : "-cp",
+            path.toString());
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter output = new StringWriter();
     try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {

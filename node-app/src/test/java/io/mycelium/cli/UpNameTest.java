@@ -38,10 +38,8 @@ final class UpNameTest {
     List<String> arguments = new ArrayList<>(List.of("up", "--data", data.toString()));
     arguments.addAll(List.of(options));
     StringWriter err = new StringWriter();
-    int code =
-        RootCommand.commandLine()
-            .setErr(new PrintWriter(err, true))
-            .execute(arguments.toArray(String[]::new));
+    String[] all = arguments.toArray(String[]::new);
+    int code = RootCommand.commandLineFor(all).setErr(new PrintWriter(err, true)).execute(all);
     assertThat(code).as(err.toString()).isOne();
     return err.toString();
   }

@@ -29,12 +29,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checks of {@code compatibility/} that need no running fleet. */
 final class ReleasedSamplesTest {
-  /** A usual absolute path, a file URL but that of the sample, or a member address off loopback. */
+  /**
+   * A usual absolute path, a file URL but that of the sample, or a member address off loopback. The
+   * pattern begins with the slash that they share, which keeps the search of large files fast.
+   */
   private static final Pattern PATH_OR_HOST =
       Pattern.compile(
-          "(?<![A-Za-z])/(tmp|home|root|work|Users|var|opt|usr|mnt|srv)/[\\w./-]+"
-              + "|file:/(?!//mycelium-sample/)[\\w./-]+"
-              + "|://[\\w-]+@(?!127\\.)[\\w.-]+");
+          "/(?:(?<![A-Za-z]/)(tmp|home|root|work|Users|var|opt|usr|mnt|srv)/[\\w./-]+"
+              + "|(?<=file:/)(?!//mycelium-sample/)[\\w./-]+"
+              + "|(?<=:/)/[\\w-]+@(?!127\\.)[\\w.-]+)");
 
   private static final Pattern BLOB = Pattern.compile("\\b0x(\\p{XDigit}+)");
   private static final ObjectMapper CBOR = new CBORMapper();

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ final class Rooms {
   private static final String CONTRACTS = "components/.*-(api|contract)";
 
   private final Map<String, Set<String>> mayUse = new LinkedHashMap<>();
+  private final Map<String, Set<String>> packages = new HashMap<>();
 
   Rooms() {
     try {
@@ -46,7 +48,7 @@ final class Rooms {
     }
   }
 
-  /** What a row names, and what that may use in turn. */
+  /** The modules that a row names, and all that those may use. */
   private Set<String> named(String text) {
     Set<String> names = new LinkedHashSet<>();
     if (text.contains(ALL_ABOVE) || text.equals("all")) {
@@ -88,14 +90,19 @@ final class Rooms {
   }
 
   /** The parts below {@code io.mycelium} that are the packages of a module. */
-  Set<String> packagesOf(String module) {
+  private Set<String> packagesOf(String module) {
+    return packages.computeIfAbsent(module, Rooms::readPackages);
+  }
+
+  private static Set<String> readPackages(String module) {
     Set<String> parts = new LinkedHashSet<>();
     try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
       for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
         Files.readAllLines(file).stream()
             .map(PACKAGE::matcher)
             .filter(Matcher::matches)
-            .forEach(matcher -> parts.add(matcher.group(1)));
+            .findFirst()
+            .ifPresent(matcher -> parts.add(matcher.group(1)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -105,7 +112,7 @@ final class Rooms {
 
   /** The packages that a module may see, its own among them. */
   Set<String> packagesFor(String module) {
-    Set<String> parts = packagesOf(module);
+    Set<String> parts = new LinkedHashSet<>(packagesOf(module));
     for (String other : modules()) {
       boolean contract = module.startsWith(COMPONENTS) && other.matches(CONTRACTS);
       if (contract || mayUse(module).contains(other)) {

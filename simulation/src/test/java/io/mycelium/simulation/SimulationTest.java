@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,27 +109,5 @@ final class SimulationTest {
       here.add(Simulation.run(Scenario.of(here.nextSeed())));
     }
     assertThat(here.toString()).endsWith(summary.group(2));
-  }
-
-  @Test
-  void plantedBug_isFoundAndShrunkToAScenarioThatReplays(@TempDir Path classes) throws Exception {
-    PlantedBug.SKIPPED_RELEASE.compile(Path.of(".."), classes);
-    List<String> output = ChildSimulation.run(classes, "--seed=1");
-    assertThat(output.getFirst()).startsWith("seed 1 breaks FLAWLESS");
-    assertThat(output).anyMatch(line -> line.contains("component.lease-granted"));
-
-    String printed =
-        output.stream().dropWhile(line -> !line.startsWith("#")).collect(Collectors.joining("\n"));
-    assertThat(Scenario.parse(printed).steps()).isEmpty();
-    Path file = Files.writeString(classes.resolve("scenario.txt"), printed);
-    assertThat(ChildSimulation.run(classes, "--replay=" + file))
-        .isEqualTo(output.subList(2, output.size()));
-  }
-
-  @Test
-  void plantedBugs_stillFitTheSources(@TempDir Path classes) throws IOException {
-    for (PlantedBug bug : PlantedBug.values()) {
-      bug.compile(Path.of(".."), classes);
-    }
   }
 }

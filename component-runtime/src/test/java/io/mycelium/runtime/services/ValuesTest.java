@@ -82,7 +82,7 @@ class ValuesTest {
       try {
         var _ = read(bytes);
       } catch (IllegalArgumentException refused) {
-        assertThat(refused).as("seed %d", seed).hasMessageMatching("(?s).+");
+        assertThat(refused.getMessage()).as("seed %d", seed).isNotEmpty();
       }
     }
   }

@@ -148,6 +148,8 @@ class ModuleRefusalTest {
     LoadException started = refused(good().function(">", "", 0x00).start(2).bytes());
     assertThat(started.reason()).isEqualTo(LoadException.Reason.START_FAILED);
 
+    fixture.close();
+    fixture = new WasmFixture(directory, Duration.ofSeconds(1));
     LoadException endless =
         refused(good().function(">", "_initialize", 0x03, 0x40, 0x0c, 0, 0x0b).bytes());
     assertThat(endless.reason()).isEqualTo(LoadException.Reason.START_TIMED_OUT);

@@ -38,15 +38,6 @@ final class WasmFixture implements AutoCloseable {
   static final Duration DEADLINE = Duration.ofSeconds(20);
   static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_123L);
 
-  private static final RuntimeLimits LIMITS =
-      new RuntimeLimits(
-          Duration.ofSeconds(5),
-          Duration.ofSeconds(2),
-          Duration.ofMillis(500),
-          Duration.ofMillis(50),
-          Duration.ofMillis(50),
-          Duration.ofMillis(100));
-
   final Path directory;
   final ComponentRuntime runtime;
   private final HeapDumps dumps;
@@ -59,6 +50,10 @@ final class WasmFixture implements AutoCloseable {
   private @Nullable Configuration settings;
 
   WasmFixture(Path directory) {
+    this(directory, Duration.ofSeconds(5));
+  }
+
+  WasmFixture(Path directory, Duration startLimit) {
     this.directory = directory;
     LeakLimits leaks = LeakLimits.DEFAULTS;
     dumps =
@@ -71,7 +66,16 @@ final class WasmFixture implements AutoCloseable {
                 leaks.walk(),
                 leaks.walkHeapMegabytes()),
             System::nanoTime);
-    runtime = ComponentRuntime.create(LIMITS, dumps);
+    runtime =
+        ComponentRuntime.create(
+            new RuntimeLimits(
+                startLimit,
+                Duration.ofSeconds(2),
+                Duration.ofMillis(500),
+                Duration.ofMillis(50),
+                Duration.ofMillis(50),
+                Duration.ofMillis(100)),
+            dumps);
   }
 
   void lend(KeyValueStore keyValue) {

@@ -16,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -40,6 +41,27 @@ final class FolderAwayTest {
     return new DirectorySource(pipe.resolveSibling(""));
   }
 
+  private static TransferLimits openingWithin(Duration limit) {
+    TransferLimits usual = TransferLimits.defaults();
+    return new TransferLimits(
+        usual.maxNeighbours(),
+        usual.maxWindow(),
+        usual.maxWindowBytes(),
+        limit,
+        usual.trustedOpenTimeout(),
+        usual.chunkTimeout(),
+        usual.minBytesPerSecond(),
+        usual.maxPatience(),
+        usual.peersBytesPerSecond(),
+        usual.trustedAfter(),
+        usual.trustedKnownFor(),
+        usual.hedgeAfter(),
+        usual.renewEvery(),
+        usual.starvedAfter(),
+        usual.stalledAfter(),
+        usual.trustedRetries());
+  }
+
   @AfterEach
   void comeBack() throws IOException {
     for (Path pipe : pipes) {
@@ -56,7 +78,10 @@ final class FolderAwayTest {
         new ComponentDiskCache(temp.resolve("cache"), CacheLimits.defaults())) {
       DownloadReport report =
           new ComponentDistributionClient(
-                  cache, TransferLimits.defaults(), new SplittableRandom(1), System::nanoTime)
+                  cache,
+                  openingWithin(Duration.ofSeconds(1)),
+                  new SplittableRandom(1),
+                  System::nanoTime)
               .download(sample.manifest(), List.of(), List.of(away, here), Progress.NONE);
 
       assertThat(report.sources().get(here.id())).isNotNull();

@@ -368,12 +368,10 @@ final class WorkerJoinTest {
   private static String run(FleetDirectory fleet, String... arguments) {
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);
-    RootCommand.commandLine()
-        .setOut(writer)
-        .setErr(writer)
-        .execute(
-            Stream.concat(Stream.of(arguments), Stream.of("--data", fleet.root().toString()))
-                .toArray(String[]::new));
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--data", fleet.root().toString()))
+            .toArray(String[]::new);
+    RootCommand.commandLineFor(all).setOut(writer).setErr(writer).execute(all);
     return output.toString();
   }
 }

@@ -2,12 +2,16 @@ package io.mycelium.persistence.crash;
 
 import io.mycelium.persistence.h2.Ledger;
 import io.mycelium.persistence.h2.Ledgers;
+import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Ledgers that take one entry after the other, each when the one before is acknowledged. */
 final class Load implements AutoCloseable {
   static final int LEDGERS = 4;
+
+  /** A failed write is never answered, so each fault stops the load for this long. */
+  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
 
   private final Ledgers ledgers;
   private final BiConsumer<String, Long> acknowledged;
@@ -34,7 +38,7 @@ final class Load implements AutoCloseable {
   private void enter(String id, ActorRef<Ledger.Command> ledger, long amount) {
     var _ =
         ledgers
-            .enter(ledger, amount)
+            .enter(ledger, ANSWER_WITHIN, amount)
             .whenComplete(
                 (sum, failure) -> {
                   if (failure == null) {

@@ -55,10 +55,16 @@ public final class Ledgers implements AutoCloseable {
 
   /** Stores the entries and waits for the answer. */
   public CompletionStage<Ledger.Sum> enter(ActorRef<Ledger.Command> ledger, Long... entries) {
+    return enter(ledger, ANSWER_WITHIN, entries);
+  }
+
+  /** The same with another time limit. */
+  public CompletionStage<Ledger.Sum> enter(
+      ActorRef<Ledger.Command> ledger, Duration within, Long... entries) {
     return AskPattern.ask(
         ledger,
         replyTo -> new Ledger.Command.Enter(List.of(entries), replyTo),
-        ANSWER_WITHIN,
+        within,
         actors.scheduler());
   }
 

@@ -23,6 +23,7 @@ import io.mycelium.runtime.services.ServiceCall;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,7 @@ class FrameTest {
     assertThat(frame.remaining()).isLessThanOrEqualTo(FrameReader.MAX_FRAME_BYTES);
     assertThat(ToChildCodec.decode(body(frame)))
         .usingRecursiveComparison()
+        .withEqualsForType(Arrays::equals, byte[].class)
         .isEqualTo(sent.getFirst());
   }
 
