@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds what a tool can check of the house style over the sources of all modules. */
 class TidyTest {
@@ -23,11 +30,22 @@ class TidyTest {
   /** A method of a test, as documents name one. */
   private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+(?:Test|EndToEnd))\\.(\\w+)`");
 
-  /** The sources that still sleep on a latch or by parking; the list only shrinks. */
-  private static final Pattern STILL_SLEEPING =
+  /** A wait that only its time limit can end, on an object that no other thread can reach. */
+  private static final Pattern LONELY_WAIT =
       Pattern.compile(
-          "/(ActorFleetCommands|JournalEventFeed|PreheatOrders|HeapWalkMain|RoleClient|Shell|GetCommand"
-              + "|WaitCommand|KeysCommand|Preheat|TemporaryFleet)\\.java");
+          "\\bpark(Nanos|Until)\\(|LockSupport\\.park\\(|currentThread\\(\\)\\s*\\.join\\(\\w"
+              + "|new (CountDownLatch|Semaphore|CompletableFuture|Object|\\w+Queue)(<[^>]*>)?\\(\\d*\\)"
+              + "\\s*\\.(await|acquire|tryAcquire|get|join|wait|poll|take)\\(");
+
+  /** A variable with a latch, or with a semaphore that has no permit. */
+  private static final Pattern SIGNAL =
+      Pattern.compile("\\b(\\w++) =\\s+new (?:CountDownLatch\\(|Semaphore\\(0\\))");
+
+  /** The folders that builds and tools fill. */
+  private static final Set<String> GENERATED = Set.of("target", "node_modules", ".git");
+
+  private static final List<Path> FILES = files();
+  private static final Map<Path, String> TEXTS = new HashMap<>();
 
   private static final String JDK_LOGGING = "(?<!\")java\\.util\\.logging";
 
@@ -52,6 +70,11 @@ class TidyTest {
           "open an issue",
           "@Disabled|@Enabled|\\bAssumptions\\b",
           "no test is skipped: mend it, or tag it for a suite that checks what it needs");
+
+  @AfterAll
+  static void forgetTexts() {
+    TEXTS.clear();
+  }
 
   @Test
   void sources_importOnlyWhatTheirModuleMayUse() {
@@ -94,10 +117,9 @@ class TidyTest {
           || file.endsWith("fleet/client/Polling.java")) {
         continue;
       }
-      List<String> lines = lines(file).toList();
       BANNED.forEach(
           (pattern, instead) -> {
-            Matcher matcher = Pattern.compile(pattern).matcher(String.join("\n", lines));
+            Matcher matcher = Pattern.compile(pattern).matcher(text(file));
             boolean hears =
                 pattern.equals(JDK_LOGGING) && HEARS_THE_JDK.stream().anyMatch(file::endsWith);
             if (!hears && matcher.find()) {
@@ -110,21 +132,43 @@ class TidyTest {
 
   @Test
   void mainSources_doNotSleepByOtherMeans() {
-    Pattern sleep =
-        Pattern.compile("parkNanos\\(|new CountDownLatch\\(1\\)\\.await\\(\\w|\\bnever\\.await\\(");
-    assertThat(shippedSourcesWith(sleep))
-        .as("use Deadline.pause, or Polling.pause in a command")
-        .allMatch(file -> STILL_SLEEPING.matcher(file).find());
+    assertThat(allSources())
+        .filteredOn(file -> file.toString().contains("/src/main/") && sleepsInDisguise(text(file)))
+        .as("wait for an event; without one, use Deadline.pause, or Polling.pause in a command")
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "LockSupport.parkNanos(5);",
+        "new CountDownLatch(1).await();",
+        "new CompletableFuture<Void>().get(1, SECONDS);",
+        "Thread.currentThread().join(100);",
+        "var idle = new CountDownLatch(1); idle.await(1, SECONDS); other.countDown();",
+        "var none = new Semaphore(0); none.tryAcquire(1, SECONDS);"
+      })
+  void sleep_inDisguise_isSeen(String source) {
+    assertThat(sleepsInDisguise(source)).isTrue();
+  }
+
+  /** A latch or semaphore must be released in the file that makes it, under the same name. */
+  private static boolean sleepsInDisguise(String source) {
+    return LONELY_WAIT.matcher(source).find()
+        || SIGNAL.matcher(source).results().anyMatch(it -> !releases(source, it.group(1)));
+  }
+
+  private static boolean releases(String source, String signal) {
+    return Pattern.compile("\\b" + signal + "(\\.|::)(countDown|release)\\b")
+        .matcher(source)
+        .find();
   }
 
   @Test
   void backoff_isImplementedOnceInTheCore() {
     assertThat(shippedSourcesWith(Pattern.compile("multipliedBy\\(1L <<|toNanos\\(\\) <<")))
         .as("use Backoff")
-        .allMatch(
-            file ->
-                file.startsWith("components/")
-                    || file.matches(".*/(TaskDecisions|Neighbours).java"));
+        .allMatch(file -> file.startsWith("components/"));
   }
 
   private static List<String> shippedSourcesWith(Pattern pattern) {
@@ -134,7 +178,7 @@ class TidyTest {
                 file.toString().contains("/src/main/")
                     && !file.startsWith(ROOT.resolve("benchmarks"))
                     && !file.startsWith(ROOT.resolve("simulation")))
-        .filter(file -> lines(file).anyMatch(pattern.asPredicate()))
+        .filter(file -> pattern.matcher(text(file)).find())
         .map(file -> ROOT.relativize(file).toString())
         .toList();
   }
@@ -144,7 +188,7 @@ class TidyTest {
   void atomicReplacement_isImplementedOnce() {
     assertThat(allSources())
         .filteredOn(file -> file.toString().contains("/src/main/"))
-        .filteredOn(file -> lines(file).anyMatch(line -> line.contains("ATOMIC_MOVE")))
+        .filteredOn(file -> text(file).contains("ATOMIC_MOVE"))
         .extracting(file -> file.getFileName().toString())
         .containsExactly("AtomicFile.java", "AtomicFile.java");
   }
@@ -212,17 +256,13 @@ class TidyTest {
     Map<String, String> tests = new HashMap<>();
     allSources().stream()
         .filter(file -> file.toString().contains("/src/test/"))
-        .forEach(
-            file ->
-                tests.put(
-                    file.getFileName().toString().replace(".java", ""),
-                    String.join("\n", lines(file).toList())));
+        .forEach(file -> tests.put(file.getFileName().toString().replace(".java", ""), text(file)));
     List<String> missing = new ArrayList<>();
     documents()
         .forEach(
             document ->
                 NAMED_TEST
-                    .matcher(String.join("\n", lines(document).toList()))
+                    .matcher(text(document))
                     .results()
                     .filter(
                         named ->
@@ -244,30 +284,60 @@ class TidyTest {
                 .map(ROOT::resolve),
             Stream.of("benchmarks", "components", "docker", "docs")
                 .flatMap(folder -> files(ROOT.resolve(folder), ".md").stream()))
-        .filter(file -> !ROOT.relativize(file).toString().contains("/target/"))
         .toList();
   }
 
   private static List<Path> allSources() {
-    return sources("", "").stream().filter(file -> !file.toString().contains("/target/")).toList();
+    return files(ROOT, ".java");
   }
 
   private static List<Path> sources(String module, String below) {
-    Path folder = ROOT.resolve(module).resolve(below);
-    return Files.isDirectory(folder) ? files(folder, ".java") : List.of();
+    return files(ROOT.resolve(module).resolve(below), ".java");
   }
 
   private static List<Path> files(Path folder, String ending) {
-    try (Stream<Path> files = Files.walk(folder)) {
-      return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+    return FILES.stream()
+        .filter(file -> file.startsWith(folder) && file.toString().endsWith(ending))
+        .toList();
+  }
+
+  private static List<Path> files() {
+    List<Path> files = new ArrayList<>();
+    try {
+      Files.walkFileTree(
+          ROOT,
+          new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+              return GENERATED.stream().anyMatch(folder::endsWith)
+                      || folder.equals(ROOT.resolve("build"))
+                  ? FileVisitResult.SKIP_SUBTREE
+                  : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+              files.add(file);
+              return FileVisitResult.CONTINUE;
+            }
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    return files.stream().sorted().toList();
   }
 
   private static Stream<String> lines(Path file) {
+    return text(file).lines();
+  }
+
+  private static String text(Path file) {
+    return TEXTS.computeIfAbsent(file, TidyTest::read);
+  }
+
+  private static String read(Path file) {
     try {
-      return Files.readAllLines(file).stream();
+      return Files.readString(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
