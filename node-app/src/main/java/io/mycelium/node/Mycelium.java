@@ -12,6 +12,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.HttpClients;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.settings.TrustStore;
 import io.mycelium.machine.warden.HeapShrinker;
 import io.mycelium.machine.warden.NodeChannel;
 import io.mycelium.machine.warden.NodeLog;
@@ -36,8 +37,20 @@ public final class Mycelium {
     // Digits and the case of letters must not depend on the user's language.
     Locale.setDefault(Locale.ENGLISH);
     Proxies.allowLoginForTunnels();
+    if (System.getenv(TrustStore.VARIABLE) != null) {
+      unlockTrustStore();
+    }
     boolean node = List.of(arguments).equals(List.of(OwnProgram.NODE));
     System.exit(node ? runNode() : runCommand(arguments));
+  }
+
+  private static void unlockTrustStore() {
+    try {
+      TrustStore.unlock(System.getProperties());
+    } catch (WardenException e) {
+      System.err.println("mycelium: " + OperatorWords.of(e));
+      System.exit(CommandLine.ExitCode.SOFTWARE);
+    }
   }
 
   private static int runCommand(String... arguments) {

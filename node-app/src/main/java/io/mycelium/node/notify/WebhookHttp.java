@@ -91,7 +91,7 @@ public record WebhookHttp(Proxies proxies, Duration limit) implements Sender.Tra
         return "TLS failed; the host needs a certificate for its name that the node's JDK trusts:"
             + " for a private authority, run 'keytool -importcert -noprompt -storetype JKS"
             + " -storepass changeit -file CA.pem -keystore FILE' with a new FILE, and start the"
-            + " members with MYCELIUM_TRUST_STORE=FILE; keytool's default format is read as empty";
+            + " members with MYCELIUM_TRUST_STORE=FILE";
       }
     }
     return failure instanceof ConnectException
