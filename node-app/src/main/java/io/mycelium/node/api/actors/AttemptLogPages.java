@@ -91,9 +91,7 @@ final class AttemptLogPages {
               ? "[the log of attempt %d can't be read: %s did not answer, and no other node has a copy]"
                   .formatted(number, names.get().nameOfId().getOrDefault(node, node))
               : "[the log of attempt %d is no longer kept%s]"
-                  .formatted(
-                      number,
-                      isRemoved ? ": its node was removed" : "; see mycelium.files.retention");
+                  .formatted(number, whyGone(isRemoved, isExpired));
       items.add(
           Resource.of(
               Long.toString(next),
@@ -106,6 +104,15 @@ final class AttemptLogPages {
                   isSilent ? LogLineFacts.UNREACHABLE : LogLineFacts.MISSING)));
     }
     return new FeedPage(items, next, !attempt.isOpen());
+  }
+
+  private static String whyGone(boolean isRemoved, boolean isExpired) {
+    if (isRemoved) {
+      return ": its node was removed";
+    }
+    return isExpired
+        ? "; see mycelium.files.retention"
+        : ": no node has it; a backup holds no logs, so after a restore copy nodes/NODE/files back";
   }
 
   /** A node that the fleet no longer names will never answer, so a search is whole without it. */
