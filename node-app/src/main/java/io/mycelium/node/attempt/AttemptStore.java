@@ -190,7 +190,7 @@ public final class AttemptStore {
     }
   }
 
-  /** Whether the node's disk has no more than its reserve. */
+  /** Whether the node's disk is so full that writes fail. */
   boolean isFull() {
     return copies.isFull(root);
   }

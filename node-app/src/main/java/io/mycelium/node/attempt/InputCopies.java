@@ -11,6 +11,9 @@ import java.util.Map;
 
 /** Bounds the disk space that the attempts of a node take for copies of their inputs. */
 public final class InputCopies {
+  /** A file system may refuse writes while it reports this much as free. */
+  private static final long FULL_BYTES = 16L << 20;
+
   private final FreeSpace freeSpace;
   private final long keepFreeBytes;
 
@@ -23,11 +26,11 @@ public final class InputCopies {
     this.keepFreeBytes = keepFreeBytes;
   }
 
-  /** Whether the disk of a folder, which may not exist yet, has no more than its reserve. */
+  /** Whether the disk of a folder, which may not exist yet, is so full that writes fail. */
   boolean isFull(Path folder) {
     try {
       return freeSpace.usableBytes(Files.exists(folder) ? folder : folder.resolveSibling(""))
-          <= keepFreeBytes;
+          <= Math.min(keepFreeBytes, FULL_BYTES);
     } catch (IOException e) {
       return false;
     }

@@ -37,4 +37,12 @@ class InputCopiesTest {
     return catchThrowableOfType(FileStoreException.class, () -> copies.reserve(folder, bytes))
         .reason();
   }
+
+  @Test
+  void disk_belowItsReserve_explainsAFailureOnlyWhenWritesFail(@TempDir Path attempts) {
+    long reserve = 256L << 20;
+
+    assertThat(new InputCopies(_ -> reserve / 2, reserve).isFull(attempts)).isFalse();
+    assertThat(new InputCopies(_ -> 4_096, reserve).isFull(attempts)).isTrue();
+  }
 }
