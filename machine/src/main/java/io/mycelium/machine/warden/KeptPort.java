@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 public record KeptPort(Path root, String node) {
   private static final Logger LOG = LoggerFactory.getLogger(KeptPort.class);
   private static final int MAX_PORT = 65_535;
+  private static final String PLACE = "directory.path";
+  private static final String COPIED_FROM = "copied-from.path";
 
   /**
    * Drops the ports that came with a copy of a fleet directory. The copy would take them while the
@@ -32,7 +36,7 @@ public record KeptPort(Path root, String node) {
    */
   static void dropIfCopied(Path root, Consumer<Path> moved) {
     Path ports = root.resolve("ports");
-    Path place = ports.resolve("directory.path");
+    Path place = ports.resolve(PLACE);
     Path here = DirectoryTag.real(root);
     try {
       if (Files.exists(place)) {
@@ -40,16 +44,42 @@ public record KeptPort(Path root, String node) {
         if (before.equals(here)) {
           return;
         }
-        if (DirectoryTag.real(before).equals(here) || Files.notExists(before.resolve("ports"))) {
-          moved.accept(before);
-        } else {
+        if (isAnother(before, here)) {
           FileTree.delete(ports);
+          Files.createDirectories(ports);
+          DurableFile.replace(
+              ports.resolve(COPIED_FROM),
+              before.toString().getBytes(UTF_8),
+              DurableFile.OWNER_ONLY);
+        } else {
+          moved.accept(before);
         }
       }
       Files.createDirectories(ports);
       DurableFile.replace(place, here.toString().getBytes(UTF_8), DurableFile.OWNER_ONLY);
     } catch (IOException | InvalidPathException e) {
       LOG.warn("the directory's place could not be kept in {}", place, e);
+    }
+  }
+
+  /** The directory on this machine of which this one is a copy, as long as that one exists. */
+  public static Optional<Path> original(Path root) {
+    Path here = DirectoryTag.real(root);
+    return Stream.of(PLACE, COPIED_FROM)
+        .flatMap(name -> pathIn(root.resolve("ports").resolve(name)).stream())
+        .filter(other -> isAnother(other, here))
+        .findFirst();
+  }
+
+  private static boolean isAnother(Path other, Path here) {
+    return !DirectoryTag.real(other).equals(here) && !Files.notExists(other.resolve("ports"));
+  }
+
+  private static Optional<Path> pathIn(Path file) {
+    try {
+      return Optional.of(Path.of(Files.readString(file)));
+    } catch (IOException | InvalidPathException none) {
+      return Optional.empty();
     }
   }
 

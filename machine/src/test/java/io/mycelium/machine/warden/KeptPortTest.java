@@ -29,10 +29,14 @@ final class KeptPortTest {
       Files.copy(original.resolve(file), copy.resolve(file));
     }
 
+    assertThat(KeptPort.original(copy)).contains(original.toRealPath());
     assertThat(portAtStart(copy)).isZero();
+    assertThat(KeptPort.original(copy)).as("after its start").contains(original.toRealPath());
+    assertThat(KeptPort.original(original)).isEmpty();
     assertThat(portAtStart(Files.createSymbolicLink(temp.resolve("link"), original)))
         .isEqualTo(4711);
     assertThat(portAtStart(Files.move(original, temp.resolve("moved")))).isEqualTo(4711);
     assertThat(movedFrom).containsExactly(temp.toRealPath().resolve("original"));
+    assertThat(KeptPort.original(copy)).isEmpty();
   }
 }
