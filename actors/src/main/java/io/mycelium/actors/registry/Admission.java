@@ -46,7 +46,7 @@ final class Admission {
     if (before != null) {
       return new Result.Use(before.getValue());
     }
-    return switch (all(verified.lastEntry().getValue(), floor.witnessed())) {
+    return switch (recovering(verified.lastEntry().getValue(), floor)) {
       case HeadWitnesses.Verdict.Refused refused -> new Result.Wait(refused);
       case HeadWitnesses.Verdict.Vouched(long index, Instant at) -> {
         Map.Entry<Long, ReleaseLog> vouched = verified.floorEntry(index);
@@ -61,6 +61,20 @@ final class Admission {
         yield new Result.Use(vouched.getValue());
       }
     };
+  }
+
+  /**
+   * A witnessed time in the future means that the clock was ahead, or has been set back to replay
+   * old signatures. Witnesses never sign less than before, so signatures of all that this node has
+   * ever verified hide nothing from it, and they replace that time.
+   */
+  private HeadWitnesses.Verdict recovering(ReleaseLog log, SeenHead.Floor floor) {
+    if (floor.witnessed().isAfter(clock.instant().plus(HeadWitnesses.MAX_SKEW))
+        && all(log, Instant.EPOCH) instanceof HeadWitnesses.Verdict.Vouched vouched
+        && vouched.index() >= floor.signed().lastIndex()) {
+      return vouched;
+    }
+    return all(log, floor.witnessed());
   }
 
   /** What all groups of witnesses agree on: the log as far as each of them has signed it. */

@@ -197,7 +197,7 @@ public record HeadWitnesses(
                     floor.isAfter(newest)
                         ? ", but it has already used a signature from "
                             + floor
-                            + "; if that time was wrong, stop the node, delete its file releases.seen, and start it"
+                            + "; that ends when they sign all of the log that this node has read"
                         : ""));
   }
 

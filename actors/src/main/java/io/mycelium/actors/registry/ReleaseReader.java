@@ -8,6 +8,7 @@ import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.TreeHead;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -310,7 +311,7 @@ public final class ReleaseReader {
     if (head.lastIndex() > signed.lastIndex()
         && log.rootAt(signed.lastIndex()).equals(signed.root())) {
       try {
-        ports.seen().keep(new SeenHead.Floor(head, floor.used(), floor.witnessed()));
+        ports.seen().keep(new SeenHead.Floor(head, floor.used(), Instant.EPOCH));
       } catch (IOException e) {
         LOG.error(
             "the verified position in the release log can't be saved, so this node does"

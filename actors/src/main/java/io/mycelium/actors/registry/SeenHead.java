@@ -39,12 +39,14 @@ public interface SeenHead {
       return new Floor(empty, empty, Instant.EPOCH);
     }
 
-    /** The further of two in each respect. */
+    /** The further of two in each respect; a longer used log brings its own witnessed time. */
     public Floor and(Floor other) {
       return new Floor(
           other.signed.lastIndex() > signed.lastIndex() ? other.signed : signed,
           other.used.lastIndex() > used.lastIndex() ? other.used : used,
-          other.witnessed.isAfter(witnessed) ? other.witnessed : witnessed);
+          other.used.lastIndex() > used.lastIndex() || other.witnessed.isAfter(witnessed)
+              ? other.witnessed
+              : witnessed);
     }
   }
 }

@@ -92,6 +92,29 @@ class AdmissionTest {
             wait -> assertThat(wait.why().toString()).startsWith("STALE_WITNESSES"));
   }
 
+  private void sawTheWholeLog_underAClockThatWasAhead() {
+    seen.keep(
+        new SeenHead.Floor(
+            verified(2).head(), seen.floor().used(), NOW.plus(Duration.ofDays(200))));
+  }
+
+  @Test
+  void witnessedTime_fromTheFuture_givesWayToSignaturesOfAllThatTheNodeHasSeen() {
+    sawTheWholeLog_underAClockThatWasAhead();
+
+    assertThat(judge(signed(2, Duration.ZERO))).isEqualTo(new Admission.Result.Use(verified(2)));
+    assertThat(seen.floor().witnessed()).isEqualTo(NOW);
+  }
+
+  @Test
+  void witnessedTime_fromTheFuture_stillRefusesTheReplayOfAShorterLog() {
+    sawTheWholeLog_underAClockThatWasAhead();
+    SeenHead.Floor before = seen.floor();
+
+    assertThat(judge(signed(1, Duration.ZERO))).isInstanceOf(Admission.Result.Wait.class);
+    assertThat(seen.floor()).isEqualTo(before);
+  }
+
   @Test
   void log_thatAllHaveSigned_isUsedAsFarAsTheShortestOfThem() {
     assertThat(judge(signed(1, Duration.ofHours(2))))

@@ -29,9 +29,7 @@ public final class ReleaseAdvice {
               + " 'release witness', and list the locations of their signed files in"
               + " mycelium.witnesses";
       case STALE_WITNESSES ->
-          "start the missing nodes and compare the clocks; have external witnesses sign"
-              + " again. A node whose clock was once ahead remembers that time: if its clock is"
-              + " now correct, stop the node and delete its nodes/NAME/releases.seen";
+          "start the missing nodes and compare the clocks; have external witnesses sign" + " again";
       case CLOCK_BEHIND -> "set the clock of this machine";
       case ANOTHER_LOG ->
           "two different release logs are being served: compare the heads shown by 'release"

@@ -44,11 +44,7 @@ public final class FollowedReleases {
     this.context = context;
     this.spores = context.spores();
     this.registry = context.registry();
-    this.seen =
-        SeenHeadFile.open(
-            context.folders().seenReleases(),
-            registry.log().head(),
-            context.folders().settledClock());
+    this.seen = SeenHeadFile.open(context.folders().seenReleases(), registry.log().head());
     this.outside = new OutsideWitnesses(context.settings().witnesses());
   }
 

@@ -11,9 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.Collections;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,11 +33,9 @@ final class SeenHeadFile implements SeenHead {
   private static final int MAX_BYTES = 256;
 
   private final Path file;
-  private final InstantSource settled;
   private volatile Floor seen;
 
-  private SeenHeadFile(Path file, InstantSource settled, Floor seen) {
-    this.settled = settled;
+  private SeenHeadFile(Path file, Floor seen) {
     this.file = file;
     this.seen = seen;
   }
@@ -49,13 +44,11 @@ final class SeenHeadFile implements SeenHead {
    * Reads the file; a node without one has seen nothing.
    *
    * @param empty the head of the empty log
-   * @param settled the latest witnessed time to keep; one from a clock that was ahead would make
-   *     all later witnesses look stale
    * @throws IllegalStateException if it can't be read, or is damaged
    */
-  static SeenHeadFile open(Path file, TreeHead empty, InstantSource settled) {
+  static SeenHeadFile open(Path file, TreeHead empty) {
     if (!Files.exists(file)) {
-      return new SeenHeadFile(file, settled, Floor.of(empty));
+      return new SeenHeadFile(file, Floor.of(empty));
     }
     String text = text(file);
     Matcher line = LINE.matcher(text);
@@ -64,7 +57,6 @@ final class SeenHeadFile implements SeenHead {
       TreeHead signed = head(second, 1);
       return new SeenHeadFile(
           file,
-          settled,
           new Floor(
               signed,
               second.group(1).equals(second.group(3)) ? signed : empty,
@@ -78,7 +70,6 @@ final class SeenHeadFile implements SeenHead {
     }
     return new SeenHeadFile(
         file,
-        settled,
         new Floor(
             head(line, 1), head(line, 3), Instant.ofEpochMilli(Long.parseLong(line.group(5)))));
   }
@@ -102,8 +93,7 @@ final class SeenHeadFile implements SeenHead {
 
   @Override
   public synchronized void keep(Floor further) throws IOException {
-    Instant witnessed = Collections.min(List.of(further.witnessed(), settled.instant()));
-    Floor next = seen.and(new Floor(further.signed(), further.used(), witnessed));
+    Floor next = seen.and(further);
     if (next.equals(seen)) {
       return;
     }

@@ -21,10 +21,9 @@ final class SeenHeadFileTest {
       new SeenHead.Floor(THIRD, SECOND, Instant.ofEpochMilli(1_772_366_400_123L));
 
   @TempDir private Path folder;
-  private Instant settled = Instant.MAX;
 
   private SeenHeadFile open() {
-    return SeenHeadFile.open(folder.resolve("releases.seen"), EMPTY, () -> settled);
+    return SeenHeadFile.open(folder.resolve("releases.seen"), EMPTY);
   }
 
   @Test
@@ -79,10 +78,13 @@ final class SeenHeadFileTest {
   }
 
   @Test
-  void witnessedTime_ofAClockInDoubt_isNotKept() throws IOException {
-    settled = FLOOR.witnessed().minusSeconds(86_400 * 200);
+  void witnessedTime_fallsOnlyWithALongerUsedLog() throws IOException {
+    Instant right = FLOOR.witnessed().minusSeconds(86_400 * 200);
     open().keep(FLOOR);
+    open().keep(new SeenHead.Floor(THIRD, SECOND, right));
+    assertThat(open().floor()).isEqualTo(FLOOR);
 
-    assertThat(open().floor()).isEqualTo(new SeenHead.Floor(THIRD, SECOND, settled));
+    open().keep(new SeenHead.Floor(THIRD, THIRD, right));
+    assertThat(open().floor()).isEqualTo(new SeenHead.Floor(THIRD, THIRD, right));
   }
 }
