@@ -2,8 +2,10 @@ package io.mycelium.actors.token;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -43,8 +45,8 @@ final class TokenDecisions {
           || state.revoked().contains(token.sha256())) {
         continue;
       }
-      for (TokenHash old : state.valid()) {
-        if (old.hasExpired(now) && isInTheWay(state, old, token)) {
+      for (TokenHash old : expired(state, now)) {
+        if (isInTheWay(state, old, token)) {
           state = add(events, state, new TokenEvent.Expired(old.name(), old.sha256()));
         }
       }
@@ -67,6 +69,14 @@ final class TokenDecisions {
       }
     }
     return events;
+  }
+
+  /** The earliest come first, since they are the least likely to count again. */
+  private static List<TokenHash> expired(TokenState state, Instant now) {
+    return state.valid().stream()
+        .filter(token -> token.hasExpired(now))
+        .sorted(Comparator.comparing(token -> Objects.requireNonNull(token.expires())))
+        .toList();
   }
 
   private static TokenState add(List<TokenEvent> events, TokenState state, TokenEvent event) {

@@ -144,6 +144,18 @@ class TokenActorTest {
   }
 
   @Test
+  void room_isMadeByTheTokenThatEndedFirst() {
+    TokenState full =
+        endingAhead(TokenState.MAX_TOKENS - 1)
+            .after(
+                new TokenEvent.Created("old", "VIEWER", "old", List.of(), AHEAD.minusSeconds(1)));
+
+    assertThat(TokenDecisions.merge(full, List.of(CI), List.of(), AHEAD, CLOCK.instant()))
+        .startsWith(new TokenEvent.Expired("old", "old"))
+        .hasSize(2);
+  }
+
+  @Test
   void merge_beyondTheLimit_leavesTheRestOut() {
     List<TokenHash> many =
         IntStream.range(0, 70).mapToObj(i -> new TokenHash("t" + i, "VIEWER", "h" + i)).toList();

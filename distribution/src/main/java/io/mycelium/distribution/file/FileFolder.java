@@ -243,6 +243,18 @@ public final class FileFolder {
     return Optional.of(new FileCopy(copy.get().file(), later));
   }
 
+  /** Lets the retention of a file begin now, even if it was to begin later. */
+  public synchronized Optional<FileCopy> restart(Digest digest) {
+    try {
+      if (find(digest).isPresent()) {
+        setTimes(path(digest), nowMs());
+      }
+    } catch (IOException e) {
+      throw FileStoreException.io("renew file " + digest, e);
+    }
+    return find(digest);
+  }
+
   /** The path of a file that is hashed now, or was just now. A damaged copy is deleted. */
   public Optional<Path> open(Digest digest) {
     try {

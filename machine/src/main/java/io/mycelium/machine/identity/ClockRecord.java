@@ -2,6 +2,7 @@ package io.mycelium.machine.identity;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.distribution.SettledClock;
 import io.mycelium.fleet.operator.WardenException;
 import java.io.File;
 import java.nio.file.Path;
@@ -9,6 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -22,42 +26,78 @@ import org.slf4j.LoggerFactory;
  *
  * @param lastMs the last reading
  * @param latestMs the highest reading so far
- * @param steppedAtMs the first reading after a step ahead that is still in doubt
- * @param stepMs the length of that step; 0 if there is none
+ * @param steps the steps ahead, oldest first
  */
 @JsonIgnoreProperties(ignoreUnknown = true) // A newer version may record more.
-public record ClockRecord(long lastMs, long latestMs, long steppedAtMs, long stepMs) {
+public record ClockRecord(long lastMs, long latestMs, List<Step> steps) {
   /** How often the warden notes the time. */
   public static final Duration INTERVAL = Duration.ofHours(1);
 
-  /** A longer time between two readings is a step, and the clock is doubted for this long. */
-  static final Duration DOUBT = Duration.ofDays(1);
+  /** A longer time between two readings is a step. */
+  private static final Duration MAX_GAP = Duration.ofDays(1);
 
   /** After a longer step, a member starts only when its operator has confirmed the time. */
   static final Duration MAX_STEP = Duration.ofDays(365);
 
+  private static final int MAX_STEPS = 64;
   private static final Logger LOG = LoggerFactory.getLogger(ClockRecord.class);
   private static final String FILE = "clock.json";
 
-  /** The record after another reading. */
-  ClockRecord after(long nowMs) {
-    long latest = Math.max(latestMs, nowMs);
-    if (nowMs - lastMs > DOUBT.toMillis()) {
-      return new ClockRecord(nowMs, latest, nowMs, nowMs - lastMs);
+  /** Two readings between which the fleet did not run, or the clock was set ahead. */
+  public record Step(long fromMs, long toMs) {
+    long lengthMs() {
+      return toMs - fromMs;
     }
-    return Math.abs(nowMs - steppedAtMs) < DOUBT.toMillis()
-        ? new ClockRecord(nowMs, latest, steppedAtMs, stepMs)
-        : new ClockRecord(nowMs, latest, 0, 0);
   }
 
-  /** The last reading, without a step that is still in doubt. */
+  /** Copies the list, which a file may lack. */
+  public ClockRecord {
+    steps = List.copyOf(Objects.requireNonNullElse(steps, List.of()));
+  }
+
+  /** The record after another reading. A clock that was set back undoes its steps that far. */
+  ClockRecord after(long nowMs) {
+    List<Step> next = new ArrayList<>();
+    steps.stream()
+        .filter(step -> step.fromMs() < nowMs)
+        .forEach(step -> next.add(new Step(step.fromMs(), Math.min(step.toMs(), nowMs))));
+    if (nowMs - lastMs > MAX_GAP.toMillis()) {
+      next.add(new Step(lastMs, nowMs));
+    }
+    if (next.size() > MAX_STEPS) {
+      Step oldest = next.removeFirst();
+      next.set(0, new Step(oldest.fromMs(), next.getFirst().toMs()));
+    }
+    return new ClockRecord(nowMs, Math.max(latestMs, nowMs), next);
+  }
+
+  /** The last reading without the steps. */
   long settledMs() {
-    return lastMs - stepMs;
+    return lastMs - steps.stream().mapToLong(Step::lengthMs).sum();
   }
 
-  /** The clock for what can't be undone: it follows a step ahead only after {@link #DOUBT}. */
-  public static InstantSource settled(Path root, InstantSource clock) {
-    return () -> Instant.ofEpochMilli(at(root, clock.millis()).settledMs());
+  /** The reading that lies this long before the last one, if the steps took no time. */
+  long agoMs(Duration time) {
+    long ms = lastMs - time.toMillis();
+    for (Step step : steps.reversed()) {
+      ms -= ms < step.toMs() ? step.lengthMs() : 0;
+    }
+    return ms;
+  }
+
+  /** The clock for what can't be undone. Each call reads the record. */
+  public static SettledClock settled(Path root, InstantSource clock) {
+    return new SettledClock() {
+      @Override
+      public Instant instant() {
+        return Instant.ofEpochMilli(at(root, clock.millis()).settledMs());
+      }
+
+      @Override
+      public Instant ago(Duration time) {
+        return Instant.ofEpochMilli(at(root, clock.millis()).agoMs(time));
+      }
+    };
   }
 
   /** Stores a reading. A failure is only logged, since a node must start on a full disk too. */
@@ -70,7 +110,7 @@ public record ClockRecord(long lastMs, long latestMs, long steppedAtMs, long ste
     if (read(root).isEmpty() && lastStartMs(root).isEmpty()) {
       // An old backup must start without a confirmation, so the present counts as known.
       long latestMs = Math.max(backup.toEpochMilli(), now.toEpochMilli());
-      write(root, new ClockRecord(backup.toEpochMilli(), latestMs, 0, 0));
+      write(root, new ClockRecord(backup.toEpochMilli(), latestMs, List.of()));
     }
   }
 
@@ -107,7 +147,7 @@ public record ClockRecord(long lastMs, long latestMs, long steppedAtMs, long ste
 
   private static ClockRecord at(Path root, long nowMs) {
     return read(root)
-        .orElseGet(() -> new ClockRecord(lastStartMs(root).orElse(nowMs), nowMs, 0, 0))
+        .orElseGet(() -> new ClockRecord(lastStartMs(root).orElse(nowMs), nowMs, List.of()))
         .after(nowMs);
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.machine.settings;
 
 import io.mycelium.actors.agent.slot.RuntimeSlots;
 import io.mycelium.actors.agent.slot.StorageQuotas;
+import io.mycelium.distribution.SettledClock;
 import io.mycelium.machine.identity.ClockRecord;
 import io.mycelium.machine.identity.FleetDirectory;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ public record NodeFolders(Path root) {
   }
 
   /** The clock for what can't be undone; see {@link ClockRecord#settled}. */
-  public InstantSource settledClock() {
+  public SettledClock settledClock() {
     return ClockRecord.settled(fleet(), InstantSource.system());
   }
 

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,7 @@ final class ClockRecordTest {
   }
 
   @Test
-  void stepAhead_isFollowedOnlyAfterADay_evenBeforeTheWardenHasSeenIt() {
+  void stepAhead_isLeftOut_evenBeforeTheWardenHasSeenIt() {
     ClockRecord.note(root, NOW);
     assertThat(settled(NOW.plusSeconds(7_200))).isEqualTo(NOW.plusSeconds(7_200));
     assertThat(settled(AHEAD)).isEqualTo(NOW);
@@ -32,7 +33,49 @@ final class ClockRecordTest {
     ClockRecord.note(root, AHEAD);
     ClockRecord.note(root, AHEAD.plusSeconds(3_600));
     assertThat(settled(AHEAD.plusSeconds(7_200))).isEqualTo(NOW.plusSeconds(7_200));
-    assertThat(settled(AHEAD.plus(ClockRecord.DOUBT))).isEqualTo(AHEAD.plus(ClockRecord.DOUBT));
+  }
+
+  /** Lets the fleet run for some days, and returns the last reading. */
+  private Instant run(Instant from, int days) {
+    for (int day = 0; day <= days; day++) {
+      ClockRecord.note(root, from.plus(Duration.ofDays(day)));
+    }
+    return from.plus(Duration.ofDays(days));
+  }
+
+  private Instant ago(Instant now, int days) {
+    return ClockRecord.settled(root, InstantSource.fixed(now)).ago(Duration.ofDays(days));
+  }
+
+  @Test
+  void clock_thatStaysAhead_agesNothingFasterThanTheRightOne() {
+    ClockRecord.note(root, NOW);
+    Instant shown = run(AHEAD, 3);
+    Instant right = NOW.plus(Duration.ofDays(3));
+
+    assertThat(settled(shown)).isEqualTo(right);
+    assertThat(ago(shown, 14)).isEqualTo(right.minus(Duration.ofDays(14)));
+    assertThat(ago(run(right, 2), 1)).isEqualTo(right.plus(Duration.ofDays(1)));
+  }
+
+  @Test
+  void fleet_thatWasOffForMonths_cleansUpOnceItHasRunForTheRetention() {
+    ClockRecord.note(root, NOW);
+
+    assertThat(ago(run(AHEAD, 1), 2)).isBefore(NOW);
+    assertThat(ago(run(AHEAD.plus(Duration.ofDays(1)), 2), 2))
+        .isEqualTo(AHEAD.plus(Duration.ofDays(1)));
+  }
+
+  @Test
+  void steps_addUp_howeverManyThereAre() {
+    ClockRecord record = new ClockRecord(0, 0, List.of());
+    for (int week = 1; week <= 200; week++) {
+      record = record.after(Duration.ofDays(7L * week).toMillis());
+    }
+
+    assertThat(record.settledMs()).isZero();
+    assertThat(record.steps()).hasSizeLessThan(100);
   }
 
   @Test

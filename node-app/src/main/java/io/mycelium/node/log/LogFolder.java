@@ -4,6 +4,7 @@ import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.SettledClock;
 import io.mycelium.machine.settings.LogSettings;
 import java.io.File;
 import java.io.FileInputStream;
@@ -57,7 +58,7 @@ public final class LogFolder implements AttemptLogs {
   private final DigestNotes digests;
   private final LogSettings settings;
   private final InstantSource clock;
-  private final InstantSource settled;
+  private final SettledClock settled;
   private final Set<LeaseHolder> writing = ConcurrentHashMap.newKeySet();
   private final Map<LeaseHolder, LogWriter> open = new ConcurrentHashMap<>();
   private final AtomicLong endedBytes = new AtomicLong();
@@ -65,11 +66,11 @@ public final class LogFolder implements AttemptLogs {
 
   /** The logs below a folder, which the first line creates. */
   public LogFolder(Path root, LogSettings settings, InstantSource clock) {
-    this(root, settings, clock, clock);
+    this(root, settings, clock, clock::instant);
   }
 
   /** The same with a clock for the retention that does not follow a step ahead. */
-  public LogFolder(Path root, LogSettings settings, InstantSource clock, InstantSource settled) {
+  public LogFolder(Path root, LogSettings settings, InstantSource clock, SettledClock settled) {
     this.settled = settled;
     this.running = root.resolve("running");
     this.ended = root.resolve("ended");
@@ -306,7 +307,7 @@ public final class LogFolder implements AttemptLogs {
                 time.truncatedTo(ChronoUnit.MINUTES),
                 Math.max(BLOCK_BYTES, file.length()),
                 Long::sum));
-    Instant oldest = settled.instant().minus(settings.keep());
+    Instant oldest = settled.ago(settings.keep());
     long bytes = 0;
     for (Map.Entry<Instant, Long> minute : bytesOfMinute.descendingMap().entrySet()) {
       Instant end = minute.getKey().plusSeconds(60);

@@ -82,7 +82,9 @@ final class WorkerFeatures implements AutoCloseable {
     LocalFiles local = agent.files();
     this.files = new WorkerFiles(local.folder(), local.fleet(), streams, System::nanoTime);
     context.repeatBlocking(
-        "deleting old files", EXPIRE_EVERY, () -> files.expire(local.limits().retention()));
+        "deleting old files",
+        EXPIRE_EVERY,
+        () -> files.expire(context.folders().settledClock().ago(local.limits().retention())));
     RelayedLogs logs = new RelayedLogs(agent.logs(), files, RelayedLogs.Relay.NONE, clock);
     this.requests = new RelayedRequests(context, agent, logs, offline.orders(), stop);
     this.orders =

@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -192,8 +193,8 @@ public final class WorkerFiles implements FileStore {
   }
 
   /** Deletes the files that were last stored or fetched before this time. Blocks. */
-  public void expire(Duration retention) {
-    delete(copy -> folder.nowMs() - copy.keptAtMs() >= retention.toMillis());
+  public void expire(Instant oldest) {
+    delete(copy -> copy.keptAtMs() <= oldest.toEpochMilli());
     unsent.removeIf(digest -> folder.find(digest).isEmpty());
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.file;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.SettledClock;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
@@ -10,7 +11,6 @@ import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +44,9 @@ public final class FileKeeper {
   /** After a search for room in vain, further files are refused at once for this time. */
   private static final Duration FULL_FOR = Duration.ofSeconds(10);
 
+  /** A file that is further in the future was stored under a wrong clock. */
+  private static final Duration MAX_SKEW = Duration.ofDays(1);
+
   private static final int COPIES_AT_ONCE = 4;
 
   private final FleetFiles files;
@@ -52,11 +55,12 @@ public final class FileKeeper {
   private final FileUploads uploads;
   private final FileLimits limits;
   private final Supplier<Optional<Set<Digest>>> needed;
-  private final InstantSource settled;
+  private final SettledClock settled;
   private final Lock makingRoom = new ReentrantLock();
   private long fullUntilMs;
   private @Nullable FileNodes seen;
   private long dueMs = Long.MAX_VALUE;
+  private long passedMs;
   private volatile long singleCopies;
 
   /**
@@ -64,14 +68,14 @@ public final class FileKeeper {
    *
    * @param needed the files of all open tasks, jobs and schedules; empty while that is not known,
    *     and then no file expires
-   * @param settled the clock by which files expire, which does not follow a step ahead at once
+   * @param settled the clock by which files expire
    */
   public FileKeeper(
       FleetFiles files,
       FileUploads uploads,
       FileLimits limits,
       Supplier<Optional<Set<Digest>>> needed,
-      InstantSource settled) {
+      SettledClock settled) {
     this.files = files;
     this.peers = files.peers();
     this.folder = peers.folder();
@@ -88,7 +92,8 @@ public final class FileKeeper {
       seen = now;
       dueMs = Math.min(dueMs, folder.nowMs() + limits.healAfter().toMillis());
     }
-    if (folder.nowMs() >= dueMs) {
+    if (folder.nowMs() >= dueMs || folder.nowMs() < passedMs) {
+      passedMs = folder.nowMs();
       dueMs = folder.nowMs() + RETRY_AFTER.toMillis();
       uploads.dropIdle(FileUploads.KEPT);
       long failed = pass(now);
@@ -111,14 +116,14 @@ public final class FileKeeper {
         IntStream.range(0, FileFolder.GROUPS).allMatch(group -> folder.list(group).isEmpty())
             ? Optional.empty()
             : needed.get();
-    long nowMs = settled.millis();
+    long oldestMs = settled.ago(limits.retention()).toEpochMilli();
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
       List<FileCopy> own = folder.list(group);
       FilePeers.Survey survey = survey(own);
       failed +=
           own.stream()
-              .flatMap(copy -> retained(copy, survey, open, nowMs).stream())
+              .flatMap(copy -> retained(copy, survey, open, oldestMs).stream())
               .filter(
                   copy ->
                       !nodes.suffice(survey.holders(copy.file()))
@@ -139,21 +144,31 @@ public final class FileKeeper {
         own.stream().map(copy -> copy.file().digest()).toList(), false, FilePeers.ANSWER_LIMIT);
   }
 
-  /** The copy with its retention in the whole fleet; empty, and deleted, if that is over. */
+  /**
+   * The copy with its retention in the whole fleet; empty if that is over. It is deleted only if it
+   * is not newer than {@code oldestMs}, since the clock may be ahead.
+   */
   private Optional<FileCopy> retained(
-      FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open, long nowMs) {
+      FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open, long oldestMs) {
     Digest digest = own.file().digest();
+    if (own.keptAtMs() - folder.nowMs() > MAX_SKEW.toMillis()) {
+      return folder.restart(digest);
+    }
     if (open.filter(digests -> digests.contains(digest)).isPresent()) {
       return folder.renew(digest, folder.nowMs());
     }
     long keptAtMs =
         Math.max(own.keptAtMs(), survey.latest(digest).map(FileCopy::keptAtMs).orElse(0L));
-    if (open.isPresent() && nowMs - keptAtMs >= limits.retention().toMillis()) {
+    if (open.isPresent() && keptAtMs <= oldestMs) {
       folder.remove(own);
       return Optional.empty();
     }
     // The node that knows the later time may be lost.
-    return keptAtMs > own.keptAtMs() ? folder.renew(digest, keptAtMs) : Optional.of(own);
+    Optional<FileCopy> kept =
+        keptAtMs > own.keptAtMs() ? folder.renew(digest, keptAtMs) : Optional.of(own);
+    // A node that has seen no step of its clock would delete each new copy again.
+    return kept.filter(
+        _ -> open.isEmpty() || folder.nowMs() - keptAtMs < limits.retention().toMillis());
   }
 
   private boolean heal(FileCopy copy, Set<NodeId> holders) {
@@ -176,7 +191,7 @@ public final class FileKeeper {
       uploads.dropIdle(IDLE_UPLOAD);
       Optional<Set<Digest>> open = needed.get();
       FileNodes nodes = peers.nodes().get();
-      long nowMs = settled.millis();
+      long oldestMs = settled.ago(limits.retention()).toEpochMilli();
       for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {
         List<FileCopy> own = folder.list(group);
         FilePeers.Survey survey = survey(own);
@@ -184,7 +199,7 @@ public final class FileKeeper {
           if (nodes.isSurplus(copy.file().digest(), survey.holders(copy.file()))) {
             folder.remove(copy);
           } else {
-            var _ = retained(copy, survey, open, nowMs);
+            var _ = retained(copy, survey, open, oldestMs);
           }
         }
       }

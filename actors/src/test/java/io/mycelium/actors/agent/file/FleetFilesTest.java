@@ -234,6 +234,18 @@ final class FleetFilesTest {
   }
 
   @Test
+  void file_storedUnderAClockThatWasAhead_expiresByTheRightOne() throws IOException {
+    Node node = fleet.start("a");
+    fleet.after(Duration.ofDays(200));
+    StoredFile file = keep(node, bytes(9));
+
+    fleet.after(Duration.ofDays(-200));
+    assertThat(node.has(file)).isTrue();
+    fleet.after(FileFleet.RETENTION);
+    assertThat(node.has(file)).isFalse();
+  }
+
+  @Test
   void add_toFullNodes_evictsOnlyCopiesBeyondTwo() throws IOException {
     List<Node> nodes =
         Stream.of("a", "b", "c").map(name -> fleet.start(name, "host", 4096)).toList();

@@ -1,0 +1,16 @@
+package io.mycelium.distribution;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * The clock for what can't be undone. It leaves out each long step ahead of the wall clock, which
+ * may be a wrong time as well as a long stop. Its {@link #instant} has surely passed.
+ */
+public interface SettledClock extends InstantSource {
+  /** The reading of the wall clock since which this much time has surely passed. */
+  default Instant ago(Duration time) {
+    return instant().minus(time);
+  }
+}
