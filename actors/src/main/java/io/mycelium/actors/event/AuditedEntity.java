@@ -206,7 +206,6 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
         switch (decide(audited.state(), command)) {
           case Decision.Proceed<E, S> proceed -> proceed(audited, command, proceed);
           case Decision.Stash<E, S>() -> Effect().stash();
-          case Decision.Unhandled<E, S>() -> Effect().unhandled();
         };
   }
 

@@ -53,9 +53,6 @@ public sealed interface Decision<E, S> {
   /** Keeps the command for later. */
   record Stash<E, S>() implements Decision<E, S> {}
 
-  /** Does nothing and logs that the command does not fit the state. */
-  record Unhandled<E, S>() implements Decision<E, S> {}
-
   /** What an entity does after it acted. */
   enum Next {
     /** Waits for the next command. */
@@ -94,10 +91,5 @@ public sealed interface Decision<E, S> {
   /** Keeps the command for later. */
   static <E, S> Decision<E, S> stash() {
     return new Stash<>();
-  }
-
-  /** The command does not fit the state. */
-  static <E, S> Decision<E, S> unhandled() {
-    return new Unhandled<>();
   }
 }

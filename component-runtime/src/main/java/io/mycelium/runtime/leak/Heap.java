@@ -159,10 +159,6 @@ final class Heap {
     return roots;
   }
 
-  Iterable<ClassRecord> classes() {
-    return classes.values();
-  }
-
   /** The classes of the JDK and of the node, which never unload. */
   List<ClassRecord> lastingClasses() {
     Map<Long, Boolean> lasting = new HashMap<>();

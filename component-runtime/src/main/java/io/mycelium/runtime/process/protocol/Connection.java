@@ -45,12 +45,11 @@ public final class Connection implements AutoCloseable {
     key = channel.register(selector, SelectionKey.OP_READ);
   }
 
-  /** Sends, or keeps for later; false when there is no room or the other end is gone. */
-  boolean offer(ByteBuffer frame) {
-    return offer(new Object(), frame);
-  }
-
-  /** The same, in place of what still waits under an equal key. */
+  /**
+   * Sends a frame, or keeps it in place of a waiting one with an equal key.
+   *
+   * @return false when there is no room or the other end is gone
+   */
   public boolean offer(Object merge, ByteBuffer frame) {
     lock.lock();
     try {
