@@ -253,10 +253,16 @@ class TidyTest {
 
   @Test
   void documents_nameOnlyTestsThatExist() {
+    // Tests of different modules may have the same name.
     Map<String, String> tests = new HashMap<>();
     allSources().stream()
         .filter(file -> file.toString().contains("/src/test/"))
-        .forEach(file -> tests.put(file.getFileName().toString().replace(".java", ""), text(file)));
+        .forEach(
+            file ->
+                tests.merge(
+                    file.getFileName().toString().replace(".java", ""),
+                    text(file),
+                    String::concat));
     List<String> missing = new ArrayList<>();
     documents()
         .forEach(
