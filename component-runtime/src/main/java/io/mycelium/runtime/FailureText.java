@@ -19,8 +19,7 @@ public final class FailureText {
       return cut(message);
     }
     if (failure instanceof TaskFailedException coded) {
-      // INVARIANT: stored reasons keep this form; the code of a failed task is read from it.
-      return cut("[%s] %s".formatted(coded.code(), message == null ? "" : message));
+      return cut(FailureCode.marked(coded.code(), message == null ? "" : message));
     }
     String name = failure.getClass().getName();
     return cut(message == null || message.isBlank() ? name : name + ": " + message);

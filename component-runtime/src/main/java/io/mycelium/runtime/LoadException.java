@@ -51,7 +51,12 @@ public final class LoadException extends RuntimeException {
     /** Its process can't be started, or has ended before the component worked. */
     PROCESS_FAILED,
     /** The WebAssembly module can't be read, is beyond a limit, or asks for what is not granted. */
-    MODULE_REFUSED
+    MODULE_REFUSED;
+
+    /** Whether a text is {@link LoadException#coded} with this reason. */
+    public boolean isCodeOf(String text) {
+      return text.startsWith(name() + ": ");
+    }
   }
 
   /** Says why, as text. */
@@ -63,6 +68,11 @@ public final class LoadException extends RuntimeException {
   /** Why. */
   public Reason reason() {
     return reason;
+  }
+
+  /** The reason as a code in front of the message. INVARIANT: events store this form. */
+  public String coded() {
+    return reason.name() + ": " + getMessage();
   }
 
   /** What is left to unload; nothing when the failure was before the component's own code ran. */

@@ -7,6 +7,11 @@ public interface RunningTask {
   /** Completes once with how it ended, never exceptionally. */
   CompletableFuture<TaskOutcome> outcome();
 
+  /** The code of its failure, once the outcome is {@link TaskOutcome.Failed}. */
+  default FailureCode failureCode() {
+    return FailureCode.OPERATION_FAILED;
+  }
+
   /** Tells it to stop: sets its flag and interrupts its thread. It ends when it ends. */
   void cancel();
 

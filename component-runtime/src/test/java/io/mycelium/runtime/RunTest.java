@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunTest {
   private static final String MANY =
@@ -191,13 +193,23 @@ class RunTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"null, INVALID_RESULT", "large, INVALID_RESULT", "error, OPERATION_FAILED"})
+  void failure_hasItsCode(String operation, FailureCode code) throws Exception {
+    RunningTask task = fixture.start(component, operation);
+    Fixture.await(task.outcome());
+
+    assertThat(task.failureCode()).isEqualTo(code);
+  }
+
   @Test
   void run_afterUnload_isRefused() throws Exception {
     assertThat(fixture.unload(component)).isInstanceOf(UnloadOutcome.Unloaded.class);
 
     assertThatThrownBy(() -> fixture.start(component, "echo"))
         .isInstanceOf(RejectedExecutionException.class)
-        .hasMessageContaining("unloads");
+        .hasMessageContaining("unloads")
+        .returns(FailureCode.NOT_STARTED, FailureCode::of);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.wording.StoredWords;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
@@ -36,7 +37,8 @@ final class Removals<M> {
   static final Duration KEPT = Duration.ofHours(1);
 
   /** Why a bundle went, for people. */
-  static final String RETENTION_IS_OVER = "unused, and its publisher's retention time has expired";
+  static final String RETENTION_IS_OVER =
+      "unused, and its publisher's %s time has expired".formatted(StoredWords.RETENTION);
 
   /** How far a removal is. */
   sealed interface Step {

@@ -1,5 +1,6 @@
 package io.mycelium.actors.capability;
 
+import io.mycelium.actors.wording.StoredWords;
 import io.mycelium.distribution.Digest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,6 @@ public final class MissingModules {
 
   private static final String PREFIX = "jdk-modules.";
   private static final int ROOT_DIGITS = 16;
-  private static final String NEEDS = "needs the JDK module ";
   private static final String DESKTOP = "java.desktop";
 
   /** The words of the JDK's resolver, for a module that declares what it requires. */
@@ -47,7 +47,7 @@ public final class MissingModules {
 
   /** Whether {@link #failed} has found a missing module to be the cause of this failure. */
   public static boolean caused(String failure) {
-    return failure.contains("; the component " + NEEDS);
+    return failure.contains(StoredWords.LACKS_MODULE);
   }
 
   /** Remembers the bundle if a load or a task failed for a module; returns the text to report. */
@@ -62,15 +62,14 @@ public final class MissingModules {
   }
 
   private synchronized String remember(Digest root, String module, String failure) {
-    String remedy =
-        "%s%s, which the node's Java runtime lacks; run the node on a runtime that has it"
-            .formatted(NEEDS, module);
-    bundles.putLast(root, new Capability(nameFor(root), remedy));
+    String lack =
+        module + ", which the node's Java runtime lacks; run the node on a runtime that has it";
+    bundles.putLast(root, new Capability(nameFor(root), "needs the JDK module " + lack));
     if (bundles.size() > MAX_BUNDLES) {
       bundles.pollFirstEntry();
     }
     // Before the stack trace, whose end may be cut off.
-    return failure.replaceFirst("(?m)$", "; the component " + remedy);
+    return failure.replaceFirst("(?m)$", StoredWords.LACKS_MODULE + lack);
   }
 
   /** One missing capability for each bundle. */

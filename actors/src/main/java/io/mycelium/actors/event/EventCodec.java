@@ -91,8 +91,10 @@ public final class EventCodec<E> {
           "%s is none of the stored records of %s"
               .formatted(event.getClass().getName(), root.getName()));
     }
-    boolean isBase = event instanceof Extensible fields && !fields.usesAddedFields();
-    int version = isBase ? form.baseVersion() : form.version();
+    int version =
+        event instanceof Extensible fields
+            ? fields.version(form.baseVersion(), form.version())
+            : form.version();
     try {
       return new Payload(form.name(), version, form.writer().writeValueAsBytes(event));
     } catch (IOException e) {

@@ -4,4 +4,9 @@ package io.mycelium.actors.event;
 public interface Extensible {
   /** Whether any added field has a value. */
   boolean usesAddedFields();
+
+  /** The version to store; an event that has gained fields twice also has one in between. */
+  default int version(int base, int latest) {
+    return usesAddedFields() ? latest : base;
+  }
 }

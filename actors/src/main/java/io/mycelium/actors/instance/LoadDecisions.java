@@ -11,6 +11,7 @@ import io.mycelium.actors.instance.ComponentEvent.SlotUnloaded;
 import io.mycelium.actors.instance.ComponentEvent.UnloadStarted;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.LoadException;
 import java.util.List;
 import java.util.Optional;
 
@@ -105,7 +106,8 @@ final class LoadDecisions {
 
   /** Whether a load has failed for the node's keys, policy or folders, whatever the release. */
   static boolean isOfNode(AgentReport.Stage stage, String reason) {
-    return stage == AgentReport.Stage.UNENTITLED || reason.startsWith("STORAGE_FAILED");
+    return stage == AgentReport.Stage.UNENTITLED
+        || LoadException.Reason.STORAGE_FAILED.isCodeOf(reason);
   }
 
   /** Fails the load and quarantines a bundle that differs from the published one. */

@@ -93,10 +93,23 @@ public sealed interface RunnerReport extends WireMessage {
    * The operation ended with an error.
    *
    * @param outOfRoom whether the node lacked disk space, so that another may succeed
+   * @param code that of a {@code FailureCode}; null if the reason has a mark, and from a node
+   *     before version 0.3.0
    */
   record Failed(
-      TaskId task, long attempt, String reason, @Nullable AttemptFiles files, boolean outOfRoom)
+      TaskId task,
+      long attempt,
+      String reason,
+      @Nullable AttemptFiles files,
+      boolean outOfRoom,
+      @Nullable String code)
       implements RunnerReport {
+    /** A failure without a code. */
+    public Failed(
+        TaskId task, long attempt, String reason, @Nullable AttemptFiles files, boolean outOfRoom) {
+      this(task, attempt, reason, files, outOfRoom, null);
+    }
+
     /** A failure on a node with room. */
     public Failed(TaskId task, long attempt, String reason, @Nullable AttemptFiles files) {
       this(task, attempt, reason, files, false);

@@ -6,6 +6,7 @@ import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.FailureCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +70,8 @@ public record ArchivedTask(
         null,
         "",
         List.of(),
-        null);
+        null,
+        FailureCode.ARCHIVED.text());
   }
 
   /** The answer to a retry, which would need the input. */

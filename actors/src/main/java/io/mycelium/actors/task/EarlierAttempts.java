@@ -48,7 +48,7 @@ final class EarlierAttempts {
       waitsSinceNanos = null;
     } else if (before != null
         && !stopped.contains(before.attempt())
-        && TaskDecisions.givesUp(TaskActor.EVENTS.decode(event.payload()))) {
+        && EventCodes.givesUp(TaskActor.EVENTS.decode(event.payload()))) {
       givenUp = before;
     }
   }

@@ -22,6 +22,11 @@ public interface FleetViews {
     return CompletableFuture.completedFuture(Map.of());
   }
 
+  /** Whether every node is known to read the codes in task events; cheap, never blocks. */
+  default boolean readsCodes() {
+    return false;
+  }
+
   /** Ends by being closed. */
   @FunctionalInterface
   interface Subscription extends AutoCloseable {

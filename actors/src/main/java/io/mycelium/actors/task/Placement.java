@@ -81,8 +81,12 @@ public sealed interface Placement {
     }
   }
 
-  /** A component, or one that it needs, has no release that fits. */
-  record NoRelease(String text) implements Placement {}
+  /**
+   * A component has no release that fits.
+   *
+   * @param own whether the task names that component; otherwise one of its components needs it
+   */
+  record NoRelease(String text, boolean own) implements Placement {}
 
   /** The reason why one node can't take the task. */
   record NotHere(NodeId node, String reason) {}
@@ -122,7 +126,7 @@ public sealed interface Placement {
     for (Need need : body.loads()) {
       Optional<ReleaseFacts> release = view.releases().resolve(need.component(), need.range());
       if (release.isEmpty()) {
-        return new NoRelease(noRelease(need, view.releases()));
+        return new NoRelease(noRelease(need, view.releases()), true);
       }
       releases.add(release.get());
     }
@@ -167,7 +171,7 @@ public sealed interface Placement {
       }
     }
     if (!elsewhere && !missing.isEmpty()) {
-      return new NoRelease(missing.getFirst());
+      return new NoRelease(missing.getFirst(), false);
     }
     Nowhere nowhere = new Nowhere(refused);
     boolean isSample =
@@ -196,14 +200,6 @@ public sealed interface Placement {
             need.range(),
             releases.logIndex(),
             releases.whyNone(need.component(), need.range()).map(why -> "; " + why).orElse(""));
-  }
-
-  /** Whether a refusal is {@link #noRelease} for a component of the task, not for a provider. */
-  static boolean lacksRelease(NetworkTask body, String refusal) {
-    return body.loads().stream()
-        .anyMatch(
-            need ->
-                refusal.startsWith("component %s has no release in ".formatted(need.component())));
   }
 
   private static Optional<Placement> best(

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.FailureCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,7 @@ public final class PredecessorDecisions {
               "predecessor %s was cancelled%s"
                   .formatted(predecessor, task.content() == null ? ": " + task.detail() : ""));
       case FAILED -> {
-        TaskFailure why = TaskFailure.ofReason(task.detail());
+        TaskFailure why = TaskFailure.of(task.code(), task.detail());
         // The first failure is passed on as it is, so that a long chain does not cut it off.
         yield failed(
             FAILED,
@@ -81,6 +82,6 @@ public final class PredecessorDecisions {
   }
 
   private static Optional<TaskEvent> failed(String code, String text) {
-    return Optional.of(new TaskEvent.Failed(0, TaskDecisions.cut("[%s] %s".formatted(code, text))));
+    return Optional.of(new TaskEvent.Failed(0, TaskDecisions.cut(FailureCode.marked(code, text))));
   }
 }

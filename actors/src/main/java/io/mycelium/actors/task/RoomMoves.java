@@ -43,7 +43,9 @@ final class RoomMoves {
             running.attempt(),
             TaskDecisions.cut(report.reason()),
             order.retriesUsed(),
-            Duration.ZERO);
+            Duration.ZERO,
+            report.code(),
+            null);
     return Steering.firstEligible(order, roomiest, view)
         .map(next -> andPlaced(running, TaskDecisions.withLog(failed, report.files()), next));
   }

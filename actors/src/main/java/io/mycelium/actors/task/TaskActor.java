@@ -227,8 +227,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskDecisions.Submission.New(var events) ->
           carry(state, events).thenReply(replyTo::tell, this::accepted);
       case TaskDecisions.Submission.Same() -> Decision.reply(replyTo::tell, accepted(state));
-      case TaskDecisions.Submission.Refused(var reason, String text) ->
-          Decision.reply(replyTo::tell, new Refused(task, reason, text));
+      case TaskDecisions.Submission.Refused(var reason, String text, var ownRelease) ->
+          Decision.reply(replyTo::tell, new Refused(task, reason, text, ownRelease));
     };
   }
 
@@ -334,7 +334,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       return Decision.none();
     }
     queue.track(TaskDecisions.fold(before, events));
-    return Decision.<TaskEvent, TaskState>persistAll(events)
+    List<TaskEvent> stored =
+        ports.fleet().readsCodes() ? events : events.stream().map(EventCodes::without).toList();
+    return Decision.<TaskEvent, TaskState>persistAll(stored)
         .thenRun(ports.observer().writing(task))
         .thenRun(after -> entered(before, after));
   }

@@ -5,17 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.FailureCode;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts the input, the result and the failure messages of an erasable task with AES-256-CTR.
@@ -76,7 +77,10 @@ public final class TaskCipher {
               .<TaskEvent>map(is -> new TaskEvent.Succeeded(attempt, is.encrypt(result), files))
               .orElseGet(
                   () ->
-                      new TaskEvent.Failed(attempt, "[key-missing] the task's key is gone", files));
+                      new TaskEvent.Failed(
+                          attempt,
+                          FailureCode.marked("key-missing", "the task's key is gone"),
+                          files));
       case TaskEvent.AttemptLost lost ->
           new TaskEvent.AttemptLost(
               lost.attempt(), "its worker lacks a module of the JDK", lost.orderly());
@@ -86,8 +90,9 @@ public final class TaskCipher {
       default ->
           withReason(
               event,
-              reason ->
-                  "[%s] its message is encrypted".formatted(TaskFailure.ofReason(reason).code())
+              (code, reason) ->
+                  FailureCode.marked(
+                          TaskFailure.of(code, reason).code(), "its message is encrypted")
                       + cipher
                           .map(
                               is ->
@@ -100,7 +105,7 @@ public final class TaskCipher {
 
   /** A stored event without the ciphertext in its reason, for those who show it. */
   public static TaskEvent withoutMessage(TaskEvent event) {
-    return withReason(event, TaskCipher::withoutMessage);
+    return withReason(event, (_, reason) -> withoutMessage(reason));
   }
 
   private static String withoutMessage(String reason) {
@@ -108,15 +113,27 @@ public final class TaskCipher {
     return mark < 0 ? reason : reason.substring(0, mark);
   }
 
-  private static TaskEvent withReason(TaskEvent event, UnaryOperator<String> change) {
+  @FunctionalInterface
+  private interface NewReason {
+    String of(@Nullable String code, String reason);
+  }
+
+  private static TaskEvent withReason(TaskEvent event, NewReason change) {
     return switch (event) {
-      case TaskEvent.Failed end ->
-          new TaskEvent.Failed(end.attempt(), change.apply(end.reason()), end.files());
-      case TaskEvent.Cancelled end ->
-          new TaskEvent.Cancelled(end.attempt(), change.apply(end.reason()), end.files());
-      case TaskEvent.AttemptFailed failed ->
+      case TaskEvent.Failed(long attempt, String reason, var files, var code, var givenUp) ->
+          new TaskEvent.Failed(attempt, change.of(code, reason), files, code, givenUp);
+      case TaskEvent.Cancelled(long attempt, String reason, var files, var givenUp) ->
+          new TaskEvent.Cancelled(
+              attempt, change.of(FailureCode.OPERATION_FAILED.text(), reason), files, givenUp);
+      case TaskEvent.AttemptFailed(
+              long attempt,
+              String reason,
+              int retry,
+              var backoff,
+              var code,
+              var givenUp) ->
           new TaskEvent.AttemptFailed(
-              failed.attempt(), change.apply(failed.reason()), failed.retry(), failed.backoff());
+              attempt, change.of(code, reason), retry, backoff, code, givenUp);
       default -> event;
     };
   }

@@ -10,6 +10,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,10 +41,6 @@ final class TaskDecisions {
   private static final Backoff RETRY_BACKOFF =
       new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
-  private static final String OVERDUE = "ran longer than its time limit of ";
-  private static final String UNCONFIRMED = "did not confirm within ";
-  private static final String LOST_STOPPING = "lost while stopping: ";
-
   private TaskDecisions() {}
 
   /** The result of a submission or retry. */
@@ -54,8 +51,13 @@ final class TaskDecisions {
     /** The request repeats an earlier one. */
     record Same() implements Submission {}
 
-    /** The request is refused. */
-    record Refused(TaskReply.Reason reason, String text) implements Submission {}
+    /** The request is refused, as in {@link TaskReply.Refused}. */
+    record Refused(TaskReply.Reason reason, String text, @Nullable Boolean ownRelease)
+        implements Submission {
+      Refused(TaskReply.Reason reason, String text) {
+        this(reason, text, null);
+      }
+    }
   }
 
   static Submission submit(
@@ -91,8 +93,8 @@ final class TaskDecisions {
           new Submission.New(List.of(submitted));
       case Placement.Here here -> new Submission.New(List.of(submitted, placed(1, here)));
       case Placement.Nowhere ignored -> new Submission.New(List.of(submitted));
-      case Placement.NoRelease(String text) ->
-          new Submission.Refused(TaskReply.Reason.NO_RELEASE, text);
+      case Placement.NoRelease(String text, boolean own) ->
+          new Submission.Refused(TaskReply.Reason.NO_RELEASE, text, own);
     };
   }
 
@@ -110,8 +112,8 @@ final class TaskDecisions {
               .formatted(task, state instanceof TaskState.Open ? "not ended" : "succeeded"));
     }
     if (Placement.of(task, ended.order().body(), view, Set.of())
-        instanceof Placement.NoRelease(String text)) {
-      return new Submission.Refused(TaskReply.Reason.NO_RELEASE, text);
+        instanceof Placement.NoRelease(String text, boolean own)) {
+      return new Submission.Refused(TaskReply.Reason.NO_RELEASE, text, own);
     }
     TaskEvent retried = new TaskEvent.Retried(ended.attempt(), cause.withTask(task));
     return new Submission.New(andPlaced(state, List.of(retried), view));
@@ -155,7 +157,8 @@ final class TaskDecisions {
       return List.of();
     }
     if (current instanceof TaskState.Running running && running.cancelling()) {
-      return List.of(new TaskEvent.Cancelled(attempt, cut(LOST_STOPPING + reason)));
+      return List.of(
+          new TaskEvent.Cancelled(attempt, cut("lost while stopping: " + reason), null, true));
     }
     TaskEvent lost = new TaskEvent.AttemptLost(attempt, cut(reason), orderly);
     int counted = current.losses().counted() + 1;
@@ -163,11 +166,15 @@ final class TaskDecisions {
         ? List.of(lost)
         : List.of(
             lost,
-            new TaskEvent.Failed(
+            failed(
                 attempt,
-                cut(
-                    "lost %d attempts, the limit is %d; the last: %s"
-                        .formatted(counted, MAX_ATTEMPTS, reason))));
+                FailureCode.ATTEMPTS_EXHAUSTED,
+                "lost %d attempts, the limit is %d; the last: %s"
+                    .formatted(counted, MAX_ATTEMPTS, reason)));
+  }
+
+  private static TaskEvent failed(long attempt, FailureCode code, String reason) {
+    return new TaskEvent.Failed(attempt, cut(reason), null, code.text(), null);
   }
 
   /** The node or a lease of the attempt has ended, which counts only if the attempt ran. */
@@ -256,7 +263,7 @@ final class TaskDecisions {
     List<TaskEvent> lost = lost(current, current.attempt(), reason);
     return hasUntriedNode(fold(current, lost), view)
         ? andPlaced(current, lost, view)
-        : List.of(lost.getFirst(), new TaskEvent.Failed(current.attempt(), cut(reason)));
+        : List.of(lost.getFirst(), failed(current.attempt(), FailureCode.LOAD_FAILED, reason));
   }
 
   /**
@@ -352,7 +359,12 @@ final class TaskDecisions {
       case RunnerReport.Failed failed ->
           movedForModule(running, failed.reason(), view)
               .or(() -> RoomMoves.afterFailure(running, failed, view))
-              .orElseGet(() -> failed(running, cut(failed.reason()), files));
+              .orElseGet(
+                  () ->
+                      retriedOr(
+                          running,
+                          new TaskEvent.Failed(
+                              attempt, cut(failed.reason()), files, failed.code(), null)));
       case RunnerReport.Cancelled ignored when running.cancelling() ->
           List.of(new TaskEvent.Cancelled(attempt, "stopped on request", files));
       case RunnerReport.Cancelled ignored ->
@@ -365,15 +377,16 @@ final class TaskDecisions {
   }
 
   /** Fails the task, or only the attempt while retries are left; that keeps its log alone. */
-  private static List<TaskEvent> failed(
-      TaskState.Running running, String reason, @Nullable AttemptFiles files) {
-    long attempt = running.attempt();
+  private static List<TaskEvent> retriedOr(TaskState.Running running, TaskEvent.Failed end) {
     int retry = running.order().retriesUsed() + 1;
     if (retry > running.order().options().retries()) {
-      return List.of(new TaskEvent.Failed(attempt, reason, files));
+      return List.of(end);
     }
+    Duration backoff = RETRY_BACKOFF.after(retry);
     return withLog(
-        new TaskEvent.AttemptFailed(attempt, reason, retry, RETRY_BACKOFF.after(retry)), files);
+        new TaskEvent.AttemptFailed(
+            end.attempt(), end.reason(), retry, backoff, end.code(), end.givenUp()),
+        end.files());
   }
 
   static List<TaskEvent> withLog(TaskEvent.AttemptFailed failed, @Nullable AttemptFiles files) {
@@ -400,37 +413,25 @@ final class TaskDecisions {
   static List<TaskEvent> notStopped(TaskState state, Duration grace) {
     return state instanceof TaskState.Running running && running.cancelling()
         ? List.of(
-            new TaskEvent.Cancelled(running.attempt(), UNCONFIRMED + grace + " that it stopped"))
+            new TaskEvent.Cancelled(
+                running.attempt(),
+                "did not confirm within %s that it stopped".formatted(grace),
+                null,
+                true))
         : List.of();
   }
 
   /** The running attempt has used up its time. */
   static List<TaskEvent> outOfTime(TaskState state) {
-    return state instanceof TaskState.Running running && !running.cancelling()
-        ? CutOffDecisions.andHeld(
-            running,
-            failed(
-                running,
-                OVERDUE
-                    + running.order().body().work().timeLimit()
-                    + ": raise the task option time-limit",
-                null))
-        : List.of();
-  }
-
-  /**
-   * Whether an event that ends a running attempt may have been stored while the attempt still ran.
-   * An attempt that has asked for its own move hands over to its successor, and is left out.
-   */
-  static boolean givesUp(TaskEvent event) {
-    return switch (event) {
-      case TaskEvent.AttemptLost lost -> !lost.orderly() || lost.reason().equals(TaskMoves.MOVED);
-      case TaskEvent.AttemptFailed failed -> failed.reason().startsWith(OVERDUE);
-      case TaskEvent.Failed failed -> failed.reason().startsWith(OVERDUE);
-      case TaskEvent.Cancelled(_, String reason, _) ->
-          reason.startsWith(UNCONFIRMED) || reason.startsWith(LOST_STOPPING);
-      default -> false;
-    };
+    if (!(state instanceof TaskState.Running running) || running.cancelling()) {
+      return List.of();
+    }
+    String reason =
+        "ran longer than its time limit of %s: raise the task option time-limit"
+            .formatted(running.order().body().work().timeLimit());
+    TaskEvent.Failed overdue =
+        new TaskEvent.Failed(running.attempt(), reason, null, FailureCode.TIME_LIMIT.text(), true);
+    return CutOffDecisions.andHeld(running, retriedOr(running, overdue));
   }
 
   /** How long a task waits after its last attempt, before it looks for a node. */

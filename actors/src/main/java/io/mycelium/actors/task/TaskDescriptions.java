@@ -91,7 +91,7 @@ final class TaskDescriptions {
     String detail =
         switch (TaskDecisions.placement(waiting, queue.view())) {
           case Placement.Here here -> "will be placed on " + here.node().shortForm();
-          case Placement.NoRelease(String text) -> text;
+          case Placement.NoRelease none -> none.text();
           case Placement.Nowhere nowhere -> {
             List<Placement.NotHere> refused = nowhere.nodes();
             nodes = refused.subList(0, Math.min(MAX_NODES, refused.size()));
@@ -161,7 +161,7 @@ final class TaskDescriptions {
                 "attempt %d failed (%s), and retry %d of %d waits %s"
                     .formatted(
                         failed.attempt(),
-                        TaskFailure.ofReason(failed.reason())
+                        TaskFailure.of(failed.code(), failed.reason())
                             .message()
                             .lines()
                             .findFirst()

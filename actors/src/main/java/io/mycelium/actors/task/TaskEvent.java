@@ -15,7 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The events of {@link TaskActor}. */
+/**
+ * The events of {@link TaskActor}.
+ *
+ * <p>Those that end an attempt have up to two fields that are stored only once every node runs
+ * version 0.3.0: {@code code} as in {@link TaskFailure#of(String, String)}, and {@code givenUp},
+ * which is true if the attempt may still have been running, and null otherwise.
+ */
 public sealed interface TaskEvent {
 
   /**
@@ -91,8 +97,19 @@ public sealed interface TaskEvent {
    *
    * @param orderly whether the attempt does not count, as when its node was stopped on purpose
    */
-  @EventType(name = "task.attempt-lost", version = 2)
-  record AttemptLost(long attempt, String reason, boolean orderly) implements TaskEvent {}
+  @EventType(name = "task.attempt-lost", version = 3, baseVersion = 2)
+  record AttemptLost(long attempt, String reason, boolean orderly, @Added @Nullable Boolean givenUp)
+      implements TaskEvent, Extensible {
+    /** The same without {@code givenUp}, which a loss that counts implies. */
+    public AttemptLost(long attempt, String reason, boolean orderly) {
+      this(attempt, reason, orderly, null);
+    }
+
+    @Override
+    public boolean usesAddedFields() {
+      return givenUp != null;
+    }
+  }
 
   /**
    * The operation has failed, and is repeated after a backoff.
@@ -100,9 +117,25 @@ public sealed interface TaskEvent {
    * @param retry the number of the retries that are used, with the one that follows
    * @param backoff zero if the node lacked disk space, and another takes over without a retry
    */
-  @EventType(name = "task.attempt-failed", version = 1)
-  record AttemptFailed(long attempt, String reason, int retry, Duration backoff)
-      implements TaskEvent {
+  @EventType(name = "task.attempt-failed", version = 2, baseVersion = 1)
+  record AttemptFailed(
+      long attempt,
+      String reason,
+      int retry,
+      Duration backoff,
+      @Added @Nullable String code,
+      @Added @Nullable Boolean givenUp)
+      implements TaskEvent, Extensible {
+    /** The same without a code. */
+    public AttemptFailed(long attempt, String reason, int retry, Duration backoff) {
+      this(attempt, reason, retry, backoff, null, null);
+    }
+
+    @Override
+    public boolean usesAddedFields() {
+      return code != null || givenUp != null;
+    }
+
     /** Whether the next attempt is one of the task's retries. */
     public boolean usesRetry() {
       return !backoff.isZero();
@@ -157,6 +190,9 @@ public sealed interface TaskEvent {
 
   /** The task has ended. */
   sealed interface Outcome extends TaskEvent, Extensible {
+    /** The version of the outcomes that has added their files. */
+    int WITH_FILES = 2;
+
     /** The last attempt; 0 if there was none. */
     long attempt();
 
@@ -180,22 +216,51 @@ public sealed interface TaskEvent {
   }
 
   /** The task has failed, and is not retried unless an operator asks for that. */
-  @EventType(name = "task.failed", version = 2, baseVersion = 1, openness = Openness.CLOSED)
-  record Failed(long attempt, String reason, @Added @Nullable AttemptFiles files)
+  @EventType(name = "task.failed", version = 3, baseVersion = 1, openness = Openness.CLOSED)
+  record Failed(
+      long attempt,
+      String reason,
+      @Added @Nullable AttemptFiles files,
+      @Added @Nullable String code,
+      @Added @Nullable Boolean givenUp)
       implements Outcome {
+    /** The same without a code. */
+    public Failed(long attempt, String reason, @Nullable AttemptFiles files) {
+      this(attempt, reason, files, null, null);
+    }
+
     /** The same without files. */
     public Failed(long attempt, String reason) {
       this(attempt, reason, null);
     }
+
+    @Override
+    public int version(int base, int latest) {
+      return code != null || givenUp != null ? latest : Outcome.super.version(base, WITH_FILES);
+    }
   }
 
   /** The task was stopped on request. */
-  @EventType(name = "task.cancelled", version = 2, baseVersion = 1, openness = Openness.CLOSED)
-  record Cancelled(long attempt, String reason, @Added @Nullable AttemptFiles files)
+  @EventType(name = "task.cancelled", version = 3, baseVersion = 1, openness = Openness.CLOSED)
+  record Cancelled(
+      long attempt,
+      String reason,
+      @Added @Nullable AttemptFiles files,
+      @Added @Nullable Boolean givenUp)
       implements Outcome {
+    /** The same for an attempt that is known not to run. */
+    public Cancelled(long attempt, String reason, @Nullable AttemptFiles files) {
+      this(attempt, reason, files, null);
+    }
+
     /** The same without files. */
     public Cancelled(long attempt, String reason) {
       this(attempt, reason, null);
+    }
+
+    @Override
+    public int version(int base, int latest) {
+      return givenUp != null ? latest : Outcome.super.version(base, WITH_FILES);
     }
   }
 

@@ -24,7 +24,7 @@ final class TaskMoves {
     if (view.nodes().stream().anyMatch(node -> node.node().equals(from) && !node.reachable())) {
       return List.of();
     }
-    TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true);
+    TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true, true);
     FleetView others = view.without(new TaskState.NodeStart(from, current.incarnation()));
     if (!(state.after(moved) instanceof TaskState.Waiting waiting)
         || !(TaskDecisions.placement(waiting, others.with(FleetView.Load.NONE))

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -17,8 +18,27 @@ public sealed interface TaskReply extends WireMessage {
   /** The request is persisted and will be carried out. */
   record Accepted(TaskId task, Phase phase, long attempt) implements TaskReply {}
 
-  /** The request is refused and nothing has changed. */
-  record Refused(TaskId task, Reason reason, String text) implements TaskReply {}
+  /**
+   * The request is refused and nothing has changed.
+   *
+   * @param ownRelease for {@code NO_RELEASE}: whether a component that the task names lacks it, and
+   *     not a provider; null for other reasons, and from a node before version 0.3.0
+   */
+  record Refused(TaskId task, Reason reason, String text, @Nullable Boolean ownRelease)
+      implements TaskReply {
+    /** A refusal for another reason than a release. */
+    public Refused(TaskId task, Reason reason, String text) {
+      this(task, reason, text, null);
+    }
+
+    /** Whether the task's node knows no release of a component that this body names. */
+    public boolean lacksReleaseOf(NetworkTask body) {
+      return ownRelease != null
+          ? ownRelease
+          : body.loads().stream()
+              .anyMatch(need -> ReleasedWording.lacksRelease(text, need.component()));
+    }
+  }
 
   /** There is no such task. */
   record Unknown(TaskId task) implements TaskReply {}
@@ -40,6 +60,7 @@ public sealed interface TaskReply extends WireMessage {
    * @param version the release that an ended task ran last; null if it did not run
    * @param past null if the task is archived, and from a node of an earlier build
    * @param health of the running attempt; null without a health check, or until the node reports
+   * @param code of a failed or archived task, as in {@link TaskFailure#of(String, String)}
    */
   record Description(
       TaskId task,
@@ -59,7 +80,8 @@ public sealed interface TaskReply extends WireMessage {
       @Nullable Version version,
       @Nullable Past past,
       @Nullable Health health,
-      @Added @Nullable Content content)
+      @Added @Nullable Content content,
+      @Nullable String code)
       implements TaskReply {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
@@ -105,6 +127,7 @@ public sealed interface TaskReply extends WireMessage {
           logs,
           version,
           past,
+          null,
           null,
           null);
     }
@@ -172,7 +195,8 @@ public sealed interface TaskReply extends WireMessage {
           ended == null ? null : ended.version(),
           past,
           health,
-          content);
+          content,
+          ended == null ? null : ended.code());
     }
 
     /** The same with other content. */
@@ -195,7 +219,8 @@ public sealed interface TaskReply extends WireMessage {
           version,
           past,
           health,
-          kind);
+          kind,
+          code);
     }
   }
 

@@ -280,9 +280,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             new Running(order, attempt, node, incarnation, besides, leases, false, losses);
         case TaskEvent.LogKept log ->
             new Placed(order.with(log), attempt, node, incarnation, besides, losses);
-        case TaskEvent.AttemptLost(long number, String reason, boolean orderly)
-            when number == attempt ->
-            new Waiting(order, attempt, losses.and(this, orderly));
+        case TaskEvent.AttemptLost lost when lost.attempt() == attempt ->
+            new Waiting(order, attempt, losses.and(this, lost.orderly()));
         case TaskEvent.Cancelled end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
@@ -314,9 +313,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     @Override
     public TaskState after(TaskEvent event) {
       return switch (event) {
-        case TaskEvent.AttemptLost(long number, String reason, boolean orderly)
-            when number == attempt ->
-            new Waiting(order, attempt, losses.and(this, orderly));
+        case TaskEvent.AttemptLost lost when lost.attempt() == attempt ->
+            new Waiting(order, attempt, losses.and(this, lost.orderly()));
         case TaskEvent.AttemptFailed failed when failed.attempt() == attempt ->
             new Waiting(order.failing(failed, node), attempt, losses.afterFailure(node));
         case TaskEvent.Rebound(long number, var needed, var held) when number == attempt ->
@@ -351,6 +349,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * @param suspicion as in {@link Losses}; a retry does not clear it
    * @param outputs the output files of the last attempt
    * @param version the release that the last attempt ran; null if it did not run
+   * @param code as in {@link TaskFailure#of(String, String)}
    */
   record Ended(
       Order order,
@@ -360,7 +359,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       byte @Nullable [] result,
       String suspicion,
       List<TaskFile> outputs,
-      @Nullable Version version)
+      @Nullable Version version,
+      @Nullable String code)
       implements Known {
     /** Copies the list. */
     public Ended {
@@ -386,14 +386,15 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
           end instanceof TaskEvent.Succeeded succeeded ? succeeded.result() : null,
           last.losses().suspicion(),
           files == null ? List.of() : files.outputs(),
-          last instanceof Running running ? running.leases().getFirst().version() : null);
+          last instanceof Running running ? running.leases().getFirst().version() : null,
+          end instanceof TaskEvent.Failed failed ? failed.code() : null);
     }
 
     @Override
     public TaskState after(TaskEvent event) {
       if (event instanceof TaskEvent.LogKept log) {
         return new Ended(
-            order.with(log), attempt, outcome, reason, result, suspicion, outputs, version);
+            order.with(log), attempt, outcome, reason, result, suspicion, outputs, version, code);
       }
       return event instanceof TaskEvent.Retried(long number, Cause cause)
               && number == attempt

@@ -24,12 +24,15 @@ import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first attempt runs, and the second is about to. */
 class EarlierAttemptsTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 
   private final AtomicLong nanos = new AtomicLong();
+  private final FakeFleet fleet = new FakeFleet(fleetOf(2));
   private final RecordingEntities instances = new RecordingEntities();
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
       AuditedKit.run(
@@ -38,7 +41,7 @@ class EarlierAttemptsTest {
               TASK,
               new TaskPorts(
                   instances,
-                  new FakeFleet(fleetOf(2)),
+                  fleet,
                   Tasks.queue(10),
                   InstantSource.fixed(Instant.EPOCH),
                   nanos::get,
@@ -93,6 +96,21 @@ class EarlierAttemptsTest {
     report(new RunnerReport.Cancelled(TASK, 1));
     assertThat(instances.messages(ComponentCommand.Acquire.class)).isNotEmpty();
     assertThat(runsAfterAGrant()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 3, trapped", "false, 1, operation-failed"})
+  void code_isStoredOnlyIfEveryNodeReadsIt(boolean readsCodes, int version, String code) {
+    fleet.readsCodes = readsCodes;
+    RunnerReport failed = new RunnerReport.Failed(TASK, 1, "other words", null, false, "trapped");
+
+    Envelope stored = task.runCommand(new TaskCommand.FromRunner(failed)).event();
+    task.restart();
+
+    assertThat(stored.payload().version()).isEqualTo(version);
+    TaskReply reply = task.<TaskReply>runCommand(TaskCommand.Describe::new).reply();
+    assertThat(TaskFailure.of((TaskReply.Description) reply))
+        .contains(new TaskFailure(code, "other words"));
   }
 
   @Test

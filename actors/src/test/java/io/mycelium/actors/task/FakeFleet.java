@@ -13,6 +13,7 @@ final class FakeFleet implements FleetViews {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile FleetView view;
   final CompletableFuture<Map<NodeId, Long>> holders = new CompletableFuture<>();
+  volatile boolean readsCodes;
 
   FakeFleet(FleetView view) {
     this.view = view;
@@ -31,6 +32,11 @@ final class FakeFleet implements FleetViews {
   @Override
   public CompletionStage<Map<NodeId, Long>> holders(List<StoredFile> files) {
     return holders;
+  }
+
+  @Override
+  public boolean readsCodes() {
+    return readsCodes;
   }
 
   @Override

@@ -274,7 +274,8 @@ class NeedsByRulesTest {
                 TASK,
                 TaskReply.Reason.NO_RELEASE,
                 "acme.shop 1.0.0 needs acme.store [9.0.0,), of which only 2.1.0, 1.4.0, 1.0.0 are"
-                    + " published"));
+                    + " published",
+                false));
   }
 
   @Test
@@ -295,7 +296,8 @@ class NeedsByRulesTest {
             new TaskReply.Refused(
                 TASK,
                 TaskReply.Reason.NO_RELEASE,
-                "acme.shop 1.0.0 needs acme.store [2.0.0,3.0.0), which is pinned to 1.4.0"));
+                "acme.shop 1.0.0 needs acme.store [2.0.0,3.0.0), which is pinned to 1.4.0",
+                false));
     assertThat(instances.sent()).isEmpty();
   }
 

@@ -48,7 +48,8 @@ class PlacementTest {
     assertThat(place(view, Tasks.machine()))
         .isEqualTo(
             new Placement.NoRelease(
-                "component distributed-ram has no release in * as of index 7 of the release log"));
+                "component distributed-ram has no release in * as of index 7 of the release log",
+                true));
   }
 
   @Test
@@ -60,7 +61,8 @@ class PlacementTest {
         .isEqualTo(
             new Placement.NoRelease(
                 "component withdrawn has no release in * as of index 7 of the release log; "
-                    + "2.0.0 can't be used: yanked at index 6 (broken)"));
+                    + "2.0.0 can't be used: yanked at index 6 (broken)",
+                true));
   }
 
   @Test
@@ -87,7 +89,7 @@ class PlacementTest {
             SEARCH);
 
     assertThat(place(view, search()))
-        .isEqualTo(new Placement.NoRelease("text-search 1.0.0 requires acme.Clock, nobody"));
+        .isEqualTo(new Placement.NoRelease("text-search 1.0.0 requires acme.Clock, nobody", false));
   }
 
   private static NodeFacts nodeWithFreeMemory(int number, long bytes) {

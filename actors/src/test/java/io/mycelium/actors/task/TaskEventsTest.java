@@ -70,6 +70,24 @@ class TaskEventsTest {
   }
 
   @Test
+  void events_withCodes_haveTheNextVersion_andTheEarlierOneWithoutThem() {
+    List<TaskEvent> events =
+        List.of(
+            new TaskEvent.AttemptLost(2, "moved", true, true),
+            new TaskEvent.AttemptFailed(2, "late", 1, Duration.ofSeconds(1), "time-limit", true),
+            new TaskEvent.Failed(2, "boom", Tasks.FILES, "trapped", null),
+            new TaskEvent.Cancelled(2, "silent", null, true));
+
+    events.forEach(event -> Golden.verify(TaskActor.EVENTS, event));
+    assertThat(events)
+        .map(event -> TaskActor.EVENTS.encode(event).version())
+        .containsExactly(3, 2, 3, 3);
+    assertThat(events)
+        .map(event -> TaskActor.EVENTS.encode(EventCodes.without(event)).version())
+        .containsExactly(2, 1, 2, 1);
+  }
+
+  @Test
   void submission_storedBeforeCapabilities_requiresNone() throws IOException {
     byte[] stored = Files.readAllBytes(Path.of("src/test/resources/events/task.submitted.v1.cbor"));
 

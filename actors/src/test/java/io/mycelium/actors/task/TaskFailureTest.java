@@ -32,7 +32,7 @@ class TaskFailureTest {
           [Not a code] no                                       | operation-failed
           """)
   void reason_ofAReleasedBuild_hasItsCodeAndKeepsItsText(String reason, String code) {
-    assertThat(TaskFailure.ofReason(reason)).isEqualTo(new TaskFailure(code, reason));
+    assertThat(TaskFailure.of(null, reason)).isEqualTo(new TaskFailure(code, reason));
   }
 
   @ParameterizedTest
@@ -50,13 +50,13 @@ class TaskFailureTest {
           a can't be loaded: java.lang.LinkageError: broken | load-failed      | a can't be loaded: broken
           """)
   void reason_withATrace_losesClassesAndFrames(String headline, String code, String message) {
-    assertThat(TaskFailure.ofReason(headline + FRAMES)).isEqualTo(new TaskFailure(code, message));
+    assertThat(TaskFailure.of(null, headline + FRAMES)).isEqualTo(new TaskFailure(code, message));
   }
 
   @Test
   void message_ofSeveralLines_isKeptWhereverTheTraceIsCut() {
     for (int kept = 0; kept < FRAMES.length(); kept++) {
-      assertThat(TaskFailure.ofReason("a.B: one\ntwo" + FRAMES.substring(0, kept)).message())
+      assertThat(TaskFailure.of(null, "a.B: one\ntwo" + FRAMES.substring(0, kept)).message())
           .isEqualTo("one\ntwo");
     }
   }

@@ -75,7 +75,7 @@ class TaskMessagesTest {
         TaskReply.class,
         List.of(
             new TaskReply.Accepted(TASK, TaskReply.Phase.PLACED, 1),
-            new TaskReply.Refused(TASK, TaskReply.Reason.OTHER_BODY, "another"),
+            new TaskReply.Refused(TASK, TaskReply.Reason.NO_RELEASE, "none", true),
             new TaskReply.Unknown(TASK),
             new TaskReply.Description(
                 TASK,
@@ -126,7 +126,7 @@ class TaskMessagesTest {
             new RunnerReport.Progress(TASK, 1, 0.5, "half"),
             new RunnerReport.LogLines(TASK, 1, List.of("line")),
             new RunnerReport.Succeeded(TASK, 1, new byte[] {1}, Tasks.FILES),
-            new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES),
+            new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES, false, "trapped"),
             new RunnerReport.Cancelled(TASK, 1, Tasks.FILES),
             new RunnerReport.NotRunning(TASK, 1)));
   }

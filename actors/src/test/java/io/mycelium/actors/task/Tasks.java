@@ -177,7 +177,7 @@ final class Tasks {
             .map(option -> option.split("=", 2))
             .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     Function<String, Stream<String>> items =
-        name -> Stream.ofNullable(set.get(name)).flatMap(text -> Stream.of(text.split(",", -1)));
+        name -> Stream.of(set.getOrDefault(name, "").split(",")).filter(item -> !item.isEmpty());
     return search(
         work("search")
             .with(

@@ -78,14 +78,14 @@ final class Sentences {
       case TaskEvent.AttemptLost e -> "Attempt %d was lost: %s.".formatted(e.attempt(), e.reason());
       case TaskEvent.AttemptFailed e when !e.usesRetry() ->
           "Attempt %d failed on a node without disk space, which used no retry: %s."
-              .formatted(e.attempt(), TaskFailure.ofReason(e.reason()).message());
+              .formatted(e.attempt(), TaskFailure.of(e.code(), e.reason()).message());
       case TaskEvent.AttemptFailed e ->
           "Attempt %d failed, so retry %d was due after %s: %s."
               .formatted(
                   e.attempt(),
                   e.retry(),
                   Durations.text(e.backoff()),
-                  TaskFailure.ofReason(e.reason()).message());
+                  TaskFailure.of(e.code(), e.reason()).message());
       case TaskEvent.PredecessorSucceeded e ->
           "Task %s, which %s waited for, had succeeded%s."
               .formatted(e.predecessor(), task, with("output", e.inputs()));

@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.wording.StoredWords;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.History.Kind;
@@ -110,7 +111,7 @@ final class WhatIfReplay {
         case ComponentEvent.BundleRemoved e -> {
           cached.remove(e.version());
           recorded.add(Measure.DISK_EVICTIONS, 1);
-          if (query.retention() == null || !e.why().contains("retention")) {
+          if (query.retention() == null || !e.why().contains(StoredWords.RETENTION)) {
             node.delete(held(e.version()));
           }
         }
@@ -159,10 +160,10 @@ final class WhatIfReplay {
       if (held == null) {
         return;
       }
-      if (reason.startsWith("memory")) {
+      if (reason.startsWith(StoredWords.MEMORY)) {
         recorded.add(Measure.MEMORY_EVICTIONS, 1);
         node.recordedEviction(held);
-      } else if (query.idleGrace() == null || !reason.equals("idle")) {
+      } else if (query.idleGrace() == null || !reason.equals(StoredWords.IDLE)) {
         node.unload(held);
       }
     }

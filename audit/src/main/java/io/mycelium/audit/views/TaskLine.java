@@ -10,6 +10,7 @@ import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,17 @@ import org.jspecify.annotations.Nullable;
  * The summary of a task, folded from its events. The list, the time slider and the audit share it.
  *
  * @param node the node of its current or final attempt; empty while it waits for one
+ * @param code the stored code of its failure; empty if there is none
  * @param changedMs the time of its last change of state
  */
 public record TaskLine(
-    Submission submission, String state, long attempt, String node, String reason, long changedMs) {
+    Submission submission,
+    String state,
+    long attempt,
+    String node,
+    String reason,
+    String code,
+    long changedMs) {
   /** The start of the persistence id of every task. */
   public static final String ID_PREFIX = TaskActor.KEY.name() + "|";
 
@@ -64,6 +72,17 @@ public record TaskLine(
     }
   }
 
+  /** A summary without a code. */
+  public TaskLine(
+      Submission submission,
+      String state,
+      long attempt,
+      String node,
+      String reason,
+      long changedMs) {
+    this(submission, state, attempt, node, reason, "", changedMs);
+  }
+
   /** Reads what {@link #write} wrote. */
   public static TaskLine read(SavedInput in, Submission submission) {
     return new TaskLine(
@@ -72,12 +91,13 @@ public record TaskLine(
         in.number(),
         in.sharedText(),
         in.sharedText(),
+        in.sharedText(),
         submission.timeMs() + in.number());
   }
 
   /** Writes this line without its submission. */
   public void write(SavedOutput out) {
-    out.sharedText(state).number(attempt).sharedText(node).sharedText(reason);
+    out.sharedText(state).number(attempt).sharedText(node).sharedText(reason).sharedText(code);
     out.number(changedMs - submission.timeMs());
   }
 
@@ -157,7 +177,15 @@ public record TaskLine(
       case TaskEvent.Running _ -> at("running", "", timeMs);
       case TaskEvent.CancelRequested _ -> at("cancelling", "", timeMs);
       case TaskEvent.Succeeded _ -> at("succeeded", "", timeMs);
-      case TaskEvent.Failed failed -> at("failed", failed.reason(), timeMs);
+      case TaskEvent.Failed failed ->
+          new TaskLine(
+              submission,
+              "failed",
+              attempt,
+              node,
+              failed.reason(),
+              Objects.requireNonNullElse(failed.code(), "").intern(),
+              timeMs);
       case TaskEvent.Cancelled cancelled -> at("cancelled", cancelled.reason(), timeMs);
       case TaskEvent.Submitted _,
           TaskEvent.Rebound _,

@@ -14,6 +14,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.exec.TerminalLine;
 import java.time.Instant;
 import java.util.Arrays;
@@ -38,7 +39,8 @@ public final class TaskView {
             line.node(),
             progress,
             line.reason());
-    return submitted(explained(Resource.of(line.task(), summary)), line);
+    String code = line.code().isEmpty() ? null : line.code();
+    return submitted(explained(Resource.of(line.task(), summary), code), line);
   }
 
   /** A task as its entity describes it, with what only the log knows. */
@@ -95,7 +97,7 @@ public final class TaskView {
                     notOn.isEmpty() ? null : notOn,
                     whyNot.isEmpty() ? null : whyNot));
     shown = shown.with(TaskOptionTable.facts(work));
-    shown = withStatus(explained(shown), task.status()).with(files(task));
+    shown = withStatus(explained(shown, task.code()), task.status()).with(files(task));
     TaskReply.Past past = task.past();
     if (past != null) {
       shown =
@@ -104,7 +106,7 @@ public final class TaskView {
                   past.version() == null ? null : past.version().toString(),
                   null,
                   past.principal()));
-    } else if (TaskFailure.ofReason(task.detail()).code().equals("archived")) {
+    } else if (TaskFailure.of(task.code(), task.detail()).is(FailureCode.ARCHIVED)) {
       shown = shown.with(new TaskStatusFacts.Archived(true));
     }
     if (task.content() != null) {
@@ -156,11 +158,11 @@ public final class TaskView {
   }
 
   /** Adds the code and the plain message if the task has failed. */
-  private static Resource explained(Resource task) {
+  private static Resource explained(Resource task, @Nullable String code) {
     if (!task.text("state").equals("failed")) {
       return task;
     }
-    TaskFailure failure = TaskFailure.ofReason(task.text("reason"));
+    TaskFailure failure = TaskFailure.of(code, task.text("reason"));
     return task.with(new TaskStatusFacts.Failure(failure.code(), failure.message()));
   }
 

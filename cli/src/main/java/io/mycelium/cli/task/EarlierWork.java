@@ -1,16 +1,18 @@
 package io.mycelium.cli.task;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.api.TaskId;
-import io.mycelium.cli.client.Names;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -35,7 +37,7 @@ final class EarlierWork {
 
   /** Why an ended task no longer has its result and outputs, if it does not. */
   static Optional<String> whyGone(Task task) {
-    if (Names.fact(task.json(), "content").equals("erased")) {
+    if (task.facts(TaskStatusFacts.Content.class).content().equals("erased")) {
       return Optional.of("was erased");
     }
     return isArchived(task) ? Optional.of("is " + task.reason()) : Optional.empty();
@@ -43,11 +45,12 @@ final class EarlierWork {
 
   /** Whether only the audit has the task's result and files. */
   static boolean isArchived(Task task) {
-    JsonNode facts = task.json().path("facts");
-    // Released nodes lack the field, and their wording no longer changes.
-    return facts.has("archived")
-        ? facts.path("archived").asBoolean()
-        : task.hasEnded() && !facts.has("principal") && task.reason().startsWith("archived in ");
+    return task.facts(TaskStatusFacts.Archived.class).archived()
+        || (task.hasEnded()
+            && Objects.requireNonNullElse(
+                    task.facts(TaskStatusFacts.Provenance.class).principal(), "")
+                .isEmpty()
+            && ReleasedWording.code(task.reason()) == FailureCode.ARCHIVED);
   }
 
   private static String notice(String subject, boolean hasEnded, String option) {

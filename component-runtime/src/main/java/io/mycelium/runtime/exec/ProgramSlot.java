@@ -4,6 +4,7 @@ import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.context.QuotaWatch;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +117,7 @@ final class ProgramSlot implements LoadedSlot {
   @Override
   public synchronized RunningTask run(TaskInvocation invocation) {
     if (unloading) {
-      throw new RejectedExecutionException("slot %s unloads".formatted(name()));
+      throw SlotRefusedException.unloads(name());
     }
     if (parts.sandbox() == null) {
       parts = parts.withCurrentSandbox();

@@ -2,6 +2,7 @@ package io.mycelium.runtime.health;
 
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
@@ -149,7 +150,7 @@ public final class CheckedAttempt implements RunningTask {
 
   private void fail(String problem) {
     if (stopping.getCount() > 0) {
-      TaskOutcome failed = new TaskOutcome.Failed("[unhealthy] " + problem);
+      TaskOutcome failed = new TaskOutcome.Failed(FailureCode.marked("unhealthy", problem));
       unhealthy = failed;
       report(problem);
       cancel();
@@ -160,6 +161,11 @@ public final class CheckedAttempt implements RunningTask {
   @Override
   public CompletableFuture<TaskOutcome> outcome() {
     return outcome;
+  }
+
+  @Override
+  public FailureCode failureCode() {
+    return running.failureCode();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.mycelium.runtime.layer;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.lease.LeasedSlot;
@@ -85,10 +86,9 @@ public final class LoadedComponent implements LoadedSlot {
   public RunningTask run(TaskInvocation invocation) {
     SlotHandle handle = uses.take();
     if (handle == null) {
-      throw new RejectedExecutionException(
-          uses.isRevoked()
-              ? "slot " + name + " unloads"
-              : "slot %s runs %d tasks, limit %d".formatted(name, uses.taken(), uses.limit()));
+      throw uses.isRevoked()
+          ? SlotRefusedException.unloads(name)
+          : SlotRefusedException.full(name, uses.taken(), uses.limit());
     }
     TaskRun run = new TaskRun(invocation, ports.thinner(invocation.listener()));
     boolean started = false;
@@ -133,7 +133,7 @@ public final class LoadedComponent implements LoadedSlot {
   private void begin(TaskRun run) {
     Slot current = slot.get();
     if (current == null) {
-      throw new RejectedExecutionException("slot " + name + " unloads");
+      throw SlotRefusedException.unloads(name);
     }
     String overQuota = current.overQuota();
     if (overQuota != null) {
@@ -202,7 +202,7 @@ public final class LoadedComponent implements LoadedSlot {
       } catch (InterruptedException ended) {
         Thread.currentThread().interrupt();
       } finally {
-        running.forEach(run -> run.abandon("the task did not end when its component was unloaded"));
+        running.forEach(TaskRun::abandon);
         var _ =
             ports
                 .proof()

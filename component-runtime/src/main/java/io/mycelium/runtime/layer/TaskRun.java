@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.StatusText;
@@ -27,12 +28,16 @@ final class TaskRun implements TaskContext, RunningTask {
       new TaskOutcome.Failed(
           "the task failed, and no memory or file descriptor was left to report the cause");
 
+  private static final TaskOutcome ABANDONED =
+      new TaskOutcome.Failed("the task did not end when its component was unloaded");
+
   private final TaskInvocation invocation;
   private final ProgressThinner progress;
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
   private @Nullable Thread thread;
   private boolean ended;
+  private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
   TaskRun(TaskInvocation invocation, ProgressThinner progress) {
     this.invocation = invocation;
@@ -68,10 +73,10 @@ final class TaskRun implements TaskContext, RunningTask {
     try {
       byte[] result = component.run(this);
       if (result == null) {
-        return new TaskOutcome.Failed("the component has returned null instead of a result");
+        return invalid("the component has returned null instead of a result");
       }
       if (result.length > MAX_RESULT_BYTES) {
-        return new TaskOutcome.Failed(
+        return invalid(
             "the result has %d bytes, limit %d: keep it in the key-value store or in a file"
                 .formatted(result.length, MAX_RESULT_BYTES));
       }
@@ -81,17 +86,28 @@ final class TaskRun implements TaskContext, RunningTask {
     }
   }
 
-  private static TaskOutcome failed(Throwable failure) {
+  private TaskOutcome invalid(String reason) {
+    code = FailureCode.INVALID_RESULT;
+    return new TaskOutcome.Failed(reason);
+  }
+
+  private TaskOutcome failed(Throwable failure) {
     try {
+      code = FailureCode.of(failure);
       return new TaskOutcome.Failed(FailureText.full(failure));
     } catch (Throwable exhausted) {
       return UNTOLD;
     }
   }
 
-  /** Ends it as failed when its thread can't be started or does not end. */
-  void abandon(String reason) {
-    outcome.complete(new TaskOutcome.Failed(reason));
+  /** Ends it as failed, because its thread does not end although the component is unloaded. */
+  void abandon() {
+    outcome.complete(ABANDONED);
+  }
+
+  @Override
+  public FailureCode failureCode() {
+    return ABANDONED.equals(outcome.getNow(UNTOLD)) ? FailureCode.UNLOADED : code;
   }
 
   @Override

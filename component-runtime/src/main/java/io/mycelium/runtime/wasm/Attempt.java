@@ -4,6 +4,7 @@ import com.dylibso.chicory.runtime.ImportValues;
 import com.dylibso.chicory.runtime.Instance;
 import com.dylibso.chicory.runtime.Memory;
 import io.mycelium.api.TaskContext;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.PlainException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -58,12 +59,13 @@ final class Attempt {
     long packed =
         instance.export(function).apply(operationAt, operation.length, inputAt, input.length)[0];
     int length = (int) packed;
-    byte[] result =
-        own.read(
-            "the result",
-            (int) (packed >>> Integer.SIZE),
-            length & ~FAILED,
-            TaskContext.MAX_RESULT_BYTES);
+    int bytes = length & ~FAILED;
+    if (bytes > TaskContext.MAX_RESULT_BYTES) {
+      throw new PlainException(
+          FailureCode.INVALID_RESULT,
+          "the result has %d bytes, limit %d".formatted(bytes, TaskContext.MAX_RESULT_BYTES));
+    }
+    byte[] result = own.read("the result", (int) (packed >>> Integer.SIZE), bytes, bytes);
     if ((length & FAILED) != 0) {
       throw new PlainException(new String(result, StandardCharsets.UTF_8));
     }
@@ -96,9 +98,10 @@ final class Attempt {
     } catch (PlainException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new PlainException("the module has trapped: " + e.getMessage());
+      throw new PlainException(FailureCode.TRAPPED, "the module has trapped: " + e.getMessage());
     } catch (StackOverflowError e) {
-      throw new PlainException("the module has trapped: its calls are nested too deeply");
+      throw new PlainException(
+          FailureCode.TRAPPED, "the module has trapped: its calls are nested too deeply");
     }
   }
 

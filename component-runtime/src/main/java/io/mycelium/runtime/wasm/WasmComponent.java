@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.PlainException;
 import java.time.Duration;
 import java.util.Set;
@@ -72,7 +73,8 @@ final class WasmComponent implements Component {
       return attempt.run(code, host.of(own, task), task);
     } catch (PlainException e) {
       throw attempt.expired()
-          ? new PlainException("it ran longer than its limit %s".formatted(limits.attempt()))
+          ? new PlainException(
+              FailureCode.TIME_LIMIT, "it ran longer than its limit %s".formatted(limits.attempt()))
           : e;
     } finally {
       attempt.end();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
@@ -195,6 +196,21 @@ class WasmMisconductTest {
 
     assertThat(fixture.log).hasSizeBetween(500, 999);
     assertThat(WasmFixture.unload(slot)).isInstanceOf(UnloadOutcome.Unloaded.class);
+  }
+
+  @Test
+  void failures_haveTheirCodes() throws Exception {
+    assertThat(code(TestModule.running(0x00))).isEqualTo(FailureCode.TRAPPED);
+    assertThat(code(TestModule.running(0x42, 0xff, 0xff, 0xff, 0xff, 7)))
+        .isEqualTo(FailureCode.INVALID_RESULT);
+    fixture.limit(new WasmLimits(1 << 20, 1 << 20, 1 << 20, Duration.ofMillis(20)));
+    assertThat(code(TestModule.running(ENDLESS))).isEqualTo(FailureCode.TIME_LIMIT);
+  }
+
+  private FailureCode code(TestModule module) throws Exception {
+    RunningTask task = fixture.start(fixture.load(module), "go", "in");
+    WasmFixture.await(task.outcome());
+    return task.failureCode();
   }
 
   @Test

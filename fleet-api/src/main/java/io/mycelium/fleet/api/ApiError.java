@@ -7,6 +7,8 @@ import java.util.Locale;
 public enum ApiError {
   /** The request makes no sense. */
   INVALID(400),
+  /** A machine would join as a member, and has named no ports. */
+  NEEDS_PORTS(400),
   /** No token, or an unknown one. */
   UNAUTHENTICATED(401),
   /** The token's role, a signature or the host name does not allow it. */

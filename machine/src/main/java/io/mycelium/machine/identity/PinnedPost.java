@@ -1,6 +1,7 @@
 package io.mycelium.machine.identity;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.machine.egress.Egress;
@@ -50,6 +51,11 @@ public record PinnedPost(String authority, Egress egress) {
     /** The message of a refusal. */
     public String message() throws IOException {
       return Json.MAPPER.readTree(body).findPath("message").asText("status " + status);
+    }
+
+    /** Whether it is a refusal with this code. */
+    public boolean is(ApiError error) throws IOException {
+      return Json.MAPPER.readTree(body).findPath("code").asText().equals(error.code());
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.mycelium.machine.join;
 
+import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.ProgramVersion;
@@ -227,7 +229,7 @@ public final class JoinClient {
               url,
               new Applicant(keys, demanded ? JoinMessages.WORKER : JoinMessages.ANY, null, ""));
     } catch (WardenException refused) {
-      if (!String.valueOf(refused.getMessage()).contains(JoinRules.NEEDS_PORTS)) {
+      if (!(refused.getCause() instanceof NeedsPortsException)) {
         throw refused;
       }
       if (demanded) {
@@ -346,6 +348,11 @@ public final class JoinClient {
         self.role());
   }
 
+  /** The cause of a refusal by a fleet that takes this machine only as a member. */
+  private static final class NeedsPortsException extends Exception {
+    private static final long serialVersionUID = 1L;
+  }
+
   private <T> T ask(URI server, JoinMessages.Request request, Class<T> type)
       throws NoAnswerException {
     try {
@@ -359,7 +366,10 @@ public final class JoinClient {
       if (request.commit() && (answer.status() >= 500 || answer.status() == 429)) {
         throw new IOException(answer.message());
       }
-      throw new WardenException("%s refused: %s".formatted(server, answer.message()));
+      String refusal = "%s refused: %s".formatted(server, answer.message());
+      throw answer.is(ApiError.NEEDS_PORTS) || ReleasedWording.needsPorts(refusal)
+          ? new WardenException(refusal, new NeedsPortsException())
+          : new WardenException(refusal);
     } catch (IOException e) {
       if (e.getCause() instanceof AuthorityPin.OtherAuthorityException other) {
         throw new WardenException(

@@ -16,12 +16,6 @@ public final class JoinRules {
   /** Beyond this, nodes would not accept the time stamps of each other's messages. */
   static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
-  /**
-   * Begins the refusal of a member's request without ports. Frozen: versions without workers answer
-   * a worker's request with it.
-   */
-  static final String NEEDS_PORTS = "send three ports";
-
   private JoinRules() {}
 
   /** Refuses an older member, which would not know a worker's token. */

@@ -4,10 +4,10 @@ import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
 import io.mycelium.runtime.health.Health;
@@ -93,7 +93,8 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
       end(
           isCancelled()
               ? new TaskOutcome.Cancelled()
-              : new TaskOutcome.Failed("[inputs-unavailable] " + e.getMessage()));
+              : new TaskOutcome.Failed(
+                  FailureCode.marked("inputs-unavailable", String.valueOf(e.getMessage()))));
     }
   }
 
@@ -182,6 +183,11 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   @Override
+  public void failing(FailureCode code) {
+    runner.failing(code);
+  }
+
+  @Override
   public void failed(String reason) {
     // A program or component tells only in its own words that a write has failed.
     if (store.isFull()) {
@@ -249,7 +255,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   /** Adds a standard output that lines of a log can't hold, unless it may have filled the disk. */
   private static boolean addToOutputs(StdoutFile stdout, String reason) {
-    if (stdout.sizeBytes() == 0 || TaskFailure.ofReason(reason).code().equals("disk-limit")) {
+    if (stdout.sizeBytes() == 0 || FailureCode.markOf(reason).equals(Optional.of("disk-limit"))) {
       return false;
     }
     try {
@@ -275,7 +281,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
         failure instanceof IllegalArgumentException ? "invalid-result" : "outputs-not-stored";
     return isCancelled()
         ? new TaskOutcome.Cancelled()
-        : new TaskOutcome.Failed("[%s] %s".formatted(code, failure.getMessage()));
+        : new TaskOutcome.Failed(FailureCode.marked(code, String.valueOf(failure.getMessage())));
   }
 
   private Optional<TaskFile> keepLog() {

@@ -20,6 +20,7 @@ import io.mycelium.actors.task.TaskWaker;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.machine.identity.FleetCertificates;
 import io.mycelium.node.erasure.StoredTaskKeys;
@@ -48,6 +49,7 @@ final class EntityWiring {
   private final JournalReader journal;
   private final TaskObserver tasks;
   private final Consumer<Map<NodeId, Long>> presentWorkers;
+  private final FailureCodeGate failureCodes;
 
   EntityWiring(
       NodeContext context, TaskObserver tasks, Consumer<Map<NodeId, Long>> presentWorkers) {
@@ -55,6 +57,12 @@ final class EntityWiring {
     this.context = context;
     this.journal = context.journal();
     this.tasks = tasks;
+    this.failureCodes = new FailureCodeGate(System::nanoTime, context.blocking());
+  }
+
+  /** Lets tasks store the codes of failures once every node reads them. */
+  void admitBy(VersionGate gate) {
+    failureCodes.connect(gate);
   }
 
   /** Starts the shard regions. */
@@ -78,7 +86,7 @@ final class EntityWiring {
             context.agent(),
             registry,
             policies,
-            new ViewsWithFiles(views, files, context.blocking()),
+            new ViewsWithFiles(views, files, context.blocking(), failureCodes),
             context.self().rootKey(),
             new FleetCertificates(
                 context.self().certificates(),

@@ -110,6 +110,7 @@ final class LiveNode implements AutoCloseable {
         new VersionGate(() -> api.queries().list(ResourceKind.NODES), context.names());
     SecurityWiring security = features.security;
     features.files.admitBy(gate);
+    entities.admitBy(gate);
     FleetSettingStore stored = live.start(parts, gate);
     NotifyWiring notify = new NotifyWiring(context, features.ports.secrets(), gate, checks.board());
     features.ports.start(api.commands(), security.pastTasks(api.queries()));

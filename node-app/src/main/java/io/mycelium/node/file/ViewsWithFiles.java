@@ -10,13 +10,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
-/** Views of the fleet that also ask the nodes which files they have. */
-public record ViewsWithFiles(FleetViews views, FileStore store, Executor blocking)
+/** Views of the fleet that also ask the nodes which files they have, and know their versions. */
+public record ViewsWithFiles(
+    FleetViews views, FileStore store, Executor blocking, BooleanSupplier codeGate)
     implements FleetViews {
   @Override
   public FleetView current() {
     return views.current();
+  }
+
+  @Override
+  public boolean readsCodes() {
+    return codeGate.getAsBoolean();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.memory;
 import io.mycelium.actors.agent.slot.HeldSlot;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.wording.StoredWords;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.memory.ComponentMemoryManager;
@@ -121,12 +122,13 @@ public final class MemoryKeeper {
               each ->
                   evict.putIfAbsent(
                       each,
-                      "memory: needed for %s %s, hard limit %d bytes of %s"
-                          .formatted(
-                              key.component(),
-                              slot.wanted.version(),
-                              scope.limits().hardBytes(),
-                              scope.name())));
+                      StoredWords.MEMORY
+                          + ": needed for %s %s, hard limit %d bytes of %s"
+                              .formatted(
+                                  key.component(),
+                                  slot.wanted.version(),
+                                  scope.limits().hardBytes(),
+                                  scope.name())));
         }
       }
     }
@@ -158,12 +160,13 @@ public final class MemoryKeeper {
               each ->
                   evict.putIfAbsent(
                       each,
-                      "memory: %d bytes used, soft limit %d, target %d of %s"
-                          .formatted(
-                              used,
-                              scope.limits().softBytes(),
-                              scope.limits().targetBytes(),
-                              scope.name())));
+                      StoredWords.MEMORY
+                          + ": %d bytes used, soft limit %d, target %d of %s"
+                              .formatted(
+                                  used,
+                                  scope.limits().softBytes(),
+                                  scope.limits().targetBytes(),
+                                  scope.name())));
     }
     asked.addAll(evict.keySet());
     return evict;

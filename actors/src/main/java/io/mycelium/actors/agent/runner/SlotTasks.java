@@ -4,6 +4,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,6 +82,9 @@ public interface SlotTasks {
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}
+
+    /** The code of its failure, which follows; without one, the operation itself has failed. */
+    default void failing(FailureCode code) {}
 
     /** It ended well. */
     void succeeded(byte[] result);

@@ -7,6 +7,7 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.HashSet;
@@ -372,6 +373,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     private final LeaseHolder holder;
     private @Nullable AttemptFiles files;
     private volatile boolean outOfRoom;
+    private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
     Relay(ActorRef<Message> runner, LeaseHolder holder) {
       this.runner = runner;
@@ -414,10 +416,17 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     }
 
     @Override
+    public void failing(FailureCode why) {
+      code = why;
+    }
+
+    @Override
     public void failed(String reason) {
+      String core = FailureCode.markOf(reason).isPresent() ? null : code.text();
       say(
           new Say.End(
-              new RunnerReport.Failed(holder.task(), holder.attempt(), reason, files, outOfRoom)));
+              new RunnerReport.Failed(
+                  holder.task(), holder.attempt(), reason, files, outOfRoom, core)));
     }
 
     @Override

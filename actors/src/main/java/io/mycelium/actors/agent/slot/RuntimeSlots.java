@@ -22,6 +22,7 @@ import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -138,7 +139,7 @@ public final class RuntimeSlots implements Slots {
           cache
               .open(wanted.root())
               .orElseThrow(
-                  () -> new SlotException("bundle %s is not on disk".formatted(wanted.root())));
+                  () -> SlotException.passing("bundle %s is not on disk".formatted(wanted.root())));
       unpacked.delete();
       unpacked.countIn(cache, bundle, manifest.manifest());
       List<Path> code =
@@ -164,7 +165,7 @@ public final class RuntimeSlots implements Slots {
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
       throw new SlotException(
-          missingModules.failed(wanted.root(), e.reason() + ": " + e.getMessage()),
+          missingModules.failed(wanted.root(), e.coded()),
           choice.isolation() == Isolation.LAYER
               && e.reason() == LoadException.Reason.START_TIMED_OUT,
           e.left()
@@ -186,7 +187,7 @@ public final class RuntimeSlots implements Slots {
       throw new SlotException(String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new SlotException("the load was interrupted");
+      throw SlotException.passing("the load was interrupted");
     } finally {
       if (!isInUse) {
         unpacked.delete();
@@ -370,18 +371,23 @@ public final class RuntimeSlots implements Slots {
                 ? component.run(attempt)
                 : CheckedAttempt.start(
                     component::run, attempt.on(fixedPort), check, listener::health);
-        var _ = running.outcome().thenAccept(outcome -> end(outcome, listener));
+        var _ =
+            running.outcome().thenAccept(outcome -> end(outcome, running.failureCode(), listener));
         return new RuntimeAttempt(running);
       } catch (RejectedExecutionException | IllegalArgumentException e) {
+        listener.failing(FailureCode.of(e));
         listener.failed(String.valueOf(e.getMessage()));
         return () -> {};
       }
     }
 
-    private void end(TaskOutcome outcome, SlotTasks.Listener listener) {
+    private void end(TaskOutcome outcome, FailureCode code, SlotTasks.Listener listener) {
       switch (outcome) {
         case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
-        case TaskOutcome.Failed(String reason) -> listener.failed(explained.apply(reason));
+        case TaskOutcome.Failed(String reason) -> {
+          listener.failing(code);
+          listener.failed(explained.apply(reason));
+        }
         case TaskOutcome.Cancelled() -> listener.cancelled();
       }
     }

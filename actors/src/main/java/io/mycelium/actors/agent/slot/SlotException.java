@@ -1,6 +1,7 @@
 package io.mycelium.actors.agent.slot;
 
 import io.mycelium.actors.instance.AgentReport.Stage;
+import io.mycelium.runtime.LoadException;
 import java.io.Serial;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -9,15 +10,19 @@ import org.jspecify.annotations.Nullable;
 public final class SlotException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
+  /**
+   * The words of the operating system, and exceptions of the component's context. Both reach the
+   * node only inside the text of what a component has thrown.
+   */
   private static final Pattern PASSING =
       Pattern.compile(
           "No space left on device|Disk quota exceeded|Too many open files|Cannot allocate memory"
-              + "|Resource temporarily unavailable|^the load was interrupted"
-              + "|^bundle \\S+ is not on disk|^SERVICE_MISSING|facility SERVICES is not available"
+              + "|Resource temporarily unavailable|facility SERVICES is not available"
               + "|UncheckedIOException: .*(never|not) answered within");
 
   private final Stage stage;
   private final boolean stalled;
+  private final boolean passing;
   private final transient Slots.@Nullable Left left;
 
   /** Says why; keeps no object of the component. */
@@ -32,24 +37,31 @@ public final class SlotException extends RuntimeException {
    * @param left what it has begun before; null for nothing
    */
   public SlotException(String message, boolean stalled, Slots.@Nullable Left left) {
-    this(message, Stage.LOAD, stalled, left);
+    this(message, Stage.LOAD, stalled, false, left);
   }
 
-  private SlotException(String message, Stage stage, boolean stalled, Slots.@Nullable Left left) {
+  private SlotException(
+      String message, Stage stage, boolean stalled, boolean passing, Slots.@Nullable Left left) {
     super(message);
     this.stage = stage;
     this.stalled = stalled;
+    this.passing = passing;
     this.left = left;
+  }
+
+  /** The same load may succeed soon. */
+  static SlotException passing(String message) {
+    return new SlotException(message, Stage.LOAD, false, true, null);
   }
 
   /** The bundle is encrypted, and no key of this node opens it. */
   static SlotException withoutKey(String message) {
-    return new SlotException(message, Stage.UNENTITLED, false, null);
+    return new SlotException(message, Stage.UNENTITLED, false, false, null);
   }
 
   /** The security policy does not allow the load on this node, or can't be asked. */
   public static SlotException notAllowed(String message) {
-    return new SlotException(message, Stage.UNENTITLED, false, null);
+    return new SlotException(message, Stage.UNENTITLED, false, false, null);
   }
 
   /** What was under way. */
@@ -62,9 +74,12 @@ public final class SlotException extends RuntimeException {
     return stalled;
   }
 
-  /** Whether the same load may succeed soon. The tiers report a cause only as text. */
+  /** Whether the same load may succeed soon. */
   public boolean passes() {
-    return PASSING.matcher(String.valueOf(getMessage())).find();
+    String text = String.valueOf(getMessage());
+    return passing
+        || LoadException.Reason.SERVICE_MISSING.isCodeOf(text)
+        || PASSING.matcher(text).find();
   }
 
   /** What is to be unloaded; null for nothing. */

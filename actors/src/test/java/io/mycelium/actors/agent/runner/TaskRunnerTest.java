@@ -11,6 +11,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -281,8 +282,9 @@ class TaskRunnerTest {
     runner.tell(new RunnerCommand.Watch(TASK, 2, holder.ref(), true));
     holder.expectMessageClass(RunnerReport.Progress.class);
     slot.listener(2).outOfRoom();
+    slot.listener(2).failing(FailureCode.PROCESS_ENDED);
     slot.listener(2).failed("full");
-    holder.expectMessage(new RunnerReport.Failed(TASK, 2, "full", null, true));
+    holder.expectMessage(new RunnerReport.Failed(TASK, 2, "full", null, true, "process-ended"));
     failures.expectNoMessage(Duration.ZERO);
     assertThat(slot.started).hasValue(1);
   }

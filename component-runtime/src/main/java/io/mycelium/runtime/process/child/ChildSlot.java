@@ -5,6 +5,7 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -164,7 +165,7 @@ final class ChildSlot {
   private void run(ToChild.Run run) {
     LoadedComponent loaded = component;
     if (loaded == null) {
-      tell(new ToNode.Ended(run.run(), new TaskOutcome.Failed("nothing is loaded")));
+      tell(failed(run.run(), FailureCode.NOT_STARTED, "nothing is loaded"));
       return;
     }
     try {
@@ -186,11 +187,15 @@ final class ChildSlot {
               .thenAccept(
                   how -> {
                     runs.remove(run.run());
-                    tell(new ToNode.Ended(run.run(), how));
+                    tell(new ToNode.Ended(run.run(), how, running.failureCode()));
                   });
     } catch (RejectedExecutionException | IllegalArgumentException e) {
-      tell(new ToNode.Ended(run.run(), new TaskOutcome.Failed(String.valueOf(e.getMessage()))));
+      tell(failed(run.run(), FailureCode.of(e), String.valueOf(e.getMessage())));
     }
+  }
+
+  private static ToNode failed(long run, FailureCode code, String reason) {
+    return new ToNode.Ended(run, new TaskOutcome.Failed(reason), code);
   }
 
   /** Takes the node's calls. */

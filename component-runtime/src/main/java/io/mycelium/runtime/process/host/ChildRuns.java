@@ -1,5 +1,6 @@
 package io.mycelium.runtime.process.host;
 
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
@@ -55,16 +56,17 @@ final class ChildRuns {
     }
   }
 
-  void ended(long number, TaskOutcome how) {
+  void ended(long number, TaskOutcome how, FailureCode code) {
     Run known = runs.remove(number);
     if (known != null) {
+      known.code = code;
       known.outcome.complete(how);
     }
   }
 
-  void failAll(String reason) {
-    List.copyOf(runs.values()).forEach(run -> run.outcome.complete(new TaskOutcome.Failed(reason)));
-    runs.clear();
+  void failAll(FailureCode code, String reason) {
+    List.copyOf(runs.keySet())
+        .forEach(number -> ended(number, new TaskOutcome.Failed(reason), code));
   }
 
   private final class Run implements RunningTask {
@@ -75,6 +77,8 @@ final class ChildRuns {
     /** One budget for each run, so that no other run can make it lose its last status. */
     private final LineBudget statuses = new LineBudget(nanos);
 
+    private volatile FailureCode code = FailureCode.OPERATION_FAILED;
+
     Run(long number, TaskInvocation invocation) {
       this.number = number;
       this.invocation = invocation;
@@ -83,6 +87,11 @@ final class ChildRuns {
     @Override
     public CompletableFuture<TaskOutcome> outcome() {
       return outcome;
+    }
+
+    @Override
+    public FailureCode failureCode() {
+      return code;
     }
 
     @Override

@@ -2,12 +2,14 @@ package io.mycelium.runtime.process.host;
 
 import io.mycelium.api.Version;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotPrograms;
+import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.SlotStorage;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
@@ -30,7 +32,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -155,7 +156,7 @@ final class ProcessSlot implements LoadedSlot {
           runs.progress(run, fraction, message);
       case ToNode.Status(long run, String json) -> runs.status(run, json);
       case ToNode.Line(long run, String text) -> runs.line(run, text);
-      case ToNode.Ended(long run, TaskOutcome how) -> runs.ended(run, how);
+      case ToNode.Ended(long run, TaskOutcome how, FailureCode code) -> runs.ended(run, how, code);
       case ToNode.Log(var level, String text) -> parts.log().line(level, text);
       case ToNode.Invoke call -> ports.invoke(call);
       case ToNode.Stopped() -> kill();
@@ -272,15 +273,12 @@ final class ProcessSlot implements LoadedSlot {
     RunningTask run;
     synchronized (this) {
       if (unloading || gone) {
-        throw new RejectedExecutionException(
-            "slot %s %s"
-                .formatted(
-                    name(), unloading ? "unloads" : "is gone: " + parts.process().howItEnded()));
+        throw unloading
+            ? SlotRefusedException.unloads(name())
+            : SlotRefusedException.gone(name(), parts.process().howItEnded());
       }
       if (runs.size() >= LoadedComponent.MAX_RUNNING_TASKS) {
-        throw new RejectedExecutionException(
-            "slot %s runs %d tasks, limit %d"
-                .formatted(name(), runs.size(), LoadedComponent.MAX_RUNNING_TASKS));
+        throw SlotRefusedException.full(name(), runs.size(), LoadedComponent.MAX_RUNNING_TASKS);
       }
       run = runs.add(number, invocation);
     }
@@ -367,7 +365,11 @@ final class ProcessSlot implements LoadedSlot {
     parts.held().close();
     deleteFiles();
     loaded.complete(new LoadException(LoadException.Reason.PROCESS_FAILED, name() + ": " + reason));
-    runs.failAll(expected ? "the task did not end when its component was unloaded" : reason);
+    if (expected) {
+      runs.failAll(FailureCode.UNLOADED, "the task did not end when its component was unloaded");
+    } else {
+      runs.failAll(FailureCode.PROCESS_ENDED, reason);
+    }
     questions.values().forEach(question -> question.complete(Duration.ZERO));
     long millis = TimeUnit.NANOSECONDS.toMillis(parts.settings().nanos().getAsLong() - unloadNanos);
     outcome.complete(

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.process.protocol;
 
 import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.TaskOutcome;
@@ -39,8 +40,13 @@ public sealed interface ToNode {
   /** A line for the log of a task. */
   record Line(long run, String text) implements ToNode {}
 
-  /** How an attempt ended. */
-  record Ended(long run, TaskOutcome outcome) implements ToNode {}
+  /** How an attempt ended; the code counts only for a failure. */
+  record Ended(long run, TaskOutcome outcome, FailureCode code) implements ToNode {
+    /** An end without a special code. */
+    public Ended(long run, TaskOutcome outcome) {
+      this(run, outcome, FailureCode.OPERATION_FAILED);
+    }
+  }
 
   /** A line for the log of the node. */
   record Log(NodeFacilities.Level level, String text) implements ToNode {}

@@ -2,6 +2,7 @@ package io.mycelium.runtime.process.protocol;
 
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskContext;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.StatusText;
@@ -52,10 +53,10 @@ public final class ToNodeCodec {
           case ToNode.Status(long run, String json) ->
               new FrameWriter(STATUS).number(run).text(json);
           case ToNode.Line(long run, String text) -> new FrameWriter(LINE).number(run).text(text);
-          case ToNode.Ended(long run, var outcome) -> {
+          case ToNode.Ended(long run, var outcome, FailureCode code) -> {
             FrameWriter ended = new FrameWriter(ENDED).number(run);
             Parts.outcome(ended, outcome);
-            yield ended;
+            yield ended.choice(code);
           }
           case ToNode.Log(var level, String text) -> new FrameWriter(LOG).choice(level).text(text);
           case ToNode.Invoke(long call, var facility, String method, byte[] arguments) ->
@@ -99,7 +100,8 @@ public final class ToNodeCodec {
               new ToNode.Status(
                   in.number(), StatusText.checked(in.text(TaskContext.MAX_STATUS_BYTES)));
           case LINE -> new ToNode.Line(in.number(), in.cleanText(Parts.MAX_TEXT_BYTES));
-          case ENDED -> new ToNode.Ended(in.number(), Parts.outcome(in));
+          case ENDED ->
+              new ToNode.Ended(in.number(), Parts.outcome(in), in.choice(FailureCode.values()));
           case LOG ->
               new ToNode.Log(
                   in.choice(NodeFacilities.Level.values()), in.cleanText(Parts.MAX_TEXT_BYTES));

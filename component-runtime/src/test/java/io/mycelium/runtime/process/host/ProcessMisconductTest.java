@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
@@ -87,6 +88,7 @@ class ProcessMisconductTest {
 
     assertThat(ProcessFixture.text(ProcessFixture.await(waits.outcome())))
         .startsWith("failed: its process ended with 7");
+    assertThat(waits.failureCode()).isEqualTo(FailureCode.PROCESS_ENDED);
     assertThat(ProcessFixture.await(slot.died())).startsWith("its process ended with 7");
     assertThat(fixture.run(neighbour, "echo")).isEqualTo("in");
     assertThat(neighbour.died()).isNotDone();
@@ -133,6 +135,7 @@ class ProcessMisconductTest {
     assertThat(outcome).isInstanceOf(UnloadOutcome.Unloaded.class);
     assertThat(ProcessFixture.text(ProcessFixture.await(hangs.outcome())))
         .contains("did not end when its component was unloaded");
+    assertThat(hangs.failureCode()).isEqualTo(FailureCode.UNLOADED);
     assertThat(fixture.processes()).isZero();
   }
 

@@ -5,7 +5,6 @@ import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Placement;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -253,7 +252,7 @@ final class ActorFleetCommands implements FleetCommands {
     return reply instanceof TaskReply.Refused refused
         && isUnreleased(reply)
         && isReleasedHere(body)
-        && Placement.lacksRelease(body, refused.text());
+        && refused.lacksReleaseOf(body);
   }
 
   private static Outcome behind(TaskId task) {
@@ -349,7 +348,7 @@ final class ActorFleetCommands implements FleetCommands {
               id.value(),
               new TaskStatusFacts.Accepted(
                   id.value(), phase.name().toLowerCase(Locale.ROOT), attempt));
-      case TaskReply.Refused(var id, var reason, String text) ->
+      case TaskReply.Refused(var id, var reason, String text, _) ->
           refused(
               switch (reason) {
                 case OTHER_BODY, ENDED, NOT_FAILED -> Outcome.Reason.CONFLICT;

@@ -11,7 +11,6 @@ import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Placement;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -125,20 +124,21 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
   }
 
   private Launch launch(TaskReply reply, NetworkTask body) {
-    if (!(reply instanceof TaskReply.Refused(_, var reason, String text))) {
+    if (!(reply instanceof TaskReply.Refused refusal)) {
       return Launch.OPEN;
     }
-    return switch (reason) {
+    String text = refusal.text();
+    return switch (refusal.reason()) {
       case QUEUE_FULL -> Launch.delayed(text);
       case NOT_FAILED -> Launch.OPEN;
-      case NO_RELEASE -> isBehind(body, text) ? Launch.delayed(text) : Launch.failed(text);
+      case NO_RELEASE -> isBehind(body, refusal) ? Launch.delayed(text) : Launch.failed(text);
       case OTHER_BODY, CONTINUE_UNAVAILABLE, ENDED -> Launch.failed(text);
     };
   }
 
   /** Whether the task's node lacks a release that this node knows, and not a provider. */
-  private boolean isBehind(NetworkTask body, String refusal) {
-    return admission.released(body).equals(body) && Placement.lacksRelease(body, refusal);
+  private boolean isBehind(NetworkTask body, TaskReply.Refused refusal) {
+    return admission.released(body).equals(body) && refusal.lacksReleaseOf(body);
   }
 
   private static Launch refused(ApiException refusal) {

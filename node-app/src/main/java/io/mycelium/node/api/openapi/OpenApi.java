@@ -205,7 +205,7 @@ public final class OpenApi {
 
   private static String meaning(ApiError error) {
     return switch (error) {
-      case INVALID -> "the request is invalid";
+      case INVALID, NEEDS_PORTS -> "the request is invalid";
       case UNAUTHENTICATED -> "no token, or an unknown one";
       case FORBIDDEN -> "the token's role, a signature or the host name does not allow it";
       case NOT_FOUND -> "the resource does not exist";
