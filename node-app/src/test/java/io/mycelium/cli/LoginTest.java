@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.cli.client.Context;
 import io.mycelium.cli.client.Contexts;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.MutualTls;
@@ -155,6 +156,7 @@ final class LoginTest {
     Resource node = new Resource("n", Map.of("address", "https://elsewhere.invalid"));
     Context context = new Context("a", List.of(first.address()), "", TOKEN, "");
 
-    assertThat(context.withAddressesOf(Json.MAPPER.valueToTree(List.of(node)))).isEqualTo(context);
+    assertThat(context.withAddressesOf(ListedNode.of(Json.MAPPER.valueToTree(List.of(node)))))
+        .isEqualTo(context);
   }
 }

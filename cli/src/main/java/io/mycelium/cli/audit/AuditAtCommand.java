@@ -3,6 +3,7 @@ package io.mycelium.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.api.ResourceKind;
@@ -58,9 +59,9 @@ final class AuditAtCommand extends OutputCommand implements Callable<Integer> {
     ResourceKind first = kinds.getFirst();
     String id = name.isEmpty() ? name : source.names().inResource(first, name);
     JsonNode answer = source.ask(new AuditQuery.At(source.covered(time), kinds, id, open));
-    for (JsonNode node : answer.path("nodes")) {
-      String known = source.names().nameOfId().getOrDefault(node.path("name").asText(), "");
-      node.withObjectProperty("facts").put("name", known);
+    for (JsonNode node : answer.path(ResourceKind.NODES.path())) {
+      String known = source.names().nameOfId().getOrDefault(Answers.name(node), "");
+      Answers.editable(node).put("name", known);
     }
     String shown;
     if (!name.isEmpty()) {

@@ -2,9 +2,12 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.AuditApi.CheckpointFacts;
+import io.mycelium.fleet.routes.AuditApi.CheckpointReportFacts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -27,11 +30,13 @@ final class AuditCheckpointsCommand extends FleetCommand implements Callable<Int
   @Override
   public Integer call() throws IOException {
     JsonNode report = report();
-    list(report.path("items"), COLUMNS);
-    report.at("/facts/notes").forEach(note -> note("note: " + note.asText()));
-    boolean quiet =
-        report.path("items").valueStream().allMatch(n -> n.at("/facts/alarm").asText().isEmpty());
-    return ExitCodes.of(quiet);
+    list(Answers.items(report), COLUMNS);
+    Answers.facts(report, CheckpointReportFacts.class)
+        .notes()
+        .forEach(note -> note("note: " + note));
+    return ExitCodes.of(
+        Answers.each(Answers.items(report), CheckpointFacts.Alarm.class)
+            .allMatch(node -> node.alarm().isEmpty()));
   }
 
   private JsonNode report() throws IOException {

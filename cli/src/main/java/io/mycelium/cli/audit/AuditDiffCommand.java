@@ -3,6 +3,7 @@ package io.mycelium.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import java.time.Instant;
@@ -41,7 +42,7 @@ final class AuditDiffCommand extends OutputCommand implements Callable<Integer> 
         source.ask(
             source.checked(() -> new AuditQuery.Diff(source.covered(from), source.covered(to))));
     List<String> columns = List.of("kind", "resource", "change", "details");
-    source.print(output, answer, () -> output.list(answer.path("items"), columns));
+    source.print(output, answer, () -> output.list(Answers.items(answer), columns));
     return ExitCodes.DONE;
   }
 }

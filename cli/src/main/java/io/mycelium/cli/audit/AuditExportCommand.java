@@ -20,7 +20,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Writes the event log of a fleet, running or stopped, to a file. */
@@ -82,11 +81,7 @@ final class AuditExportCommand extends FleetCommand implements Callable<Integer>
   }
 
   private ExportOrder order() {
-    try {
-      return new ExportOrder(ExportOrder.Format.named(format), from, to, skipArchives);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(line(), e.getMessage(), e);
-    }
+    return checked(() -> new ExportOrder(ExportOrder.Format.named(format), from, to, skipArchives));
   }
 
   private long write(ExportOrder order, Path target, Consumer<String> status) {

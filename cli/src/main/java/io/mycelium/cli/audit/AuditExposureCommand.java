@@ -6,12 +6,18 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.AuditApi.ExposureFacts;
+import io.mycelium.fleet.routes.AuditApi.ExposureList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,27 +73,27 @@ final class AuditExposureCommand extends OutputCommand implements Callable<Integ
     List<Advisory> advisories = advisories();
     Instant at = source.covered(time);
     ObjectNode answer = (ObjectNode) source.ask(new AuditQuery.Libraries());
-    Findings found = Findings.of(advisories, texts(answer.remove("purls")));
-    Verdict ofUnknown = answer.path("unknown").isEmpty() ? Verdict.CLEAR : Verdict.NO_SBOM;
+    AuditApi.Libraries known = Records.read(answer, AuditApi.Libraries.class);
+    answer.remove("purls");
+    Findings found = Findings.of(advisories, known.purls());
+    Verdict ofUnknown = known.unknown().isEmpty() ? Verdict.CLEAR : Verdict.NO_SBOM;
     answer.put("verdict", found.verdict().or(ofUnknown).word());
-    found.listUndecided(answer.putArray("undecided"));
+    ArrayNode undecided = answer.putArray("undecided");
+    found.listUndecided(undecided);
+    boolean isDecided = undecided.isEmpty() && known.unknown().isEmpty();
     answer.put("time", at.toString()).set("libraries", Json.MAPPER.valueToTree(found.purls()));
     answer.putArray("bundles");
     answer.putArray("items");
     found.purls().stream()
         .gather(Gatherers.windowFixed(BATCH))
         .forEach(batch -> merge(answer, source.ask(new AuditQuery.Exposure(batch, at))));
-    for (JsonNode row : answer.path("items")) {
-      Findings own = found.about(texts(row.at("/facts/libraries")));
-      ObjectNode facts = row.withObjectProperty("facts").put("verdict", own.verdict().word());
+    for (JsonNode row : Answers.items(answer)) {
+      Findings own = found.about(Answers.facts(row, ExposureFacts.class).libraries());
+      ObjectNode facts = Answers.editable(row).put("verdict", own.verdict().word());
       own.advisories().forEach(facts.putArray("advisories")::add);
     }
-    source.print(output, answer, () -> text(answer));
-    return ExitCodes.of(isDecided(answer));
-  }
-
-  private static boolean isDecided(JsonNode answer) {
-    return answer.path("undecided").isEmpty() && answer.path("unknown").isEmpty();
+    source.print(output, answer, () -> text(answer, found.purls(), undecided, known.unknown()));
+    return ExitCodes.of(isDecided);
   }
 
   private List<Advisory> advisories() {
@@ -117,15 +123,16 @@ final class AuditExposureCommand extends OutputCommand implements Callable<Integ
     }
   }
 
-  private String text(JsonNode answer) {
+  private String text(
+      JsonNode answer, List<String> libraries, JsonNode undecided, List<Resource> unknown) {
     ArrayNode rows = answer.withArrayProperty("items").deepCopy();
     for (JsonNode row : rows) {
-      ObjectNode facts = row.withObjectProperty("facts");
-      List<String> tasks = texts(facts.path("tasks"));
-      facts.put(
-          "tasks",
-          String.join(", ", tasks.subList(0, Math.min(SHOWN_TASKS, tasks.size())))
-              + (tasks.size() > SHOWN_TASKS ? " and more; see -o json" : ""));
+      List<String> tasks = Answers.facts(row, ExposureFacts.class).tasks();
+      Answers.editable(row)
+          .put(
+              "tasks",
+              String.join(", ", tasks.subList(0, Math.min(SHOWN_TASKS, tasks.size())))
+                  + (tasks.size() > SHOWN_TASKS ? " and more; see -o json" : ""));
     }
     List<String> columns =
         new ArrayList<>(
@@ -133,37 +140,33 @@ final class AuditExposureCommand extends OutputCommand implements Callable<Integ
     if (!files.isEmpty()) {
       columns.add(2, "advisories");
     }
-    if (!answer.path("undecided").isEmpty()) {
+    if (!undecided.isEmpty()) {
       columns.add(2, "verdict");
     }
     List<String> parts = new ArrayList<>();
     parts.add(
-        answer.path("libraries").isEmpty()
+        libraries.isEmpty()
             ? "No SBOM lists such a library"
-                + (isDecided(answer) ? "." : ", but that is no all-clear.")
+                + (undecided.isEmpty() && unknown.isEmpty() ? "." : ", but that is no all-clear.")
             : TerminalText.block(
                 "Libraries: %s\nBundles: %s"
                     .formatted(
-                        String.join(", ", texts(answer.path("libraries"))),
-                        String.join(", ", texts(answer.path("bundles")))),
+                        String.join(", ", libraries),
+                        String.join(", ", Records.read(answer, ExposureList.class).bundles())),
                 0));
-    if (!answer.path("libraries").isEmpty()) {
+    if (!libraries.isEmpty()) {
       parts.add(rows.isEmpty() ? "No node has had these bundles." : output.list(rows, columns));
     }
-    if (!answer.path("undecided").isEmpty()) {
+    if (!undecided.isEmpty()) {
       parts.add(
           "Undecided, so check these yourself:\n"
-              + output.list(answer.path("undecided"), List.of("library", "advisory", "reason")));
+              + output.list(undecided, List.of("library", "advisory", "reason")));
     }
-    if (!answer.path("unknown").isEmpty()) {
+    if (!unknown.isEmpty()) {
       parts.add(
           "Undecided, since these bundles may have it too:\n"
-              + output.list(answer.path("unknown"), List.of("bundle", "reason")));
+              + output.list(Json.MAPPER.valueToTree(unknown), List.of("bundle", "reason")));
     }
     return String.join("\n\n", parts);
-  }
-
-  private static List<String> texts(JsonNode list) {
-    return list.valueStream().map(JsonNode::asText).toList();
   }
 }

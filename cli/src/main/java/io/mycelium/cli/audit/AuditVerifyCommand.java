@@ -6,14 +6,15 @@ import io.mycelium.audit.proof.Verdict;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.AuditApi.LogVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,18 +44,13 @@ final class AuditVerifyCommand extends FleetCommand implements Callable<Integer>
 
   @Override
   public Integer call() throws IOException {
-    JsonNode verdict = file == null ? ofFleet() : ofFile(file);
-    String summary =
-        verdict
-            .path("summary")
-            .valueStream()
-            .map(JsonNode::asText)
-            .collect(Collectors.joining("\n"));
-    done(verdict, summary);
+    JsonNode answer = file == null ? ofFleet() : ofFile(file);
+    LogVerdict verdict = Records.read(answer, LogVerdict.class);
+    done(answer, String.join("\n", verdict.summary()));
     if (!output.isForPrograms()) {
-      verdict.path("notes").forEach(note -> print("note: " + note.asText()));
+      verdict.notes().forEach(note -> print("note: " + note));
     }
-    return ExitCodes.of(verdict.path("intact").asBoolean());
+    return ExitCodes.of(verdict.intact());
   }
 
   private JsonNode ofFleet() throws IOException {
@@ -63,12 +59,12 @@ final class AuditVerifyCommand extends FleetCommand implements Callable<Integer>
     JsonNode verdict =
         LocalLog.isNeeded(fleet)
             ? LocalLog.with(
-                fleet.data(), (log, _) -> withProgress(read -> log.verdict(skipArchives, read)))
+                fleet.data(), (log, _) -> verified(read -> log.verdict(skipArchives, read)))
             : AuditSource.follow(
                 fleet.client(),
                 AuditApi.VERIFY_LOG.at().query("skip-archives", skipArchives),
                 err());
-    if (witnessed.isEmpty() || !verdict.path("intact").asBoolean()) {
+    if (witnessed.isEmpty() || !Records.read(verdict, LogVerdict.class).intact()) {
       return verdict;
     }
     Verdict digests =
@@ -83,10 +79,10 @@ final class AuditVerifyCommand extends FleetCommand implements Callable<Integer>
   }
 
   private JsonNode ofFile(Path export) {
-    return withProgress(read -> proof.verify(export, proof.witnessed(), read));
+    return verified(read -> proof.verify(export, proof.witnessed(), read));
   }
 
-  private JsonNode withProgress(Function<LongConsumer, Verdict> work) {
+  private JsonNode verified(Function<LongConsumer, Verdict> work) {
     Verdict verdict =
         withProgress(
             "",

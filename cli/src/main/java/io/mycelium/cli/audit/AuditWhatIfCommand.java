@@ -3,6 +3,7 @@ package io.mycelium.cli.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
 import java.time.Instant;
@@ -55,7 +56,7 @@ final class AuditWhatIfCommand extends OutputCommand implements Callable<Integer
                     AuditQuery.WhatIf.parse(
                         retention, memoryLimit, idleGrace, source.covered(time))));
     List<String> columns = List.of("measure", "recorded", "what-if");
-    source.print(output, answer, () -> output.list(answer.path("items"), columns));
+    source.print(output, answer, () -> output.list(Answers.items(answer), columns));
     return ExitCodes.DONE;
   }
 }

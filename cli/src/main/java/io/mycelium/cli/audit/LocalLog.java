@@ -9,7 +9,9 @@ import io.mycelium.audit.proof.NodeKey;
 import io.mycelium.audit.proof.Witnesses;
 import io.mycelium.audit.replay.BundleSboms;
 import io.mycelium.audit.replay.JournalAudit;
+import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.NodeNames;
@@ -18,7 +20,6 @@ import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.journal.FleetStore;
-import io.mycelium.machine.warden.WardenState;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
@@ -43,17 +44,12 @@ public final class LocalLog {
 
   /** Whether a command has no node to ask: the fleet is not remote, and none is ready. */
   static boolean isNeeded(FleetOptions fleet) {
-    return !fleet.isRemote()
-        && WardenState.read(fleet.data()).stream()
-            .flatMap(state -> state.nodes().stream())
-            .noneMatch(node -> node.isRunning() && node.isReady());
+    return !fleet.isRemote() && LocalNodes.ready(fleet.data()).isEmpty();
   }
 
   /** Opens the log of the fleet in a directory for some work. */
   public static <T> T with(Path data, Work<T> work) throws IOException {
-    FleetDirectory fleet =
-        FleetDirectory.open(data)
-            .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
+    FleetDirectory fleet = DirectoryAccess.open(data);
     List<String> nodes = fleet.nodeIds().keySet().stream().sorted().toList();
     if (nodes.isEmpty()) {
       throw new RefusedException("the fleet in %s has never had a node".formatted(data));

@@ -4,9 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.DirectoryOwner;
@@ -72,7 +71,7 @@ public final class AutostartCommand extends CommandGroup {
                 warden.isPresent() ? "stop the fleet with 'mycelium down', then run " : "",
                 manager.systemctl(),
                 SystemdUnit.nameOf(data));
-    report(verb.output, data, "enabled", sentence);
+    report(verb, data, "enabled", sentence);
     autostart.linger();
     return ExitCodes.DONE;
   }
@@ -92,15 +91,15 @@ public final class AutostartCommand extends CommandGroup {
                 .formatted(data)
             : "%s has no unit in %s; a user's own unit is disabled by that user"
                 .formatted(data, manager.folder());
-    report(verb.output, data, "disabled", sentence);
+    report(verb, data, "disabled", sentence);
     return ExitCodes.DONE;
   }
 
-  private void report(OutputOptions output, Path data, String state, String sentence) {
+  private void report(OutputCommand verb, Path data, String state, String sentence) {
     Resource result =
         new Resource(
             data.toString(), Map.of("state", state, "unit", manager().unitOf(data).toString()));
-    print(output.done(Json.MAPPER.valueToTree(result), sentence));
+    verb.done(result, sentence);
   }
 
   private static ServiceManager manager() {

@@ -1,7 +1,6 @@
 package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.distribution.bundle.BundleCopy;
 import io.mycelium.distribution.bundle.Manifest;
@@ -103,9 +102,7 @@ public final class BundleTransfer {
 
   private JsonNode withSecondCopy(ApiClient node, Manifest release, JsonNode answer) {
     int machines = finish(node, release, copy(release));
-    if (answer.path("facts") instanceof ObjectNode facts) {
-      facts.put("machines", machines);
-    }
+    Answers.editable(answer).put("machines", machines);
     return answer;
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.fleet.routes.ComponentFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,18 +46,14 @@ public final class BundledComponents {
   public static boolean isUpdate(Declaration bundled, JsonNode components) {
     return components
         .valueStream()
-        .filter(each -> each.path("name").asText().equals(bundled.component().value()))
-        .anyMatch(each -> isUpdate(bundled.version(), each));
+        .filter(each -> Answers.name(each).equals(bundled.component().value()))
+        .anyMatch(
+            each -> isUpdate(bundled.version(), Answers.facts(each, ComponentFacts.Summary.class)));
   }
 
-  private static boolean isUpdate(Version bundled, JsonNode component) {
-    List<Version> published =
-        component
-            .at("/facts/versions")
-            .valueStream()
-            .map(is -> Version.parse(is.asText()))
-            .toList();
-    String usable = Names.fact(component, "latest");
+  private static boolean isUpdate(Version bundled, ComponentFacts.Summary component) {
+    List<Version> published = component.versions().stream().map(Version::parse).toList();
+    String usable = component.latest();
     return !published.contains(bundled)
         && published.stream().anyMatch(each -> each.compareTo(bundled) < 0)
         && (usable.equals("none") || Version.parse(usable).compareTo(bundled) < 0);

@@ -1,7 +1,6 @@
 package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.trust.PublicKeySet;
 import java.net.URI;
 import java.util.Base64;
@@ -34,14 +33,13 @@ public record Context(String name, List<URI> urls, String caDigest, String token
    * The same with the addresses in a list of nodes. They are used only with a pinned authority,
    * since the token must not go wherever a node's card points.
    */
-  public Context withAddressesOf(JsonNode nodes) {
+  public Context withAddressesOf(List<ListedNode> nodes) {
     if (caDigest.isEmpty()) {
       return this;
     }
     Stream<URI> current =
-        nodes
-            .valueStream()
-            .map(node -> Names.fact(node, "address"))
+        nodes.stream()
+            .map(node -> node.summary().address())
             .filter(url -> url.startsWith("https://") && FleetOptions.isAddress(url))
             .sorted()
             .map(URI::create);

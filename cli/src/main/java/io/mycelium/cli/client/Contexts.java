@@ -2,7 +2,6 @@ package io.mycelium.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.client.ContextFiles;
@@ -99,7 +98,7 @@ public record Contexts(Path folder) {
   }
 
   /** Stores the addresses in a list of nodes, if they are new and the folder can be written. */
-  void learn(Context known, JsonNode nodes) {
+  void learn(Context known, List<ListedNode> nodes) {
     Context learnt = known.withAddressesOf(nodes);
     if (!learnt.equals(known)) {
       try {

@@ -1,11 +1,14 @@
 package io.mycelium.cli.client;
 
+import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.warden.WardenState;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +31,24 @@ public final class DirectoryAccess {
       throw new RefusedException("no node is ready in " + data);
     }
     return ApiClient.ofAny(ready, state.orElseThrow().machineToken());
+  }
+
+  /** The fleet's directory; refused if there is none. */
+  public static FleetDirectory open(Path data) {
+    return FleetDirectory.open(data)
+        .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
+  }
+
+  /** The digest of a directory's certificate authority. */
+  public static Optional<String> caDigest(FleetDirectory directory) {
+    try {
+      return Optional.of(
+          AuthorityPin.digestOf(
+              IdentityFiles.loadAuthorityCertificate(directory.root().resolve("authority"))));
+    } catch (IOException e) {
+      // 'doctor' reports a damaged directory.
+      return Optional.empty();
+    }
   }
 
   /** Refuses the directory of a worker. */

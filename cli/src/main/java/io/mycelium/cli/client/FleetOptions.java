@@ -1,37 +1,23 @@
 package io.mycelium.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.output.NameSource;
-import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.api.NodeNames;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.NodesApi;
-import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SecurityApi.IdentityFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.warden.OrphanNodes;
 import io.mycelium.machine.warden.WardenClient;
-import io.mycelium.machine.warden.WardenState;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Base64;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -43,9 +29,6 @@ import picocli.CommandLine.TypeConversionException;
  */
 public final class FleetOptions implements NameSource {
   private static final int MAX_PORT = 65_535;
-
-  /** How long a command that asks every node waits for a frozen one. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   @Option(
       names = "--data",
@@ -74,8 +57,9 @@ public final class FleetOptions implements NameSource {
       description = "The node to ask, for example node-2; it neither filters nor places anything.")
   private @Nullable String node;
 
-  private @Nullable NodeNames names;
-  private boolean needsNoLogin;
+  private final ApiCredentials credentials = new ApiCredentials(this);
+  private final NodeClients clients = new NodeClients(this, credentials);
+  private final FleetNames names = new FleetNames(this);
 
   /**
    * Reads the address of a node's API; an empty one, as of a variable that was cleared, is none.
@@ -149,12 +133,26 @@ public final class FleetOptions implements NameSource {
     URI asked = url;
     return asked != null
         && data == null
-        && running().stream()
-            .filter(WardenState.NodeState::isReady)
+        && LocalNodes.ready(data()).stream()
             .noneMatch(each -> URI.create(each.http()).getPort() == asked.getPort());
   }
 
-  private boolean isSecure() {
+  /** The value of {@code --url}. */
+  Optional<URI> url() {
+    return Optional.ofNullable(url);
+  }
+
+  /** The value of {@code --node}. */
+  Optional<String> node() {
+    return Optional.ofNullable(node);
+  }
+
+  /** Whether {@code --context} names a stored context. */
+  boolean namesContext() {
+    return contextName != null && !Contexts.isLocal(contextName);
+  }
+
+  boolean isSecure() {
     return url != null && "https".equalsIgnoreCase(url.getScheme());
   }
 
@@ -185,8 +183,8 @@ public final class FleetOptions implements NameSource {
     if (url == null) {
       throw noFleet();
     }
-    String key = Names.fact(client().json(SecurityApi.GET_IDENTITY.at()), "root-key");
-    return PublicKeySet.decode(Base64.getDecoder().decode(key));
+    return PublicKeySet.decode(
+        Answers.facts(client().json(SecurityApi.GET_IDENTITY.at()), IdentityFacts.class).rootKey());
   }
 
   /** The refusal of a command that has neither a directory nor a context. */
@@ -235,176 +233,23 @@ public final class FleetOptions implements NameSource {
 
   /** A client of the API; the token comes from MYCELIUM_TOKEN, the context or the directory. */
   public ApiClient client() {
-    ApiClient any = anyNode();
-    return node == null || isLocalNode() ? any : any.about(Protocol.encode(node));
+    return clients.chosen();
   }
 
-  private ApiClient anyNode() {
-    String authority = context().map(Context::caDigest).orElseGet(this::authorityWithoutContext);
-    return ApiClient.ofAny(addresses(), token(), authority);
-  }
-
-  /** A fleet on one machine may be behind a proxy, whose certificate the system verifies. */
-  private String authorityWithoutContext() {
-    URI asked = url;
-    return isSecure() && asked != null
-        ? directory()
-            .flatMap(FleetOptions::caDigest)
-            .filter(pin -> isServedBy(asked, pin))
-            .orElse("")
-        : "";
-  }
-
-  private static boolean isServedBy(URI url, String authority) {
-    try {
-      return ApiClient.ofAny(List.of(url), "none", authority)
-          .json(NodesApi.GET_LIVENESS.at())
-          .isObject();
-    } catch (RefusedException e) {
-      return !(e.getCause() instanceof SSLHandshakeException);
-    }
-  }
-
-  /** The digest of a directory's certificate authority. */
-  public static Optional<String> caDigest(FleetDirectory directory) {
-    try {
-      return Optional.of(
-          AuthorityPin.digestOf(
-              IdentityFiles.loadAuthorityCertificate(directory.root().resolve("authority"))));
-    } catch (IOException e) {
-      // 'doctor' reports a damaged directory.
-      return Optional.empty();
-    }
-  }
-
-  /** Whether --node, if given, is left to the directory: it is not a node of another machine. */
-  private boolean isLocalNode() {
-    return !isRemote()
-        && (node == null
-            || names()
-                .find(node)
-                .map(names().nameOfId()::get)
-                .filter(name -> Files.notExists(directory().orElseThrow().node(name)))
-                .isEmpty());
+  /** The clients of single nodes. */
+  public NodeClients nodes() {
+    return clients;
   }
 
   /** Lets a command that is about this machine use the machine's own token if it has no other. */
   public void needNoLogin() {
-    needsNoLogin = true;
-  }
-
-  /** A client of one node of the directory. */
-  public ApiClient clientOf(WardenState.NodeState ready) {
-    directory().ifPresent(DirectoryAccess::requireApi);
-    return ApiClient.impatient(URI.create(ready.http()), token(), PATIENCE);
-  }
-
-  /** A client of the node with this id, for the routes of a component that is loaded there. */
-  public ApiClient clientOfNode(String id) {
-    Optional<WardenState.NodeState> local =
-        context().isPresent()
-            ? Optional.empty()
-            : running().stream()
-                .filter(each -> each.isReady() && each.node().equals(id))
-                .findFirst();
-    if (local.isPresent()) {
-      return clientOf(local.get());
-    }
-    String address =
-        Names.fact(anyNode().json(ResourcesApi.one(ResourceKind.NODES, id)), "address");
-    String authority =
-        context()
-            .map(Context::caDigest)
-            .or(() -> directory().flatMap(FleetOptions::caDigest))
-            .orElse("");
-    // The token goes where a node's card points only if the fleet's authority verifies the server.
-    return address.startsWith("https://") && isAddress(address) && !authority.isEmpty()
-        ? ApiClient.ofAny(List.of(URI.create(address)), token(), authority)
-        : anyNode();
-  }
-
-  /**
-   * The same for what belongs to one node: that must be named where there are several.
-   *
-   * @param what for the refusal
-   */
-  public ApiClient clientOfOneNode(String what) {
-    List<String> names =
-        url != null || node != null
-            ? List.of()
-            : isRemote()
-                ? List.copyOf(liveNodes().keySet())
-                : running().stream().map(WardenState.NodeState::name).toList();
-    if (names.size() > 1) {
-      throw new RefusedException(
-          "%s is specific to a node: choose one with --node, one of %s"
-              .formatted(what, String.join(", ", names)));
-    }
-    return client();
-  }
-
-  /** Clients of all nodes that are ready, by name, or of the one that is meant. */
-  public Map<String, ApiClient> clientsOfEachNode() {
-    Map<String, ApiClient> clients = new TreeMap<>();
-    if (node != null && !isLocalNode()) {
-      return Map.of(node, client());
-    }
-    if (url == null && node == null && (isRemote() || hasOtherMachines())) {
-      ApiClient any = anyNode();
-      liveNodes().forEach((name, id) -> clients.put(name, any.about(id)));
-    } else if (url == null) {
-      running().stream()
-          .filter(this::isMeant)
-          .forEach(each -> clients.put(each.name(), clientOf(each)));
-    }
-    return clients.isEmpty() ? Map.of(addresses().getFirst().toString(), client()) : clients;
-  }
-
-  /** The ids of the nodes that are not lost, by name. */
-  private Map<String, String> liveNodes() {
-    Map<String, String> ids = new TreeMap<>();
-    for (JsonNode each : nodesOverHttp()) {
-      String id = each.path("name").asText();
-      if (!Names.fact(each, "state").equals("lost")) {
-        ids.put(each.path("facts").path("name").asText(id), id);
-      }
-    }
-    return ids;
+    credentials.allowMachineToken();
   }
 
   /** The names in the fleet directory; for a remote fleet, those that its node has. */
   @Override
   public NodeNames names() {
-    if (names == null) {
-      names = isRemote() ? namesOverHttp() : NodeNameFiles.read(data());
-    }
-    return names;
-  }
-
-  private NodeNames namesOverHttp() {
-    try {
-      return namesOf(nodesOverHttp());
-    } catch (RefusedException e) {
-      // A command that has succeeded must not fail for want of names; it shows ids.
-      return NodeNames.NONE;
-    }
-  }
-
-  private static NodeNames namesOf(JsonNode nodes) {
-    return new NodeNames(
-        nodes
-            .valueStream()
-            .filter(each -> !Names.fact(each, "name").isEmpty())
-            .collect(
-                Collectors.toMap(
-                    each -> each.path("name").asText(), each -> Names.fact(each, "name"))));
-  }
-
-  /** The list of nodes; the context learns their addresses from it. */
-  private JsonNode nodesOverHttp() {
-    JsonNode nodes = anyNode().json(ResourcesApi.all(ResourceKind.NODES)).path("items");
-    context().ifPresent(known -> Contexts.ofUser().learn(known, nodes));
-    return nodes;
+    return names.all();
   }
 
   /** The name of a resource with a node's id in place of the node's name. */
@@ -414,14 +259,7 @@ public final class FleetOptions implements NameSource {
 
   /** The id of the node with this name, id or id prefix. */
   public String nodeId(String typed) {
-    if (NodeNames.ID.matcher(typed).matches()) {
-      return typed;
-    }
-    if (names == null && isRemote()) {
-      // A fleet that does not answer must not be reported as a node that does not exist.
-      names = namesOf(nodesOverHttp());
-    }
-    return LocalNames.id(names(), typed);
+    return names.id(typed);
   }
 
   /** If --node was given, a hint that --on is the option for this purpose. */
@@ -431,69 +269,5 @@ public final class FleetOptions implements NameSource {
             name ->
                 "hint: --node only chooses the node to ask; to %s, use --on %s"
                     .formatted(purpose, name));
-  }
-
-  private boolean isMeant(WardenState.NodeState each) {
-    return each.isReady()
-        && (node == null
-            || each.name().equals(node)
-            || new NodeNames(Map.of(each.node(), each.name()))
-                .find(node)
-                .equals(Optional.of(each.node())));
-  }
-
-  private List<WardenState.NodeState> running() {
-    return WardenState.read(data()).stream()
-        .flatMap(state -> state.nodes().stream())
-        .filter(WardenState.NodeState::isRunning)
-        .toList();
-  }
-
-  private String token() {
-    return TokenText.ofEnvironment()
-        .or(() -> context().map(Context::token))
-        .orElseGet(this::tokenOfDirectory);
-  }
-
-  private String tokenOfDirectory() {
-    FleetDirectory here =
-        directory()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        "a token is needed: set MYCELIUM_TOKEN; there is no fleet in %s to take one from"
-                            .formatted(data())));
-    return DirectoryAccess.token(here, needsNoLogin && url == null);
-  }
-
-  /** MYCELIUM_URL must not send the token of a named context to another server. */
-  private boolean urlWasTyped() {
-    return !String.valueOf(url).equals(System.getenv("MYCELIUM_URL"));
-  }
-
-  private List<URI> addresses() {
-    if (url != null && (contextName == null || Contexts.isLocal(contextName) || urlWasTyped())) {
-      return List.of(url);
-    }
-    if (context().isPresent()) {
-      return context().get().urls();
-    }
-    directory().ifPresent(DirectoryAccess::requireApi);
-    // Nodes answer without their warden too, so what counts is the nodes.
-    List<WardenState.NodeState> running = running();
-    if (running.isEmpty()) {
-      throw new RefusedException(
-          "no fleet runs in %s; start one with 'mycelium up --data %s'".formatted(data(), data()));
-    }
-    List<URI> ready =
-        running.stream()
-            .filter(each -> isLocalNode() ? isMeant(each) : each.isReady())
-            .map(each -> URI.create(each.http()))
-            .toList();
-    if (ready.isEmpty()) {
-      throw new RefusedException(
-          (node == null ? "no node" : "no node named " + node) + " is ready in " + data());
-    }
-    return ready;
   }
 }

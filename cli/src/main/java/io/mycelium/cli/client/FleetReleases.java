@@ -1,6 +1,7 @@
 package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cli.output.ProgressBar;
@@ -19,6 +20,7 @@ import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
@@ -26,6 +28,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.ResourcesApi.StatementFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
@@ -77,14 +80,14 @@ public final class FleetReleases {
     try {
       while (true) {
         JsonNode items =
-            client
-                .json(ResourcesApi.LIST_STATEMENTS.at().query("after", log.head().lastIndex()))
-                .path("items");
+            Answers.items(
+                client.json(
+                    ResourcesApi.LIST_STATEMENTS.at().query("after", log.head().lastIndex())));
         if (items.isEmpty()) {
           return log;
         }
         for (JsonNode item : items) {
-          log = log.replayed(new SignedStatement(bytes(item.path("facts").path("statement"))));
+          log = log.replayed(new SignedStatement(bytes(Answers.facts(item, StatementFacts.class))));
         }
       }
     } catch (IOException e) {
@@ -106,17 +109,15 @@ public final class FleetReleases {
   /** The gate of a fleet as a client sees it. */
   public static VersionGate gate(ApiClient client) {
     return new VersionGate(
-        () -> Names.resources(client.json(ResourcesApi.all(ResourceKind.NODES))),
-        () -> NodeNames.NONE);
+        () -> client.send(ResourcesApi.all(ResourceKind.NODES)).items(), () -> NodeNames.NONE);
   }
 
-  private static byte[] bytes(JsonNode statement) throws IOException {
-    // Null if it is no text.
-    byte[] bytes = statement.binaryValue();
-    if (bytes == null) {
-      throw new IOException("a statement has the JSON type %s".formatted(statement.getNodeType()));
+  private static byte[] bytes(StatementFacts facts) throws IOException {
+    if (facts.statement() instanceof String base64) {
+      return TextNode.valueOf(base64).binaryValue();
     }
-    return bytes;
+    JsonNode other = Json.MAPPER.valueToTree(facts.statement());
+    throw new IOException("a statement has the JSON type %s".formatted(other.getNodeType()));
   }
 
   /**

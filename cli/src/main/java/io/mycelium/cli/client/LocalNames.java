@@ -1,10 +1,10 @@
 package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.NodeNameFiles;
 import java.nio.file.Path;
 
@@ -30,20 +30,15 @@ public final class LocalNames {
   }
 
   static String id(NodeNames names, String typed) {
-    try {
-      return names.id(typed);
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    return Refusals.ofIllegal(() -> names.id(typed));
   }
 
   /** Adds to each node of a list what it is called here; nothing for one of another machine. */
   public void addTo(JsonNode items) {
-    items.forEach(
-        item -> {
-          if (item.path("facts") instanceof ObjectNode facts && !facts.has("name")) {
-            facts.put("name", names.nameOfId().getOrDefault(item.path("name").asText(), ""));
-          }
-        });
+    for (JsonNode item : items) {
+      Answers.editable(item)
+          .putIfAbsent(
+              "name", TextNode.valueOf(names.nameOfId().getOrDefault(Answers.name(item), "")));
+    }
   }
 }

@@ -8,9 +8,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ResourcesApi;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Names as people type them. */
@@ -18,11 +16,6 @@ public final class Names {
   private static final int MAX_SHOWN = 2;
 
   private Names() {}
-
-  /** The path of all of a kind. */
-  public static String path(ResourceKind kind) {
-    return ResourcesApi.all(kind).target();
-  }
 
   /** The whole name of a resource, for a name that may be cut where that leaves no doubt. */
   public static String whole(ApiClient client, ResourceKind kind, String name) {
@@ -74,18 +67,5 @@ public final class Names {
   /** A fact of a resource as text. */
   public static String fact(JsonNode resource, String key) {
     return resource.path("facts").path(key).asText();
-  }
-
-  /** The items of a list, with the facts as text. */
-  public static List<Resource> resources(JsonNode list) {
-    return list.path("items")
-        .valueStream()
-        .map(
-            item -> {
-              Map<String, Object> facts = new LinkedHashMap<>();
-              item.path("facts").forEachEntry((key, value) -> facts.put(key, value.asText()));
-              return new Resource(item.path("name").asText(), facts);
-            })
-        .toList();
   }
 }

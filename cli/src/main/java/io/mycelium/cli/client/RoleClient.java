@@ -1,7 +1,6 @@
 package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.UndecidedException;
@@ -24,13 +23,8 @@ public final class RoleClient {
   }
 
   /** The report of {@code /v1/roles}. */
-  public JsonNode roles() {
-    return client.json(NodesApi.LIST_ROLES.at());
-  }
-
-  /** One node's item. */
-  public JsonNode readiness(String node) {
-    return client.json(NodesApi.GET_PROMOTION_READINESS.at(node));
+  public Roles roles() {
+    return new Roles(client.json(NodesApi.LIST_ROLES.at()));
   }
 
   /** Starts a promotion; an empty {@code replace} lets the fleet choose. */
@@ -50,8 +44,8 @@ public final class RoleClient {
    * @return the last report
    * @throws UndecidedException if the role is still changing at the limit
    */
-  public JsonNode awaitChange(String node, Duration limit) throws InterruptedException {
-    Predicate<JsonNode> ended = roles -> Names.fact(item(roles, node), "change").isEmpty();
+  public Roles awaitChange(String node, Duration limit) throws InterruptedException {
+    Predicate<Roles> ended = roles -> roles.of(node).change().isEmpty();
     if (!ended.test(await(ended, limit))) {
       throw new UndecidedException(
           "the role is still changing after %d s; 'mycelium node readiness' shows the outcome"
@@ -59,44 +53,18 @@ public final class RoleClient {
     }
     return await(
         roles ->
-            !witnessMajorityRuns(roles)
-                || isWitness(item(roles, node)) == isSclerotium(item(roles, node)),
+            !roles.witnessMajorityRuns() || roles.of(node).witness() == roles.isSclerotium(node),
         WITNESSES_LIMIT);
   }
 
   /** The first report that meets a condition, or the last one within a limit. */
-  public JsonNode await(Predicate<JsonNode> condition, Duration limit) throws InterruptedException {
+  public Roles await(Predicate<Roles> condition, Duration limit) throws InterruptedException {
     Deadline end = Deadline.after(limit);
-    JsonNode roles = roles();
+    Roles roles = roles();
     while (!condition.test(roles) && !end.isOver()) {
       Deadline.pause(POLL);
       roles = roles();
     }
     return roles;
-  }
-
-  /** The item of a node in a report; a missing node if there is none. */
-  public static JsonNode item(JsonNode roles, String node) {
-    return roles
-        .path("items")
-        .valueStream()
-        .filter(each -> each.path("name").asText().equals(node))
-        .findFirst()
-        .orElse(MissingNode.getInstance());
-  }
-
-  /** Whether the node of an item holds the role. */
-  public static boolean isSclerotium(JsonNode item) {
-    return Names.fact(item, "kind").endsWith("sclerotium");
-  }
-
-  /** Whether the node of an item witnesses the release log. */
-  public static boolean isWitness(JsonNode item) {
-    return item.path("facts").path("witness").asBoolean();
-  }
-
-  /** Whether enough witnesses run to hand over to others. */
-  public static boolean witnessMajorityRuns(JsonNode roles) {
-    return roles.path("facts").path("witness-majority-runs").asBoolean();
   }
 }

@@ -1,11 +1,8 @@
 package io.mycelium.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.output.Table;
 import io.mycelium.distribution.TextFile;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.runtime.exec.Sandbox;
@@ -22,34 +19,32 @@ public final class UnconfinedNodes {
   /** The warning for a whole fleet; none if its nodes can't be listed. */
   public static Optional<String> warning(FleetOptions fleet) {
     try {
-      return warning(fleet.client().json(ResourcesApi.all(ResourceKind.NODES)).path("items"));
+      return warning(ListedNode.all(fleet.client()));
     } catch (RefusedException e) {
       // A command that has succeeded must not fail for want of a warning.
       return Optional.empty();
     }
   }
 
-  /** The warning for the items of a list of nodes. */
-  public static Optional<String> warning(JsonNode nodes) {
-    return warning(
-        nodes
-            .valueStream()
-            .filter(node -> node.at("/facts/unconfined").asBoolean())
-            .filter(node -> !Names.fact(node, "state").equals("lost"))
-            .map(node -> node.at("/facts/name").asText(Table.shortened(node.path("name").asText())))
+  /** The warning for a list of nodes. */
+  public static Optional<String> warning(List<ListedNode> nodes) {
+    return naming(
+        nodes.stream()
+            .filter(node -> node.facts(NodeFacts.Unconfined.class).unconfined() && !node.isLost())
+            .map(ListedNode::label)
             .sorted()
             .toList());
   }
 
   /** The warning for these running nodes of a directory. */
   public static Optional<String> warning(FleetDirectory here, List<String> nodes) {
-    return warning(
+    return naming(
         nodes.stream()
             .filter(node -> remedy(here, node).filter(Sandbox::isUnconfined).isPresent())
             .toList());
   }
 
-  private static Optional<String> warning(List<String> names) {
+  private static Optional<String> naming(List<String> names) {
     if (names.isEmpty()) {
       return Optional.empty();
     }

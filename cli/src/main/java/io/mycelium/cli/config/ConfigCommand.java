@@ -3,13 +3,14 @@ package io.mycelium.cli.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.SettingsApi;
 import io.mycelium.fleet.routes.SettingsApi.SettingBody;
+import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +44,13 @@ public final class ConfigCommand extends CommandGroup {
       @Option(names = "--on", paramLabel = "NODES", description = ON) @Nullable String on) {
     SettingBody body = new SettingBody(key, scope(verb.fleet, on), value, false);
     JsonNode answer = verb.ask(SettingsApi.CHANGE_SETTING.at().body(body));
-    String effect = Names.fact(answer, "effect");
+    SettingFacts setting = Answers.facts(answer, SettingFacts.class);
+    String effect = setting.effect();
     String note =
         effect.equals("in force") || effect.equals("for other nodes")
             ? ""
-            : "; but on %s, %s".formatted(Names.fact(answer, "node"), effect);
-    return verb.done(answer, "set " + answer.path("name").asText() + note);
+            : "; but on %s, %s".formatted(setting.node(), effect);
+    return verb.done(answer, "set " + Answers.name(answer) + note);
   }
 
   @Command(name = "unset", description = "Removes a value.")
@@ -60,7 +62,7 @@ public final class ConfigCommand extends CommandGroup {
     ApiClient client = verb.fleet.client();
     List<Resource> before = client.send(SettingsApi.LIST_SETTINGS.at().query("key", key)).items();
     JsonNode answer = client.json(SettingsApi.CHANGE_SETTING.at().body(body));
-    String name = answer.path("name").asText();
+    String name = Answers.name(answer);
     return verb.done(
         answer,
         before.stream().anyMatch(each -> each.name().equals(name))
@@ -74,17 +76,17 @@ public final class ConfigCommand extends CommandGroup {
   int get(
       @Mixin FleetCommand verb,
       @Parameters(arity = "0..1", paramLabel = "KEY", description = PREFIX) @Nullable String key) {
-    JsonNode answer = verb.ask(SettingsApi.LIST_SETTINGS.at().query("key", key));
-    return verb.list(answer.path("items"), List.of("key", "on", "value", "node", "effect"));
+    return verb.list(
+        SettingsApi.LIST_SETTINGS.at().query("key", key),
+        List.of("key", "on", "value", "node", "effect"));
   }
 
   @Command(name = "history", description = "Lists who changed which value, and when.")
   int history(
       @Mixin FleetCommand verb,
       @Parameters(arity = "0..1", paramLabel = "KEY", description = PREFIX) @Nullable String key) {
-    JsonNode answer = verb.ask(SettingsApi.LIST_SETTING_CHANGES.at().query("key", key));
     return verb.list(
-        answer.path("items"),
+        SettingsApi.LIST_SETTING_CHANGES.at().query("key", key),
         List.of("revision", "time", "principal", "change", "key", "on", "value"));
   }
 

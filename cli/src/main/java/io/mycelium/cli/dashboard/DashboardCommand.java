@@ -6,6 +6,7 @@ import io.mycelium.cli.client.Contexts;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -13,7 +14,6 @@ import java.net.URI;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,6 +39,9 @@ public final class DashboardCommand extends FleetCommand implements Callable<Int
       description = "The loopback port of --proxy, which it implies (default: a free one).")
   private int port;
 
+  /** The answer of {@link Protocol#DASHBOARD_CODES}. */
+  public record LoginCode(String code) {}
+
   @Override
   public Integer call() throws InterruptedException {
     if (port < 0 || port > 65_535) {
@@ -47,7 +50,7 @@ public final class DashboardCommand extends FleetCommand implements Callable<Int
     ApiClient client = fleet.client();
     if (!proxy && port == 0 && !client.isPinnedTls()) {
       JsonNode answer = client.post(Protocol.DASHBOARD_CODES, "application/json", new byte[0]);
-      show(client.address(), answer.path("code").asText());
+      show(client.address(), Records.read(answer, LoginCode.class).code());
       return ExitCodes.DONE;
     }
     try (DashboardServer server =
@@ -57,7 +60,8 @@ public final class DashboardCommand extends FleetCommand implements Callable<Int
             .start(client, port)) {
       show(server.address(), server.newCode());
       note("The dashboard works while this command runs; end it with Ctrl-C.");
-      new CountDownLatch(1).await();
+      // The server runs until a signal ends the process.
+      Thread.currentThread().join();
     }
     return ExitCodes.DONE;
   }

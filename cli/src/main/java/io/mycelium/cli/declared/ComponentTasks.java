@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.LocalInputs;
 import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.cli.task.Unfinished;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.extension.Scope;
 import io.mycelium.distribution.extension.Step;
@@ -23,11 +23,13 @@ import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -78,7 +80,7 @@ record ComponentTasks(
       task = await(id, step.input().containsValue("{timeout}"));
     }
     if (!task.hasSucceeded()) {
-      String message = Names.fact(task.json(), "message");
+      String message = task.facts(TaskStatusFacts.Failure.class).message();
       throw new RefusedException(
           message.isEmpty()
               ? "task %s is %s: %s"
@@ -174,19 +176,21 @@ record ComponentTasks(
 
   /** Cancels a task for which no node is eligible, and throws with the reasons. */
   private void requirePlaced(TaskId id, String item) {
-    long end = System.nanoTime() + PLACEMENT_LIMIT.toNanos();
+    Deadline end = Deadline.after(PLACEMENT_LIMIT);
     while (true) {
-      JsonNode whyNot =
-          new FleetClient(client).await(id, Duration.ZERO).json().at("/facts/why-not");
-      if (whyNot.isEmpty()) {
+      Map<String, String> whyNot =
+          new FleetClient(client)
+              .await(id, Duration.ZERO)
+              .facts(TaskStatusFacts.Details.class)
+              .whyNot();
+      if (whyNot == null || whyNot.isEmpty()) {
         return;
       }
-      if (System.nanoTime() - end > 0) {
+      if (end.isOver()) {
         cancel(id.value());
         throw new RefusedException(
-            whyNot
-                .propertyStream()
-                .map(each -> each.getKey() + ": " + each.getValue().asText())
+            whyNot.entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue())
                 .collect(Collectors.joining("; ", "no node can run the %s; ".formatted(item), "")));
       }
       Polling.pause(POLL);
@@ -203,7 +207,7 @@ record ComponentTasks(
       if (condition.test(row) || Rows.hasEnded(row) || waited > patience.toNanos()) {
         return;
       }
-      String line = (Names.fact(row, "state") + " " + Names.fact(row, "detail")).strip();
+      String line = (Rows.Row.of(row).state() + " " + Rows.Row.of(row).detail()).strip();
       if (waited > QUIET.toNanos() && !line.equals(shown)) {
         shown = line;
         progress(line);

@@ -3,6 +3,7 @@ package io.mycelium.cli.declared;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Command;
@@ -13,6 +14,7 @@ import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.ExtensionsApi;
+import io.mycelium.fleet.routes.ExtensionsApi.ExtensionFacts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,7 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     try {
       Map<String, Extension> all = new TreeMap<>();
       BundledExtensions.all().forEach(each -> all.put(each.component().value(), each));
-      for (JsonNode item : fleet.client().json(ExtensionsApi.LIST_EXTENSIONS.at()).path("items")) {
+      for (JsonNode item : Answers.items(fleet.client().json(ExtensionsApi.LIST_EXTENSIONS.at()))) {
         read(item).ifPresent(each -> all.put(each.component().value(), each));
       }
       return new DeclaredVerbs(List.copyOf(all.values()), Optional.empty());
@@ -83,8 +85,8 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     try {
       return Optional.of(
           Extension.parse(
-              new ComponentId(item.path("name").asText()),
-              Json.write(item.at("/facts/extension"))));
+              new ComponentId(Answers.name(item)),
+              Json.write(Answers.facts(item, ExtensionFacts.class).extension())));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }

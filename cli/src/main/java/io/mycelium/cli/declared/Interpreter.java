@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.distribution.extension.Scope;
 import io.mycelium.distribution.extension.Step;
@@ -142,7 +141,7 @@ final class Interpreter {
   }
 
   private void choose(Rows rows, JsonNode row, Duration patience) {
-    current = new Current(rows, Names.fact(row, "task"), patience);
+    current = new Current(rows, Rows.Row.of(row).task(), patience);
     var _ = withRow(row);
   }
 
@@ -191,7 +190,7 @@ final class Interpreter {
   }
 
   private ApiClient node(String template) {
-    return fleet.clientOfNode(fleet.nodeId(scope.text(template)));
+    return fleet.nodes().withId(fleet.nodeId(scope.text(template)));
   }
 
   /** The user's token must reach no route but the component's own. */

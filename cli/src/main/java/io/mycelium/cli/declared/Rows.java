@@ -2,7 +2,9 @@ package io.mycelium.cli.declared;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.distribution.extension.Table;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
@@ -13,6 +15,15 @@ import java.util.Map;
 
 /** Reads the rows of a declared table. */
 public record Rows(ApiClient client, ComponentId component, Table table) {
+  /** The facts that every row of a task has, beside its declared columns. */
+  public record Row(String task, String node, String state, String detail, boolean ended)
+      implements ApiRecord {
+    /** Reads them from a row. */
+    public static Row of(JsonNode row) {
+      return Answers.facts(row, Row.class);
+    }
+  }
+
   /** The rows, and with {@code ended} also those of tasks that have ended. */
   List<JsonNode> all(boolean ended) {
     return read(Map.of("all", Boolean.toString(ended)));
@@ -44,7 +55,7 @@ public record Rows(ApiClient client, ComponentId component, Table table) {
 
   /** Whether a row's task has ended. */
   public static boolean hasEnded(JsonNode row) {
-    return row.at("/facts/ended").asBoolean();
+    return Row.of(row).ended();
   }
 
   private List<JsonNode> read(Map<String, String> query) {
@@ -57,8 +68,8 @@ public record Rows(ApiClient client, ComponentId component, Table table) {
                   .at(component, table.name())
                   .query(query)
                   .query("cursor", cursor.isEmpty() ? null : cursor));
-      page.path("items").forEach(rows::add);
-      cursor = page.path("next").asText();
+      Answers.items(page).forEach(rows::add);
+      cursor = Answers.next(page);
     } while (!cursor.isEmpty());
     return rows;
   }

@@ -1,6 +1,5 @@
 package io.mycelium.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -71,17 +70,17 @@ final class Attacks {
         new Version(published.major(), published.minor(), published.patch() + 1, "").toString();
     Path bundle = changedRelease(original, version);
     shell.run("release", "publish", bundle.toString(), "--key", file("publisher.key").toString());
-    String liar = MainJob.nodeId(shell, "node-1");
-    String victim = MainJob.nodeId(shell, "node-2");
+    String liar = shell.node("node-1").id();
+    String victim = shell.node("node-2").id();
     String before = MainJob.holdings(shell, "node-2", "node-1");
     use("node-1", version);
     MainJob.awaitGossip(shell, "node-1", before);
-    JsonNode cached = evidence(liar, version);
+    Payloads.Evidence cached = evidence(liar, version);
     Path content =
         places
             .fleet()
             .resolve("nodes/node-1/cache/bundles")
-            .resolve(cached.path("root").asText())
+            .resolve(cached.root())
             .resolve("content/0");
     // The cache keeps its files read-only.
     StepFailedException.require(content.toFile().setWritable(true), content + " stays read-only");
@@ -92,22 +91,14 @@ final class Attacks {
     if (Files.exists(content)) {
       flip(content, middle);
     }
-    JsonNode evidence = evidence(victim, version);
-    String verdict = evidence.path("verdict").asText();
+    Payloads.Evidence evidence = evidence(victim, version);
+    String verdict = evidence.verdict();
     shell.say("verdict of node-2: " + verdict);
     StepFailedException.require(
         verdict.contains("peer:" + liar), "the verdict does not name the corrupt peer: " + verdict);
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("liar", liar.substring(0, 12));
-    evidence
-        .path("sources")
-        .forEach(
-            source -> {
-              String name = source.path("source").asText();
-              figures.put(
-                  name.startsWith("peer:") ? name.substring(0, 17) : "source",
-                  source.path("transferredBytes").asLong());
-            });
+    evidence.sources().forEach(share -> figures.put(share.label(), share.transferredBytes()));
     return figures;
   }
 
@@ -126,14 +117,14 @@ final class Attacks {
         "--wait");
   }
 
-  private JsonNode evidence(String node, String version) {
+  private Payloads.Evidence evidence(String node, String version) {
     return shell.events("Component|" + node + "/" + SERVICES).stream()
-        .filter(event -> event.path("type").asText().equals("component.bundle-cached"))
-        .filter(event -> event.path("event").path("version").asText().equals(version))
+        .filter(event -> event.type().equals("component.bundle-cached"))
+        .map(event -> Payloads.of(event, Payloads.Cached.class))
+        .filter(cached -> cached.version().equals(version))
         .reduce((earlier, later) -> later)
         .orElseThrow(() -> new StepFailedException("%s has not fetched it".formatted(node)))
-        .path("event")
-        .path("evidence");
+        .evidence();
   }
 
   /** A release of the same component with one more file, so that it has a root of its own. */

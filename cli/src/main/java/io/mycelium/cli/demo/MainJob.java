@@ -1,6 +1,6 @@
 package io.mycelium.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.routes.NodeFacts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -105,25 +105,12 @@ final class MainJob {
     return millis / 1000.0;
   }
 
-  /** The id of a node by its name on this machine. */
-  static String nodeId(Shell shell, String name) {
-    for (JsonNode node : shell.json("get", "nodes")) {
-      if (node.path("facts").path("name").asText().equals(name)) {
-        return node.path("name").asText();
-      }
-    }
-    throw new StepFailedException("there is no node " + name);
-  }
-
   /** What a node holds, as another node has heard it. */
   static String holdings(Shell shell, String viewer, String name) {
-    String id = nodeId(shell, name);
-    for (JsonNode node : shell.json("get", "nodes", "--node", viewer)) {
-      if (node.path("name").asText().equals(id)) {
-        return node.path("facts").path("holdings").asText();
-      }
-    }
-    throw new StepFailedException("%s knows no node %s".formatted(viewer, name));
+    return shell
+        .node(shell.node(name).id(), "--node", viewer)
+        .facts(NodeFacts.Announced.class)
+        .holdings();
   }
 
   /** Waits until all others have heard that a node holds something else than before. */

@@ -1,6 +1,6 @@
 package io.mycelium.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.machine.journal.CassandraSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,13 +42,10 @@ final class Publishing {
       start.addAll(List.of("--journal", address));
     }
     shell.run(start.toArray(String[]::new)).lines().forEach(shell::say);
-    JsonNode nodes = shell.json("get", "nodes");
+    List<ListedNode> nodes = shell.nodes();
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("nodes", nodes.size());
-    int up = 0;
-    for (JsonNode node : nodes) {
-      up += node.path("facts").path("state").asText().equals("up") ? 1 : 0;
-    }
+    long up = nodes.stream().filter(node -> node.summary().state().equals("up")).count();
     StepFailedException.require(up == 3, "3 nodes should be up, %d are".formatted(up));
     shell.run("get", "nodes").lines().forEach(shell::say);
     return figures;

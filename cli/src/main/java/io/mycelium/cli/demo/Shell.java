@@ -3,8 +3,11 @@ package io.mycelium.cli.demo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.Verbs;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.AuditApi.EventFacts.Sealed;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Gives verbs to the command line, for one fleet, and shows them as they would be typed. */
@@ -68,9 +72,25 @@ final class Shell {
     return parse(checked(verbs.execute(all)));
   }
 
+  /** The nodes, as {@code get nodes} lists them with these options. */
+  List<ListedNode> nodes(String... options) {
+    return ListedNode.of(
+        json(Stream.concat(Stream.of("get", "nodes"), Stream.of(options)).toArray(String[]::new)));
+  }
+
+  /** The node of this name or id. */
+  ListedNode node(String wanted, String... options) {
+    return nodes(options).stream()
+        .filter(node -> node.id().equals(wanted) || node.label().equals(wanted))
+        .findFirst()
+        .orElseThrow(() -> new StepFailedException("there is no node " + wanted));
+  }
+
   /** The events of the entities whose id begins so, as the log has them. */
-  List<JsonNode> events(String idPrefix) {
-    return eventLines(idPrefix).stream().map(line -> parse(line).path("facts")).toList();
+  List<Sealed> events(String idPrefix) {
+    return eventLines(idPrefix).stream()
+        .map(line -> Answers.facts(parse(line), Sealed.class))
+        .toList();
   }
 
   /** The same as the verb prints them. */
@@ -80,7 +100,7 @@ final class Shell {
         .toList();
   }
 
-  private static JsonNode parse(String text) {
+  static JsonNode parse(String text) {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {

@@ -1,7 +1,13 @@
 package io.mycelium.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.AuditApi.EventFacts.Sealed;
+import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.NodesApi.NodeRoleFacts;
+import io.mycelium.fleet.routes.ReleaseFacts;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,53 +53,39 @@ final class Surviving {
         shell.await(
             "the first samples of the task",
             LIMIT,
-            () -> {
-              JsonNode task = task();
-              return task.path("state").asText().equals("running")
-                      && task.path("progress").asDouble() > 0
-                  ? Optional.of(task.path("node").asText())
-                  : Optional.empty();
-            });
-    killed = nameOf(victim);
+            () ->
+                Optional.of(task())
+                    .filter(task -> task.state().equals("running") && task.progress() > 0)
+                    .map(TaskStatusFacts.Summary::node));
+    killed = shell.node(victim).label();
     shell.run("node-process", "hold", killed);
     Instant died = InstantSource.system().instant();
     shell.run("node-process", "kill", killed);
-    JsonNode ended =
+    TaskStatusFacts.Summary ended =
         shell.await(
             "the success of the task elsewhere",
             LIMIT,
-            () ->
-                Optional.of(task())
-                    .filter(task -> task.path("state").asText().equals("succeeded")));
-    long attempt = ended.path("attempt").asLong();
-    List<JsonNode> placed =
+            () -> Optional.of(task()).filter(task -> task.state().equals("succeeded")));
+    long attempt = ended.attempt();
+    List<Sealed> placed =
         shell.events("Task|" + TASK).stream()
-            .filter(event -> event.path("type").asText().equals("task.placed"))
+            .filter(event -> event.type().equals("task.placed"))
             .toList();
-    String elsewhere = placed.getLast().path("event").path("node").asText();
+    String elsewhere = Payloads.of(placed.getLast(), Payloads.Placed.class).node();
     StepFailedException.require(
         attempt > 1 && !elsewhere.equals(victim),
         "attempt %d succeeded on %s".formatted(attempt, elsewhere));
-    Instant again = Instant.parse(placed.get(1).path("at").asText());
+    Instant again = placed.get(1).at();
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("killed", killed);
     figures.put("placed-again-after-ms", Duration.between(died, again).toMillis());
     figures.put("attempt", attempt);
-    figures.put("succeeded-on", nameOf(elsewhere));
+    figures.put("succeeded-on", shell.node(elsewhere).label());
     return figures;
   }
 
-  private JsonNode task() {
-    return shell.json("describe", "tasks", TASK).path("facts");
-  }
-
-  private String nameOf(String id) {
-    for (JsonNode node : shell.json("get", "nodes")) {
-      if (node.path("name").asText().equals(id)) {
-        return node.path("facts").path("name").asText();
-      }
-    }
-    throw new StepFailedException("there is no node " + id);
+  private TaskStatusFacts.Summary task() {
+    return Answers.facts(shell.json("describe", "tasks", TASK), TaskStatusFacts.Summary.class);
   }
 
   Map<String, Object> nodeReturns() {
@@ -102,16 +94,13 @@ final class Surviving {
         shell.await(
             killed + " to be up again",
             LIMIT,
-            () -> {
-              for (JsonNode node : shell.json("get", "nodes")) {
-                JsonNode facts = node.path("facts");
-                if (facts.path("name").asText().equals(killed)
-                    && facts.path("state").asText().equals("up")) {
-                  return Optional.of(facts.path("incarnation").asLong());
-                }
-              }
-              return Optional.empty();
-            });
+            () ->
+                shell.nodes().stream()
+                    .filter(node -> node.label().equals(killed))
+                    .map(ListedNode::summary)
+                    .filter(node -> node.state().equals("up"))
+                    .map(NodeFacts.Summary::incarnation)
+                    .findFirst());
     return Map.of("incarnation", incarnation);
   }
 
@@ -123,44 +112,43 @@ final class Surviving {
     shell.say(shell.run("node", "demote", node).strip());
     shell.refused("node", "demote", killed);
     shell.await(
-        node + " to be ready",
-        LIMIT,
-        () -> Optional.of(role(node)).filter(role -> role.path("ready").asBoolean()));
+        node + " to be ready", LIMIT, () -> Optional.of(role(node)).filter(NodeRoleFacts::ready));
     shell.say(shell.run("node", "promote", node).strip());
     shell.run("audit", "why", "node", node).lines().forEach(shell::say);
-    JsonNode role = role(node);
+    NodeRoleFacts role = role(node);
     StepFailedException.require(
-        role.path("kind").asText().equals("dynamic-sclerotium") && role.path("witness").asBoolean(),
+        role.kind().equals("dynamic-sclerotium") && role.witness(),
         "%s is %s".formatted(node, role));
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("promoted", node);
-    figures.put("term", role.path("term").asLong());
+    figures.put("term", role.term());
     return figures;
   }
 
-  private JsonNode role(String node) {
-    return shell.json("node", "readiness", node).path("facts");
+  private NodeRoleFacts role(String node) {
+    return Answers.facts(shell.json("node", "readiness", node), NodeRoleFacts.class);
   }
 
   Map<String, Object> retention() throws IOException {
-    List<String> roots = new ArrayList<>();
-    for (JsonNode release : shell.json("get", "releases")) {
-      if (release.path("name").asText().startsWith(SERVICES + "@")) {
-        roots.add(release.path("facts").path("root").asText());
-      }
-    }
+    List<String> roots =
+        Answers.each(shell.json("get", "releases"), ReleaseFacts.Contents.class)
+            .filter(release -> release.component().equals(SERVICES))
+            .map(ReleaseFacts.Contents::root)
+            .toList();
     shell.await(
         "the removal of all files of network-services",
         LIMIT,
         () -> leftOnDisk(roots).isEmpty() ? Optional.of(true) : Optional.empty());
-    List<JsonNode> removed =
+    List<Sealed> removed =
         shell.events("Component|").stream()
-            .filter(event -> event.path("entity").asText().endsWith("/" + SERVICES))
-            .filter(event -> event.path("type").asText().equals("component.bundle-removed"))
+            .filter(event -> event.entity().endsWith("/" + SERVICES))
+            .filter(event -> event.type().equals("component.bundle-removed"))
             .toList();
     StepFailedException.require(!removed.isEmpty(), "no removal is in the log");
     long freed =
-        removed.stream().mapToLong(event -> event.path("event").path("freedBytes").asLong()).sum();
+        removed.stream()
+            .mapToLong(event -> Payloads.of(event, Payloads.Freed.class).freedBytes())
+            .sum();
     return Map.of("bundles-removed", removed.size(), "freed-bytes", freed);
   }
 
@@ -179,18 +167,14 @@ final class Surviving {
   }
 
   Map<String, Object> story() {
-    String node = MainJob.nodeId(shell, "node-3");
-    List<JsonNode> events = shell.events("Component|" + node + "/text-search");
-    for (JsonNode event : events) {
+    String node = shell.node("node-3").id();
+    List<Sealed> events = shell.events("Component|" + node + "/text-search");
+    for (Sealed event : events) {
       shell.say(
-          "%s  %-32s %s"
-              .formatted(
-                  event.path("at").asText(),
-                  event.path("type").asText(),
-                  shortened(event.path("event").toString())));
+          "%s  %-32s %s".formatted(event.at(), event.type(), shortened(Json.write(event.event()))));
     }
     StepFailedException.require(events.size() >= 8, "the event log has only " + events.size());
-    return Map.of("events", events.size(), "head", events.getLast().path("digest").asText());
+    return Map.of("events", events.size(), "head", events.getLast().digest());
   }
 
   private static String shortened(String text) {

@@ -2,7 +2,10 @@ package io.mycelium.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.AuditApi.EventFacts.Sealed;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -40,21 +43,19 @@ final class Using {
     MainJob.awaitGossip(shell, node, before);
     long files = result.path("files").asLong();
     StepFailedException.require(files > 0, "no file of the documentation was indexed: " + result);
-    JsonNode evidence = evidence(MainJob.nodeId(shell, node));
+    Payloads.Evidence evidence = evidence(shell.node(node).id());
     Map<String, Object> figures = new LinkedHashMap<>();
     int peers = 0;
     long fromSource = 0;
-    for (JsonNode source : evidence.path("sources")) {
-      String name = source.path("source").asText();
-      long bytes = source.path("transferredBytes").asLong();
-      figures.put(name.startsWith("peer:") ? name.substring(0, 17) : "source", bytes);
-      if (!name.startsWith("peer:")) {
-        fromSource += bytes;
-      } else if (bytes > 0) {
+    for (Payloads.Share share : evidence.sources()) {
+      figures.put(share.label(), share.transferredBytes());
+      if (!share.isPeer()) {
+        fromSource += share.transferredBytes();
+      } else if (share.transferredBytes() > 0) {
         peers++;
       }
     }
-    figures.put("transfer-ms", evidence.path("durationMs").asLong());
+    figures.put("transfer-ms", evidence.durationMs());
     figures.put("files", files);
     shell.say("bytes per source: " + figures);
     boolean holds =
@@ -68,14 +69,15 @@ final class Using {
     return figures;
   }
 
-  private JsonNode evidence(String node) {
-    return events(node, "component.bundle-cached").getLast().path("event").path("evidence");
+  private Payloads.Evidence evidence(String node) {
+    return Payloads.of(events(node, "component.bundle-cached").getLast(), Payloads.Cached.class)
+        .evidence();
   }
 
-  private List<JsonNode> events(String node, String type) {
-    List<JsonNode> found =
+  private List<Sealed> events(String node, String type) {
+    List<Sealed> found =
         shell.events("Component|" + node + "/" + SEARCH).stream()
-            .filter(event -> event.path("type").asText().equals(type))
+            .filter(event -> event.type().equals(type))
             .toList();
     StepFailedException.require(!found.isEmpty(), "no event " + type + " on " + node);
     return found;
@@ -85,7 +87,7 @@ final class Using {
   private JsonNode task(String component, String operation, String input, String node) {
     boolean coordination = component.equals("network-services");
     JsonNode task =
-        parse(
+        Shell.parse(
             shell.run(
                 "task",
                 "submit",
@@ -100,15 +102,7 @@ final class Using {
                 "--wait",
                 "-o",
                 "json"));
-    return parse(task.path("facts").path("result").asText());
-  }
-
-  private static JsonNode parse(String text) {
-    try {
-      return Json.MAPPER.readTree(text);
-    } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
-      throw new StepFailedException("not JSON: '%s'".formatted(text));
-    }
+    return Shell.parse(Answers.facts(task, TaskStatusFacts.Result.class).result());
   }
 
   /** Publishes the script that {@code init} writes, and runs it on a file: its own description. */
@@ -126,7 +120,7 @@ final class Using {
   }
 
   Map<String, Object> searchTwice() {
-    String node = MainJob.nodeId(shell, "node-3");
+    String node = shell.node("node-3").id();
     String input = Json.write(Map.of("query", "journal AND warden", "limit", 3));
     JsonNode first = task(SEARCH, "search", input, "node-3");
     int loadsBefore = events(node, "component.load-started").size();
@@ -147,31 +141,32 @@ final class Using {
   }
 
   Map<String, Object> unloads() {
-    String node = MainJob.nodeId(shell, "node-3");
-    JsonNode event =
+    String node = shell.node("node-3").id();
+    Sealed event =
         shell.await(
             "the unload of text-search on node-3",
             UNLOAD_LIMIT,
             () -> {
-              List<JsonNode> all = shell.events("Component|" + node + "/" + SEARCH);
+              List<Sealed> all = shell.events("Component|" + node + "/" + SEARCH);
               return all.stream()
-                  .filter(each -> each.path("type").asText().equals("component.slot-leaked"))
+                  .filter(each -> each.type().equals("component.slot-leaked"))
                   .findFirst()
                   .or(() -> unloadedAfterLastLoad(all));
             });
     StepFailedException.require(
-        event.path("type").asText().equals("component.slot-unloaded"), "the slot leaked: " + event);
+        event.type().equals("component.slot-unloaded"), "the slot leaked: " + Json.write(event));
     Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("unload-ms", event.path("event").path("durationMs").asLong());
-    figures.put("freed-bytes", event.path("event").path("freedBytes").asLong());
-    figures.put("collections", event.path("event").path("collections").asInt());
+    Payloads.Freed freed = Payloads.of(event, Payloads.Freed.class);
+    figures.put("unload-ms", freed.durationMs());
+    figures.put("freed-bytes", freed.freedBytes());
+    figures.put("collections", freed.collections());
     return figures;
   }
 
-  private static Optional<JsonNode> unloadedAfterLastLoad(List<JsonNode> events) {
-    Optional<JsonNode> last = Optional.empty();
-    for (JsonNode event : events) {
-      String type = event.path("type").asText();
+  private static Optional<Sealed> unloadedAfterLastLoad(List<Sealed> events) {
+    Optional<Sealed> last = Optional.empty();
+    for (Sealed event : events) {
+      String type = event.type();
       if (type.equals("component.load-started")) {
         last = Optional.empty();
       } else if (type.equals("component.slot-unloaded")) {

@@ -73,9 +73,9 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
   public Integer call() {
     Path folder = module.toAbsolutePath().normalize();
     boolean isProgram = ProgramFolder.isProgram(folder);
-    MavenBuild maven = new MavenBuild(folder, mavenArguments, this::say);
+    MavenBuild maven = new MavenBuild(folder, mavenArguments, this::print);
     Build build = isProgram ? use -> program(folder, use) : use -> use.accept(maven.run());
-    DevFleet fleet = new DevFleet(options, new Verbs(program, options.data()), this::say);
+    DevFleet fleet = new DevFleet(options, new Verbs(program, options.data()), this::print);
     Runtime.getRuntime().addShutdownHook(new Thread(maven::cancel));
     if (once) {
       build.run(bundle -> publish(bundle, fleet));
@@ -96,7 +96,7 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
     try {
       ProgramFolder.refuseSecrets(folder, options.data());
       try (ProgramFolder read = ProgramFolder.read(folder, null)) {
-        read.notes().stream().filter(noted::add).forEach(this::say);
+        read.notes().stream().filter(noted::add).forEach(this::print);
         use.accept(read.bundle());
       }
     } catch (IOException e) {
@@ -115,13 +115,13 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
             }
           });
     } catch (RefusedException | VerificationException e) {
-      say(OperatorWords.of(e));
+      print(OperatorWords.of(e));
     }
     if (outdated.get()) {
-      say("the sources changed during the build");
+      print("the sources changed during the build");
       return;
     }
-    say("watching %s; press Ctrl-C to stop".formatted(built.module()));
+    print("watching %s; press Ctrl-C to stop".formatted(built.module()));
     built.awaitChange();
   }
 
@@ -131,9 +131,5 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new RefusedException("the build can't be published: " + RefusedException.reason(e), e);
     }
-  }
-
-  private void say(String line) {
-    print(line);
   }
 }

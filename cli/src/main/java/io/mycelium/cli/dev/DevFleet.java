@@ -1,9 +1,9 @@
 package io.mycelium.cli.dev;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.Verbs;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.publish.LocalKey;
@@ -22,6 +22,7 @@ import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ComponentFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.ResourcesApi.UpdateFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.source.FleetSource;
 import io.mycelium.machine.warden.WardenClient;
@@ -75,7 +76,7 @@ final class DevFleet {
     } finally {
       Files.deleteIfExists(file);
     }
-    for (var node : fleet.clientsOfEachNode().entrySet()) {
+    for (var node : fleet.nodes().each().entrySet()) {
       awaitKnown(node.getKey(), node.getValue(), component, version);
     }
     withdraw(earlier, key.id());
@@ -173,16 +174,15 @@ final class DevFleet {
 
   /** A pin or an update policy may keep new tasks on another version. */
   private void reportHold(ComponentId component, Version version) {
-    for (JsonNode item :
-        fleet.client().json(ResourcesApi.all(ResourceKind.UPDATES)).path("items")) {
-      JsonNode facts = item.path("facts");
-      if (facts.path("component").asText().equals(component.value())
-          && !(facts.path("decision").asText().equals("automatic")
-              && facts.path("to").asText().equals(version.toString()))) {
-        lines.accept("new tasks may not get it: %s".formatted(facts.path("reason").asText()));
-        return;
-      }
-    }
+    Answers.each(
+            Answers.items(fleet.client().json(ResourcesApi.all(ResourceKind.UPDATES))),
+            UpdateFacts.class)
+        .filter(update -> update.component().equals(component.value()))
+        .filter(
+            update ->
+                !(update.decision().equals("automatic") && update.to().equals(version.toString())))
+        .findFirst()
+        .ifPresent(update -> lines.accept("new tasks may not get it: " + update.reason()));
   }
 
   private void run(String... verb) {

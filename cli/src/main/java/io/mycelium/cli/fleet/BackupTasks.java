@@ -2,14 +2,14 @@ package io.mycelium.cli.fleet;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.TasksApi;
@@ -17,7 +17,6 @@ import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.ComponentBackup.Instance;
 import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.warden.WardenState;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Duration;
@@ -39,9 +38,7 @@ record BackupTasks(FleetOptions options, FleetDirectory fleet, Duration limit, C
     implements ComponentBackup.Nodes {
   @Override
   public boolean isRunning(String node) {
-    return WardenState.read(fleet.root()).stream()
-        .flatMap(state -> state.nodes().stream())
-        .anyMatch(each -> each.name().equals(node) && each.isRunning());
+    return LocalNodes.running(fleet.root()).stream().anyMatch(each -> each.name().equals(node));
   }
 
   @Override
@@ -91,23 +88,20 @@ record BackupTasks(FleetOptions options, FleetDirectory fleet, Duration limit, C
   }
 
   private void await(TaskId task, Duration left) throws InterruptedException {
-    JsonNode ended;
+    Task ended;
     try {
       ended =
-          new TaskWaiting(left.isNegative() ? Duration.ZERO : left, spec)
-              .await(options.client(), task, new PrintWriter(Writer.nullWriter()));
+          new Task(
+              new TaskWaiting(left.isNegative() ? Duration.ZERO : left, spec)
+                  .await(options.client(), task, new PrintWriter(Writer.nullWriter())));
     } catch (RefusedException e) {
       // It must not write into the folder during a later backup.
       var _ = options.client().json(TasksApi.CANCEL_TASK.at(task));
       throw e;
     }
-    if (!Names.fact(ended, "state").equals("succeeded")) {
+    if (!ended.hasSucceeded()) {
       throw new RefusedException(
-          "task %s %s: %s"
-              .formatted(
-                  task,
-                  Names.fact(ended, "state"),
-                  Display.withoutFrames(Names.fact(ended, "reason"))));
+          "task %s %s: %s".formatted(task, ended.state(), Display.withoutFrames(ended.reason())));
     }
   }
 }

@@ -3,8 +3,6 @@ package io.mycelium.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.NodesApi;
@@ -27,9 +25,8 @@ public final class CacheCommand extends CommandGroup {
 
   @Command(name = "list", description = "Lists the cached bundles.")
   int list(@Mixin FleetCommand verb) {
-    return show(
-        verb.output,
-        verb.fleet.clientOfOneNode("a cache").json(NodesApi.GET_CACHE.at()),
+    return verb.report(
+        ask(verb, NodesApi.GET_CACHE.at()),
         List.of("bundle", "root", "bytes", "state", "pinned", "last-used"));
   }
 
@@ -54,13 +51,8 @@ public final class CacheCommand extends CommandGroup {
                   "Plans space for a bundle of this component, which may have its own"
                       + " limit. The size is that of its newest release, unless --need is given.")
           String component) {
-    return show(
-        verb.output,
-        verb.fleet
-            .clientOfOneNode("a cache")
-            .json(
-                NodesApi.PLAN_CACHE.at().query("need", bytes(need)).query("component", component)),
-        List.of("verdict", "bundle", "bytes", "reason", "why"));
+    var plan = NodesApi.PLAN_CACHE.at().query("need", bytes(need)).query("component", component);
+    return verb.report(ask(verb, plan), List.of("verdict", "bundle", "bytes", "reason", "why"));
   }
 
   @Command(
@@ -69,14 +61,14 @@ public final class CacheCommand extends CommandGroup {
   int pin(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle) {
-    return tell(verb.fleet, verb.output, NodesApi.PIN_BUNDLE.at(bundle));
+    return verb.show(ask(verb, NodesApi.PIN_BUNDLE.at(bundle)));
   }
 
   @Command(name = "unpin", description = "Allows a pinned bundle to be deleted again.")
   int unpin(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle) {
-    return tell(verb.fleet, verb.output, NodesApi.UNPIN_BUNDLE.at(bundle));
+    return verb.show(ask(verb, NodesApi.UNPIN_BUNDLE.at(bundle)));
   }
 
   @Command(
@@ -91,16 +83,11 @@ public final class CacheCommand extends CommandGroup {
                   "Deletes it even if the retention settings, including min-copies,"
                       + " would keep it.")
           boolean force) {
-    return tell(verb.fleet, verb.output, NodesApi.REMOVE_BUNDLE.at(bundle).query("force", force));
+    return verb.show(ask(verb, NodesApi.REMOVE_BUNDLE.at(bundle).query("force", force)));
   }
 
-  private int show(OutputOptions output, JsonNode report, List<String> columns) {
-    return print(output.report(report, columns));
-  }
-
-  private int tell(FleetOptions fleet, OutputOptions output, Call<?, ?> call) {
-    JsonNode answer = fleet.clientOfOneNode("a cache").json(call);
-    return print(output.one(answer));
+  private static JsonNode ask(FleetCommand verb, Call<?, ?> call) {
+    return verb.fleet.nodes().named("a cache").json(call);
   }
 
   private long bytes(String size) {

@@ -1,6 +1,6 @@
 package io.mycelium.cli.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.exec.Sandbox;
 import java.util.ArrayList;
@@ -15,13 +15,13 @@ final class ConfinementReport {
   private boolean open;
 
   /** Adds a node by the facts of its description. */
-  void add(String node, JsonNode facts) {
+  void add(String node, NodeFacts.Capabilities facts) {
     String remedy = KubernetesReport.remedy(facts, Sandbox.CAPABILITY);
     String limits =
-        has(facts, Confinement.CAPABILITY)
+        facts.capabilities().contains(Confinement.CAPABILITY)
             ? ", limits by control groups"
             : ", limits by measurement, without control groups";
-    if (remedy.isEmpty() && !has(facts, Sandbox.CAPABILITY)) {
+    if (remedy.isEmpty() && !facts.capabilities().contains(Sandbox.CAPABILITY)) {
       add(node, "not reported");
     } else {
       add(node, remedy, limits);
@@ -46,14 +46,6 @@ final class ConfinementReport {
   /** Adds a node with a text that is no finding. */
   void add(String node, String text) {
     nodesByText.computeIfAbsent(text, _ -> new ArrayList<>()).add(node);
-  }
-
-  private static boolean has(JsonNode facts, String capability) {
-    return facts
-        .path("capabilities")
-        .valueStream()
-        .map(JsonNode::asText)
-        .anyMatch(capability::equals);
   }
 
   /** Whether a node loads no programs, because it lacks a required sandbox. */

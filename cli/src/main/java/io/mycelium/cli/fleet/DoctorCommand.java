@@ -2,7 +2,10 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.client.ListedNode;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.client.UnconfinedNodes;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.statement.LoneKeys;
@@ -11,14 +14,15 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.AuditApi.CheckpointFacts;
+import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
-import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.WriteProbe;
@@ -97,9 +101,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     }
     List<Resource> items = checks.stream().map(Check::resource).toList();
     list(items, COLUMNS);
-    return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
-        ? ExitCodes.FAILED
-        : ExitCodes.DONE;
+    return ExitCodes.of(checks.stream().noneMatch(check -> check.finding() == Finding.BAD));
   }
 
   private boolean isWorker() {
@@ -256,7 +258,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     Set<String> reasons = new LinkedHashSet<>();
     for (WardenState.NodeState node : started()) {
       try {
-        var _ = fleet.clientOf(node).json(NodesApi.GET_READINESS.at());
+        var _ = fleet.nodes().local(node).json(NodesApi.GET_READINESS.at());
       } catch (RefusedException e) {
         reasons.add(OperatorWords.of(e));
       }
@@ -268,10 +270,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   }
 
   private List<WardenState.NodeState> started() {
-    return WardenState.read(fleet.data()).stream()
-        .flatMap(state -> state.nodes().stream())
-        .filter(node -> node.isRunning() && node.isReady())
-        .toList();
+    return LocalNodes.ready(fleet.data());
   }
 
   /** Why what is new in the release log is not used, on any node of this machine. */
@@ -280,13 +279,8 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     Map<String, List<String>> waiting = new LinkedHashMap<>();
     for (WardenState.NodeState node : started()) {
       try {
-        String why =
-            fleet
-                .clientOf(node)
-                .json(ReleasesApi.LIST_WITNESSES.at())
-                .path("facts")
-                .path("waits-for")
-                .asText();
+        JsonNode report = fleet.nodes().local(node).json(ReleasesApi.LIST_WITNESSES.at());
+        String why = Answers.facts(report, WitnessReportFacts.class).waitsFor();
         if (!why.isEmpty()) {
           waiting.computeIfAbsent(withAdvice(why), text -> new ArrayList<>()).add(node.name());
         }
@@ -308,10 +302,9 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   private Check checkpoints() {
     try {
       List<String> alarms =
-          ask(AuditApi.LIST_CHECKPOINTS.at())
-              .path("items")
-              .valueStream()
-              .map(node -> node.at("/facts/alarm").asText())
+          Answers.each(
+                  Answers.items(ask(AuditApi.LIST_CHECKPOINTS.at())), CheckpointFacts.Alarm.class)
+              .map(CheckpointFacts.Alarm::alarm)
               .filter(alarm -> !alarm.isEmpty())
               .toList();
       return alarms.isEmpty()
@@ -349,11 +342,9 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     ConfinementReport programs = new ConfinementReport();
     for (WardenState.NodeState node : started()) {
       try {
-        JsonNode facts =
-            fleet
-                .clientOf(node)
-                .json(ResourcesApi.one(ResourceKind.NODES, node.node()))
-                .path("facts");
+        NodeFacts.Capabilities facts =
+            ListedNode.described(fleet.nodes().local(node), node.node())
+                .facts(NodeFacts.Capabilities.class);
         kubernetes.add(node.name(), facts);
         programs.add(node.name(), facts);
       } catch (RefusedException e) {

@@ -1,26 +1,24 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.NodeData;
-import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.DrainWork;
+import io.mycelium.fleet.routes.NodesApi.DrainFacts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import picocli.CommandLine;
 
 /** Gives a drain or a resume, prints the answer, and shows the fleet's work until it ends. */
-record DrainFollower(ApiClient client, OutputOptions output, CommandLine line) {
+record DrainFollower(ApiClient client, OutputCommand command) {
   private static final Duration POLL = Duration.ofMillis(50);
-  private static final String WORK = "work";
 
   /** Returns the finished work; empty if the node is of a version that leaves it to the caller. */
   Optional<DrainWork> follow(Call<Void, Resource> order, boolean drained) {
@@ -29,14 +27,14 @@ record DrainFollower(ApiClient client, OutputOptions output, CommandLine line) {
     int shown = 0;
     while (true) {
       JsonNode answer = client.json(call);
-      JsonNode json = answer.path("facts") instanceof ObjectNode facts ? facts.remove(WORK) : null;
-      Optional<DrainWork> work =
-          Optional.ofNullable(json).map(each -> Records.read(each, DrainWork.class));
+      DrainFacts facts = Answers.facts(answer, DrainFacts.class);
+      Optional<DrainWork> work = Optional.ofNullable(facts.work());
+      Answers.editable(answer).remove("work");
       if (work.isPresent()) {
         shown = show(work.get(), shown);
       }
-      if (!printed && (work.isEmpty() || answer.at("/facts/drained").asBoolean() == drained)) {
-        line.getOut().printf("%s%n", output.one(answer)).flush();
+      if (!printed && (work.isEmpty() || facts.drained() == drained)) {
+        command.show(answer);
         printed = true;
       }
       if (work.filter(DrainWork::isRunning).isEmpty()) {
@@ -62,12 +60,12 @@ record DrainFollower(ApiClient client, OutputOptions output, CommandLine line) {
 
   /** The last copies that are left, and the components that did not answer. */
   Optional<String> notes(DrainWork work) {
-    return Optional.of(output.display().named(String.join(". ", work.notes())))
+    return Optional.of(command.output.display().named(String.join(". ", work.notes())))
         .filter(text -> !text.isEmpty());
   }
 
   void say(String text) {
-    line.getErr().printf("%s%n", TerminalText.line(output.display().message(text))).flush();
+    command.note(TerminalText.line(command.output.display().message(text)));
   }
 
   private int show(DrainWork work, int shown) {

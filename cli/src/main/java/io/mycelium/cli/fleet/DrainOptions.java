@@ -1,12 +1,16 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.task.NodeData;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.DrainWork;
 import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -104,12 +108,12 @@ final class DrainOptions {
 
   private void awaitTasks(String node, DrainFollower follower, NodeData data) {
     ApiClient client = follower.client();
-    long end = System.nanoTime() + limit.toNanos();
+    Deadline end = Deadline.after(limit);
     int shown = 0;
     for (List<String> open = open(client, node, data);
         !open.isEmpty();
         open = open(client, node, data)) {
-      if (System.nanoTime() - end > 0) {
+      if (end.isOver()) {
         throw notEmpty(open, limit);
       }
       if (open.size() != shown) {
@@ -123,10 +127,13 @@ final class DrainOptions {
   /** In the order in which a task passes the states, so that none is missed between two lists. */
   private static List<String> open(ApiClient client, String node, NodeData data) {
     return Stream.of("placed", "running", "cancelling")
-        .map(state -> client.get("/v1/tasks?node=%s&state=%s".formatted(node, state)))
-        .flatMap(list -> list.path("items").valueStream())
+        .map(
+            state ->
+                client.json(
+                    ResourcesApi.all(ResourceKind.TASKS).query("node", node).query("state", state)))
+        .flatMap(list -> Answers.items(list).valueStream())
         .filter(task -> !data.isServedBy(task))
-        .map(task -> task.path("name").asText())
+        .map(Answers::name)
         .distinct()
         .toList();
   }

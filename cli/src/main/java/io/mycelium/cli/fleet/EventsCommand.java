@@ -2,6 +2,7 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.client.ApiClient;
@@ -58,7 +59,7 @@ public final class EventsCommand extends FleetCommand implements Callable<Intege
     while (true) {
       JsonNode page = client.json(events.query("after", from));
       long next = page.path("next").asLong();
-      for (JsonNode event : page.path("items")) {
+      for (JsonNode event : Answers.items(page)) {
         if (!print(event)) {
           return ExitCodes.DONE;
         }

@@ -3,16 +3,21 @@ package io.mycelium.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.UnconfinedNodes;
-import io.mycelium.cli.output.Table;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.routes.InstanceFacts;
+import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,12 +27,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sums up what is known of a fleet, and lists what is wrong with it. */
 final class FleetStatus {
   private static final long MIB = 1 << 20;
   private static final long GIB = 1 << 30;
+
+  /** The facts of a node that its row shows unchanged. */
+  private static final List<String> COPIED =
+      List.of("address", "instances", "created", "memory-free-bytes", "disk-free-bytes");
 
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private final Map<String, Map<String, Object>> nodes =
@@ -83,64 +93,69 @@ final class FleetStatus {
   }
 
   /** The nodes as the fleet lists them; a local state other than up stands. */
-  void nodes(JsonNode items) {
-    for (JsonNode item : items) {
-      JsonNode known = item.path("facts");
-      String state = known.path("state").asText();
+  void nodes(List<ListedNode> listed) {
+    for (ListedNode node : listed) {
+      boolean removed = Boolean.TRUE.equals(node.facts(NodeFacts.Program.class).removed());
       // A lost node without a name was replaced.
-      if (state.equals("lost") && (!known.has("name") || known.path("removed").asBoolean())) {
-        continue;
+      if (!node.isLost() || (node.name().isPresent() && !removed)) {
+        add(node);
       }
-      String name = known.path("name").asText(Table.shortened(item.path("name").asText()));
-      Map<String, Object> row =
-          nodes.computeIfAbsent(name, _ -> new LinkedHashMap<>(Map.of("name", name)));
-      if (row.getOrDefault("state", "up").equals("up")) {
-        row.put("state", state);
-        if (!state.equals("up") && !state.equals("drained")) {
-          problem("%s is %s".formatted(name, state));
-        }
-      }
-      for (String key :
-          List.of("address", "instances", "created", "memory-free-bytes", "disk-free-bytes")) {
-        if (known.has(key)) {
-          row.putIfAbsent(key, known.path(key));
-        }
-      }
-      // Other machines reach this address, and not the one on loopback.
-      if (known.path("address").asText().startsWith("https:")) {
-        row.put("address", known.path("address"));
-      }
-      row.put("disk-free", size(known.path("disk-free-bytes")));
     }
-    UnconfinedNodes.warning(items).ifPresent(this::note);
-    if (items.findValuesAsText("known-from").contains("gossip")) {
+    UnconfinedNodes.warning(listed).ifPresent(this::note);
+    if (listed.stream().anyMatch(node -> node.summary().knownFrom().equals("gossip"))) {
       problem("the fleet supervisor does not answer; the nodes are listed from gossip");
     }
   }
 
+  private void add(ListedNode node) {
+    String name = node.label();
+    NodeFacts.Summary summary = node.summary();
+    Map<String, Object> row =
+        nodes.computeIfAbsent(name, _ -> new LinkedHashMap<>(Map.of("name", name)));
+    if (row.getOrDefault("state", "up").equals("up")) {
+      row.put("state", summary.state());
+      if (!summary.state().equals("up") && !summary.state().equals("drained")) {
+        problem("%s is %s".formatted(name, summary.state()));
+      }
+    }
+    Map<String, Object> known = Records.read(node.json(), Resource.class).facts();
+    COPIED.stream().filter(known::containsKey).forEach(key -> row.putIfAbsent(key, known.get(key)));
+    // Other machines reach this address, and not the one on loopback.
+    if (summary.address().startsWith("https:")) {
+      row.put("address", summary.address());
+    }
+    row.put("disk-free", node.card().map(card -> size(card.diskFreeBytes())).orElse(""));
+  }
+
   void instances(JsonNode items) {
-    fact("instances", counts(items, "slot"));
+    fact(
+        "instances",
+        counts(Answers.each(items, InstanceFacts.Summary.class).map(InstanceFacts.Summary::slot)));
     for (JsonNode item : items) {
-      String bundle = Names.fact(item, "bundle");
-      boolean leaked = item.path("facts").path("leaked").asInt() > 0;
-      if (leaked || bundle.equals("failed") || bundle.equals("quarantined")) {
+      InstanceFacts.Summary instance = Answers.facts(item, InstanceFacts.Summary.class);
+      boolean leaked = instance.leaked() > 0;
+      if (leaked || Set.of("failed", "quarantined").contains(instance.bundle())) {
         problem(
             "%s: see 'mycelium describe instance %s'"
                 .formatted(
-                    leaked ? "a slot has leaked" : "a bundle is " + bundle,
-                    item.path("name").asText()));
+                    leaked ? "a slot has leaked" : "a bundle is " + instance.bundle(),
+                    Answers.name(item)));
       }
     }
   }
 
   void tasks(JsonNode items) {
-    fact("tasks", counts(items, "state"));
+    fact(
+        "tasks",
+        counts(
+            Answers.each(items, TaskStatusFacts.Accepted.class)
+                .map(TaskStatusFacts.Accepted::state)));
   }
 
-  void releaseLog(JsonNode witnesses) {
-    fact("release-log", Names.fact(witnesses, "used") + " statements in use");
-    if (!Names.fact(witnesses, "waits-for").isEmpty()) {
-      problem("the release log waits: " + Names.fact(witnesses, "waits-for"));
+  void releaseLog(WitnessReportFacts log) {
+    fact("release-log", log.used() + " statements in use");
+    if (!log.waitsFor().isEmpty()) {
+      problem("the release log waits: " + log.waitsFor());
     }
   }
 
@@ -179,18 +194,25 @@ final class FleetStatus {
     return List.copyOf(problems);
   }
 
+  /** One of down, degraded and healthy. */
+  String health() {
+    return up() == 0 ? "down" : problems.isEmpty() ? "healthy" : "degraded";
+  }
+
+  private long up() {
+    return nodes.values().stream()
+        .filter(row -> Set.of("up", "drained").contains(row.getOrDefault("state", "")))
+        .count();
+  }
+
   /** The summary as facts, the nodes as items, the problems and the notes. */
   ObjectNode json() {
-    long up =
-        nodes.values().stream()
-            .filter(row -> Set.of("up", "drained").contains(row.getOrDefault("state", "")))
-            .count();
     Map<String, Object> all = new LinkedHashMap<>();
-    all.put("health", up == 0 ? "down" : problems.isEmpty() ? "healthy" : "degraded");
+    all.put("health", health());
     if (listed != null) {
       all.put("open-problems", listed.size());
     }
-    all.put("nodes", "%d of %d up".formatted(up, nodes.size()));
+    all.put("nodes", "%d of %d up".formatted(up(), nodes.size()));
     all.putAll(facts);
     List<Resource> items =
         nodes.entrySet().stream().map(row -> new Resource(row.getKey(), row.getValue())).toList();
@@ -203,12 +225,9 @@ final class FleetStatus {
     return json;
   }
 
-  private static String counts(JsonNode items, String key) {
+  private static String counts(Stream<String> states) {
     Map<String, Integer> counts = new TreeMap<>();
-    for (JsonNode item : items) {
-      String state = Names.fact(item, key);
-      counts.merge(state.isEmpty() ? "unloaded" : state, 1, Integer::sum);
-    }
+    states.forEach(state -> counts.merge(state.isEmpty() ? "unloaded" : state, 1, Integer::sum));
     return counts.isEmpty()
         ? "none"
         : counts.entrySet().stream()
@@ -216,12 +235,7 @@ final class FleetStatus {
             .collect(Collectors.joining(", "));
   }
 
-  private static String size(JsonNode bytes) {
-    if (!bytes.isNumber()) {
-      return "";
-    }
-    return bytes.asLong() >= 10 * GIB
-        ? bytes.asLong() / GIB + " GiB"
-        : bytes.asLong() / MIB + " MiB";
+  private static String size(long bytes) {
+    return bytes >= 10 * GIB ? bytes / GIB + " GiB" : bytes / MIB + " MiB";
   }
 }

@@ -2,21 +2,21 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.LocalNames;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.UndecidedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** Lists all of a kind. */
 @Command(name = "get", description = "Lists all resources of a kind.")
 public final class GetCommand extends FleetCommand implements Callable<Integer> {
-  private static final int WATCH_SECONDS = 1;
+  private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
   private static final Set<ResourceKind> WITH_AGE =
       Set.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);
 
@@ -40,12 +40,12 @@ public final class GetCommand extends FleetCommand implements Callable<Integer> 
   public Integer call() throws InterruptedException {
     // A node knows of its own downloads only.
     Map<String, ApiClient> clients =
-        what.kind() == ResourceKind.SWARMS ? fleet.clientsOfEachNode() : Map.of("", fleet.client());
+        what.kind() == ResourceKind.SWARMS ? fleet.nodes().each() : Map.of("", fleet.client());
     ArrayNode items = items(clients);
     list(items, columns());
     String shown = comparable(items);
-    CountDownLatch never = new CountDownLatch(1);
-    while (watch && !never.await(WATCH_SECONDS, TimeUnit.SECONDS)) {
+    while (watch) {
+      Deadline.pause(WATCH_EVERY);
       items = items(clients);
       String now = comparable(items);
       if (!now.equals(shown)) {
@@ -66,9 +66,8 @@ public final class GetCommand extends FleetCommand implements Callable<Integer> 
     clients.forEach(
         (node, client) -> {
           for (JsonNode item : list(node, client, clients.size() > 1)) {
-            if (what.kind() == ResourceKind.SWARMS
-                && item.path("facts") instanceof ObjectNode facts) {
-              facts.put("node", node);
+            if (what.kind() == ResourceKind.SWARMS) {
+              Answers.editable(item).put("node", node);
             }
             items.add(item);
           }

@@ -3,8 +3,9 @@ package io.mycelium.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.routes.MachinesApi;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenFacts;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +110,8 @@ public final class JoinTokenCommand extends CommandGroup {
             limits.promotable ? true : null,
             limits.forgetAfterSeconds());
     JsonNode token = verb.ask(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
-    return verb.done(token, Names.fact(token, "token"));
+    return verb.done(
+        token, Objects.requireNonNull(Answers.facts(token, JoinTokenFacts.class).token()));
   }
 
   @Command(name = "list", description = "Lists the join tokens, without their secrets.")
@@ -123,7 +125,6 @@ public final class JoinTokenCommand extends CommandGroup {
   int revoke(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "ID", description = "As 'join-token list' shows it.") String id) {
-    JsonNode token = verb.ask(MachinesApi.REVOKE_JOIN_TOKEN.at(id));
-    return verb.done(token, "revoked join token " + id);
+    return verb.done(MachinesApi.REVOKE_JOIN_TOKEN.at(id), "revoked join token " + id);
   }
 }

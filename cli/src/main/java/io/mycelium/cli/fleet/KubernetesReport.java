@@ -1,6 +1,6 @@
 package io.mycelium.cli.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.machine.settings.KubernetesSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ final class KubernetesReport {
   private boolean off;
 
   /** Adds a node by the facts of its description. */
-  void add(String node, JsonNode facts) {
+  void add(String node, NodeFacts.Capabilities facts) {
     String remedy = remedy(facts, KubernetesSettings.CAPABILITY);
     if (remedy.equals(KubernetesSettings.TURNED_OFF)) {
       off = true;
@@ -24,11 +24,7 @@ final class KubernetesReport {
       failing = true;
       add(node, remedy);
     } else {
-      boolean has =
-          facts
-              .path("capabilities")
-              .valueStream()
-              .anyMatch(name -> name.asText().equals(KubernetesSettings.CAPABILITY));
+      boolean has = facts.capabilities().contains(KubernetesSettings.CAPABILITY);
       add(node, has ? "ready" : "not reported");
     }
   }
@@ -39,12 +35,10 @@ final class KubernetesReport {
   }
 
   /** The reason why a node lacks a capability; empty if the node gives none. */
-  static String remedy(JsonNode facts, String capability) {
-    return facts
-        .path("missing-capabilities")
-        .valueStream()
-        .filter(missing -> missing.path("capability").asText().equals(capability))
-        .map(missing -> missing.path("remedy").asText())
+  static String remedy(NodeFacts.Capabilities facts, String capability) {
+    return facts.missingCapabilities().stream()
+        .filter(missing -> missing.capability().equals(capability))
+        .map(NodeFacts.MissingCapability::remedy)
         .findFirst()
         .orElse("");
   }

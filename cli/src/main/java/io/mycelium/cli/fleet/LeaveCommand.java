@@ -2,6 +2,7 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
@@ -174,8 +175,7 @@ public final class LeaveCommand extends FleetCommand implements Callable<Integer
 
   /** Of the last process of this directory that this command has seen running and ready. */
   private long incarnation() {
-    for (WardenState.NodeState node :
-        WardenState.read(fleet.data()).map(WardenState::nodes).orElse(List.of())) {
+    for (WardenState.NodeState node : LocalNodes.all(fleet.data())) {
       ControlLine.Ready ready = node.ready();
       if (ready != null && node.isRunning()) {
         incarnation = ready.artery().uid();
@@ -185,9 +185,7 @@ public final class LeaveCommand extends FleetCommand implements Callable<Integer
   }
 
   private boolean runs() {
-    return WardenState.read(fleet.data()).stream()
-        .flatMap(state -> state.nodes().stream())
-        .anyMatch(WardenState.NodeState::isRunning);
+    return !LocalNodes.running(fleet.data()).isEmpty();
   }
 
   private static void await(BooleanSupplier condition, Duration limit) {
@@ -214,6 +212,6 @@ public final class LeaveCommand extends FleetCommand implements Callable<Integer
   }
 
   private void say(String text) {
-    err().printf("%s%n", TerminalText.line(text)).flush();
+    note(TerminalText.line(text));
   }
 }

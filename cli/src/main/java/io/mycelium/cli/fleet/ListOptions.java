@@ -2,6 +2,7 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
@@ -52,13 +53,13 @@ final class ListOptions {
   /** The items: one page with {@code --limit}, else all pages. A hint goes to {@code hints}. */
   ArrayNode items(ApiClient client, ResourceKind kind, Consumer<String> hints) {
     ArrayNode items = Json.MAPPER.createArrayNode();
-    String next = cursor;
+    String next = "";
     do {
-      JsonNode page = client.json(call(kind, next));
-      page.path("items").forEach(items::add);
-      next = page.path("next").textValue();
-    } while (next != null && limit == null);
-    if (next != null) {
+      JsonNode page = client.json(call(kind, next.isEmpty() ? cursor : next));
+      Answers.items(page).forEach(items::add);
+      next = Answers.next(page);
+    } while (!next.isEmpty() && limit == null);
+    if (!next.isEmpty()) {
       hints.accept("there are more; continue with --cursor " + next);
     } else if (kind == ResourceKind.TASKS
         && call(kind, cursor).target().equals(ResourcesApi.all(kind).target())

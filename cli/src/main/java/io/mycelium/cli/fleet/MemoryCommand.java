@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.NodesApi.SlotMemoryFacts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,21 +45,21 @@ public final class MemoryCommand extends CommandGroup {
   int list(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "COMPONENT", arity = "0..1") @Nullable String component) {
-    JsonNode report = verb.fleet.clientOfOneNode("memory usage").json(NodesApi.GET_MEMORY.at());
-    return print(
-        component == null
-            ? verb.output.report(report, SLOTS)
-            : verb.output.list(figures(report.path("items"), component), FIGURES));
+    JsonNode report = verb.fleet.nodes().named("memory usage").json(NodesApi.GET_MEMORY.at());
+    return component == null
+        ? verb.report(report, SLOTS)
+        : verb.list(figures(Answers.items(report), component), FIGURES);
   }
 
   private static ArrayNode figures(JsonNode slots, String component) {
     ArrayNode all = Json.MAPPER.createArrayNode();
     for (JsonNode slot : slots) {
-      if (Names.fact(slot, "component").equals(component)) {
+      SlotMemoryFacts memory = Answers.facts(slot, SlotMemoryFacts.class);
+      if (memory.component().equals(component)) {
         for (JsonNode figure : slot.path("facts").path("figures")) {
           ObjectNode facts = all.addObject().putObject("facts");
           facts.put("component", component);
-          facts.set("generation", slot.path("facts").path("generation"));
+          facts.put("generation", memory.generation());
           figure.properties().forEach(fact -> facts.set(fact.getKey(), fact.getValue()));
         }
       }
@@ -75,7 +76,7 @@ public final class MemoryCommand extends CommandGroup {
             "measure: ",
             status -> {
               status.accept("writing and analysing a heap dump");
-              return verb.fleet.clientOfOneNode("memory usage").json(NodesApi.MEASURE_HEAP.at());
+              return verb.fleet.nodes().named("memory usage").json(NodesApi.MEASURE_HEAP.at());
             });
     return verb.show(answer);
   }

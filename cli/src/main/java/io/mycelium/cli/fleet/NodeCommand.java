@@ -2,7 +2,7 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.FleetOptions;
-import java.util.Map;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,9 +30,6 @@ public final class NodeCommand extends BaseCommand implements Callable<Integer> 
     RELEASE
   }
 
-  private static final Map<Order, String> VERBS =
-      Map.of(Order.KILL, "kill", Order.END, "end", Order.HOLD, "hold", Order.RELEASE, "release");
-
   @Parameters(index = "0", paramLabel = "ORDER", description = "${COMPLETION-CANDIDATES}")
   private Order order = Order.HOLD;
 
@@ -41,6 +38,6 @@ public final class NodeCommand extends BaseCommand implements Callable<Integer> 
 
   @Override
   public Integer call() {
-    return print(fleet.warden().order(VERBS.getOrDefault(order, ""), name));
+    return print(fleet.warden().order(order.name().toLowerCase(Locale.ROOT), name));
   }
 }

@@ -42,7 +42,7 @@ public final class NodeVerbsCommand extends CommandGroup {
     try (Unfinished.Hook _ = unfinished.onExit(err())) {
       running.drain(
           verb.fleet.nodeId(node),
-          new DrainFollower(verb.fleet.client(), verb.output, line()),
+          new DrainFollower(verb.fleet.client(), verb),
           dataOn(verb, node));
     }
     return ExitCodes.DONE;
@@ -58,7 +58,7 @@ public final class NodeVerbsCommand extends CommandGroup {
             "The fleet goes on resuming %s if it has accepted that".formatted(node),
             "To return to it, repeat the command.");
     try (Unfinished.Hook _ = unfinished.onExit(err())) {
-      new DrainFollower(verb.fleet.client(), verb.output, line())
+      new DrainFollower(verb.fleet.client(), verb)
           .followAndNote(
               NodesApi.RESUME_NODE.at(verb.fleet.nodeId(node)),
               dataOn(verb, node),

@@ -2,14 +2,16 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.RoleClient;
+import io.mycelium.cli.client.Roles;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.NodesApi.NodeRoleFacts;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -39,27 +41,26 @@ final class RoleCommands {
 
     abstract JsonNode start(RoleClient roles, String id);
 
-    abstract boolean isDone(JsonNode item);
+    abstract boolean isDone(Roles roles, String id);
 
     @Override
     public Integer call() throws InterruptedException {
       String id = fleet.nodeId(node);
       RoleClient client = new RoleClient(fleet.client());
-      JsonNode before = client.roles();
-      if (!Names.fact(started(client, id), "change").isEmpty()) {
+      Roles before = client.roles();
+      if (!Answers.facts(started(client, id), NodeRoleFacts.class).change().isEmpty()) {
         note("waiting for the new sclerotium to load the components of the role");
       }
-      JsonNode after = client.awaitChange(id, limit);
-      JsonNode item = RoleClient.item(after, id);
-      if (!isDone(item)) {
-        String failure = Names.fact(item, "last-failure");
+      Roles after = client.awaitChange(id, limit);
+      if (!isDone(after, id)) {
+        String failure = after.of(id).lastFailure();
         throw new RefusedException(
             "the change was reverted%s; see 'mycelium audit why node %s'"
                 .formatted(failure.isEmpty() ? "" : ": " + failure, node));
       }
-      String changes = output.display().message(changes(before, after, item));
-      done(item, changes);
-      if (!RoleClient.witnessMajorityRuns(after)) {
+      String changes = output.display().message(changes(before, after, id));
+      done(after.item(id), changes);
+      if (!after.witnessMajorityRuns()) {
         note(
             "most witnesses of the release log are not running, so they can't follow; start"
                 + " them, or run 'mycelium keys appoint-witnesses'");
@@ -78,18 +79,17 @@ final class RoleCommands {
       }
     }
 
-    private static String changes(JsonNode before, JsonNode after, JsonNode asked) {
-      List<String> lines = new ArrayList<>();
-      for (JsonNode item : after.path("items")) {
-        String id = item.path("name").asText();
-        String kind = Names.fact(item, "kind");
-        if (!kind.equals(Names.fact(RoleClient.item(before, id), "kind"))) {
-          lines.add("%s is a %s under term %s".formatted(id, kind, Names.fact(item, "term")));
-        }
-      }
+    private static String changes(Roles before, Roles after, String asked) {
+      List<String> lines =
+          after.nodes().stream()
+              .filter(id -> !after.of(id).kind().equals(before.of(id).kind()))
+              .map(
+                  id ->
+                      "%s is a %s under term %s"
+                          .formatted(id, after.of(id).kind(), after.of(id).term()))
+              .toList();
       return lines.isEmpty()
-          ? "%s is a %s already; nothing changed"
-              .formatted(asked.path("name").asText(), Names.fact(asked, "kind"))
+          ? "%s is a %s already; nothing changed".formatted(asked, after.of(asked).kind())
           : String.join("; ", lines);
     }
   }
@@ -114,8 +114,8 @@ final class RoleCommands {
     }
 
     @Override
-    boolean isDone(JsonNode item) {
-      return RoleClient.isSclerotium(item);
+    boolean isDone(Roles roles, String id) {
+      return roles.isSclerotium(id);
     }
   }
 
@@ -130,8 +130,8 @@ final class RoleCommands {
     }
 
     @Override
-    boolean isDone(JsonNode item) {
-      return !RoleClient.isSclerotium(item);
+    boolean isDone(Roles roles, String id) {
+      return !roles.isSclerotium(id);
     }
   }
 
@@ -148,12 +148,9 @@ final class RoleCommands {
 
     @Override
     public Integer call() {
-      RoleClient client = new RoleClient(fleet.client());
-      String text =
-          node == null
-              ? output.report(client.roles(), COLUMNS)
-              : output.one(client.readiness(fleet.nodeId(node)));
-      return print(text);
+      return node == null
+          ? report(ask(NodesApi.LIST_ROLES.at()), COLUMNS)
+          : show(fleet.client().json(NodesApi.GET_PROMOTION_READINESS.at(fleet.nodeId(node))));
     }
   }
 }

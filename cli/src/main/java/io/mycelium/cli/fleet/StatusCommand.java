@@ -1,11 +1,11 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.BundledComponents;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.DirectoryAccess;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.UnconfinedNodes;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
@@ -13,7 +13,9 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.Durations;
@@ -23,6 +25,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
@@ -123,7 +126,7 @@ public final class StatusCommand extends FleetCommand implements Callable<Intege
         .forEach(
             node ->
                 readiness.put(
-                    node.name(), askSoon(fleet.clientOf(node), NodesApi.GET_READINESS.at())));
+                    node.name(), askSoon(fleet.nodes().local(node), NodesApi.GET_READINESS.at())));
     Map<String, CompletableFuture<JsonNode>> answers = new LinkedHashMap<>();
     Optional<CompletableFuture<JsonNode>> components = Optional.empty();
     Optional<CompletableFuture<List<Problem>>> listed = Optional.empty();
@@ -149,7 +152,10 @@ public final class StatusCommand extends FleetCommand implements Callable<Intege
 
   private List<WardenState.NodeState> localNodes() {
     status.fact("directory", fleet.data().toString());
-    fleet.directory().flatMap(FleetOptions::caDigest).ifPresent(ca -> status.fact("ca-digest", ca));
+    fleet
+        .directory()
+        .flatMap(DirectoryAccess::caDigest)
+        .ifPresent(ca -> status.fact("ca-digest", ca));
     if (Machine.of(fleet.data()).filter(Machine::embedded).isPresent()
         && CassandraSetup.current(fleet.data()).isEmpty()) {
       status.note(
@@ -197,13 +203,14 @@ public final class StatusCommand extends FleetCommand implements Callable<Intege
     JsonNode answer = question.join();
     switch (path) {
       case "nodes" -> {
-        status.nodes(answer.path("items"));
-        status.versions(Names.resources(answer));
-        askThoseWithoutCapacity(answer.path("items"));
+        List<ListedNode> nodes = ListedNode.of(Answers.items(answer));
+        status.nodes(nodes);
+        status.versions(Records.read(answer, ListPage.class).items());
+        explainMissingCapacity(nodes);
       }
-      case "instances" -> status.instances(answer.path("items"));
-      case "tasks" -> status.tasks(answer.path("items"));
-      default -> status.releaseLog(answer);
+      case "instances" -> status.instances(Answers.items(answer));
+      case "tasks" -> status.tasks(Answers.items(answer));
+      default -> status.releaseLog(Answers.facts(answer, WitnessReportFacts.class));
     }
   }
 
@@ -216,18 +223,18 @@ public final class StatusCommand extends FleetCommand implements Callable<Intege
   }
 
   /** A card says only that its node offers nothing; the node itself says why. */
-  private void askThoseWithoutCapacity(JsonNode nodes) {
-    for (JsonNode node : nodes) {
-      String name = Names.fact(node, "name");
-      if (status.isUp(name) && node.at("/facts/memory-total-bytes").asLong(1) == 0) {
-        failure(askSoon(() -> readinessOf(node.path("name").asText())))
-            .ifPresent(why -> status.notReady(name, why));
+  private void explainMissingCapacity(List<ListedNode> nodes) {
+    for (ListedNode node : nodes) {
+      String name = node.name().orElse("");
+      if (status.isUp(name)
+          && node.card().filter(card -> card.memoryTotalBytes() == 0).isPresent()) {
+        failure(askSoon(() -> readinessOf(node.id()))).ifPresent(why -> status.notReady(name, why));
       }
     }
   }
 
   private JsonNode readinessOf(String node) {
-    ApiClient client = fleet.clientOfNode(node);
+    ApiClient client = fleet.nodes().withId(node);
     if (fleet.isRemote() && !client.isPinnedTls()) {
       // Through a proxy, any node may answer.
       throw new RefusedException("it takes no tasks; run 'mycelium doctor' on its machine");
@@ -241,7 +248,7 @@ public final class StatusCommand extends FleetCommand implements Callable<Intege
       List<Declaration> newer =
           BundledComponents.in(home).stream()
               .map(PreparedBundle::declaration)
-              .filter(each -> BundledComponents.isUpdate(each, components.path("items")))
+              .filter(each -> BundledComponents.isUpdate(each, Answers.items(components)))
               .toList();
       if (!newer.isEmpty()) {
         String key = fleet.rootKeyHere().isPresent() ? "" : " --key ROOT_KEY";
@@ -279,18 +286,15 @@ public final class StatusCommand extends FleetCommand implements Callable<Intege
 
   private void print() {
     JsonNode json = status.json();
-    if (!output.isForPrograms()
-        && !status.listed().isEmpty()
-        && status.problems().isEmpty()
-        && json.path("facts") instanceof ObjectNode facts) {
-      facts.put("health", facts.path("health").asText() + " nodes, but see the problems below");
+    if (!output.isForPrograms() && !status.listed().isEmpty() && status.problems().isEmpty()) {
+      Answers.editable(json).put("health", status.health() + " nodes, but see the problems below");
     }
     show(json);
     if (output.isForPrograms()) {
       return;
     }
-    if (!json.path("items").isEmpty()) {
-      print("\n" + output.list(json.path("items"), COLUMNS));
+    if (!Answers.items(json).isEmpty()) {
+      print("\n" + output.list(Answers.items(json), COLUMNS));
     }
     if (!status.notes().isEmpty()) {
       print("\nNotes:");

@@ -4,11 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.Version;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
-import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
@@ -18,6 +17,7 @@ import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SecurityApi.TokenFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.FleetTokens;
@@ -73,15 +73,12 @@ public final class TokenCommand extends CommandGroup {
           Role role,
       @Mixin Limits limits) {
     if (limits.ttl != null || limits.components != null) {
-      return createLimited(verb.fleet, verb.output, name, role, limits);
+      return createLimited(verb, name, role, limits);
     }
     String token =
         file(verb.fleet)
             .map(file -> file.create(name, role, new SecureRandom()))
-            .orElseGet(
-                () ->
-                    Names.fact(
-                        verb.ask(SecurityApi.CREATE_TOKEN.at(name).query("role", role)), "token"));
+            .orElseGet(() -> create(verb.fleet.client(), name, role, limits));
     Optional<String> unshared = whyNotShared(verb.fleet);
     if (file(verb.fleet)
         .filter(
@@ -92,7 +89,7 @@ public final class TokenCommand extends CommandGroup {
           "another machine has created a token '%s' first; revoke it or choose another name"
               .formatted(name));
     }
-    int code = done(verb.output, new Resource(name, Map.of("token", token)), token);
+    int code = verb.done(new Resource(name, Map.of("token", token)), token);
     if (unshared.isPresent()) {
       throw new UndecidedException(
           "the token is valid on this machine only, since %s; the others accept it once a node runs here again"
@@ -102,8 +99,8 @@ public final class TokenCommand extends CommandGroup {
   }
 
   /** Only a running fleet can tell that all of its nodes would keep the limits. */
-  private int createLimited(
-      FleetOptions fleet, OutputOptions output, String name, Role role, Limits limits) {
+  private static int createLimited(FleetCommand verb, String name, Role role, Limits limits) {
+    FleetOptions fleet = verb.fleet;
     ApiClient client =
         file(fleet).isPresent() ? DirectoryAccess.asMachine(fleet.data()) : fleet.client();
     FleetReleases.gate(client)
@@ -112,16 +109,18 @@ public final class TokenCommand extends CommandGroup {
             refused -> {
               throw new RefusedException(refused.message());
             });
-    String token =
-        Names.fact(
-            client.json(
-                SecurityApi.CREATE_TOKEN
-                    .at(name)
-                    .query("role", role)
-                    .query("ttl", limits.ttl)
-                    .query("components", limits.components)),
-            "token");
-    return done(output, new Resource(name, Map.of("token", token)), token);
+    String token = create(client, name, role, limits);
+    return verb.done(new Resource(name, Map.of("token", token)), token);
+  }
+
+  private static String create(ApiClient client, String name, Role role, Limits limits) {
+    var call =
+        SecurityApi.CREATE_TOKEN
+            .at(name)
+            .query("role", role)
+            .query("ttl", limits.ttl)
+            .query("components", limits.components);
+    return Answers.facts(client.json(call), TokenFacts.Created.class).token();
   }
 
   @Command(name = "list", description = "Lists the tokens and logins, with their roles and limits.")
@@ -130,7 +129,7 @@ public final class TokenCommand extends CommandGroup {
         file(verb.fleet)
             .map(file -> file.all().stream().map(each -> SecurityApi.shown(each.principal())))
             .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
-            .orElseGet(() -> verb.ask(SecurityApi.LIST_TOKENS.at()).path("items"));
+            .orElseGet(() -> Answers.items(verb.ask(SecurityApi.LIST_TOKENS.at())));
     return verb.list(items, List.of("name", "role", "components", "expires"));
   }
 
@@ -150,14 +149,9 @@ public final class TokenCommand extends CommandGroup {
           "'%s' is revoked on this machine only, since %s; it works on the others until a node runs here again, so repeat the command on a machine whose node runs"
               .formatted(name, unshared.get()));
     }
-    return done(
-        verb.output,
+    return verb.done(
         new Resource(name, Map.of("revoked", true)),
         "revoked %s; any jobs and schedules of it start no further tasks".formatted(name));
-  }
-
-  private int done(OutputOptions output, Resource resource, String sentence) {
-    return print(output.done(Json.MAPPER.valueToTree(resource), sentence));
   }
 
   /** The machine's copy, which needs no token and no running node; empty for a remote fleet. */

@@ -2,20 +2,20 @@ package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.Unfinished;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Waits until a fact has a value. */
 @Command(name = "wait", description = "Waits until a field of a resource has the given value.")
 public final class WaitCommand extends FleetCommand implements Callable<Integer> {
-  private static final long POLL_MS = 200;
+  private static final Duration POLL = Duration.ofMillis(200);
 
   @Mixin private final KindParameter what = new KindParameter();
 
@@ -55,17 +55,16 @@ public final class WaitCommand extends FleetCommand implements Callable<Integer>
     String fact = condition.substring(0, equals);
     String wanted = condition.substring(equals + 1);
     ApiClient client = fleet.client();
-    long end = System.nanoTime() + limit.toNanos();
+    Deadline end = Deadline.after(limit);
     String whole = fleet.resourceName(what.kind(), name);
-    CountDownLatch never = new CountDownLatch(1);
+
     String seen = "nothing";
     String shown = "";
     Optional<Unfinished> open = Optional.empty();
     do {
-      JsonNode items = client.json(ResourcesApi.all(what.kind())).path("items");
-      for (JsonNode item : items) {
-        if (item.path("name").asText().equals(whole)) {
-          seen = Names.fact(item, fact);
+      for (JsonNode item : Answers.items(client.json(ResourcesApi.all(what.kind())))) {
+        if (Answers.name(item).equals(whole)) {
+          seen = item.path("facts").path(fact).asText();
           open = unfinished(item);
           if (seen.equalsIgnoreCase(wanted) || output.display().message(seen).equals(wanted)) {
             return done(item, has(fact, seen));
@@ -76,7 +75,8 @@ public final class WaitCommand extends FleetCommand implements Callable<Integer>
         note("wait: " + has(fact, seen));
         shown = seen;
       }
-    } while (!never.await(POLL_MS, TimeUnit.MILLISECONDS) && System.nanoTime() < end);
+      Deadline.pause(POLL);
+    } while (!end.isOver());
     RefusedException late =
         new RefusedException(
             "%s and not %s after %d s".formatted(has(fact, seen), wanted, limit.toSeconds()));
@@ -87,7 +87,7 @@ public final class WaitCommand extends FleetCommand implements Callable<Integer>
     if (what.kind() == ResourceKind.TASKS && !new Task(item).hasEnded()) {
       return Optional.of(Unfinished.task(new Task(item).id(), fleet));
     }
-    return what.kind() == ResourceKind.JOBS && item.at("/facts/running").asInt() > 0
+    return what.kind() == ResourceKind.JOBS && !Answers.facts(item, JobFacts.class).hasEnded()
         ? Optional.of(Unfinished.job(name, fleet))
         : Optional.empty();
   }

@@ -1,6 +1,7 @@
 package io.mycelium.cli.journal;
 
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.backup.JournalRestore;
@@ -45,9 +46,7 @@ public final class AcceptRestoreCommand extends FleetCommand implements Callable
    * @param address null for that of the last start
    */
   public static String accept(Path data, @Nullable String address) {
-    FleetDirectory here =
-        FleetDirectory.open(data)
-            .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
+    FleetDirectory here = DirectoryAccess.open(data);
     here.requireMember("journal");
     Optional<CassandraSettings> current = CassandraSetup.current(data);
     CassandraSettings keyspace =

@@ -1,7 +1,8 @@
 package io.mycelium.cli.journal;
 
+import io.mycelium.cli.client.DirectoryAccess;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
@@ -20,12 +21,9 @@ public final class StoppedNodes {
 
   /** Makes the change, lets a warden start its nodes, and returns both in words. */
   public static String during(Path data, Supplier<String> change) {
-    if (FleetDirectory.open(data).isEmpty()) {
-      throw new RefusedException("there is no fleet in " + data);
-    }
+    var _ = DirectoryAccess.open(data);
     Optional<WardenClient> warden = WardenClient.find(data);
-    List<WardenState.NodeState> nodes =
-        WardenState.read(data).map(WardenState::nodes).orElse(List.of());
+    List<WardenState.NodeState> nodes = LocalNodes.all(data);
     for (WardenState.NodeState node : nodes) {
       if ((warden.isPresent() && !node.isHeld()) || !node.process().awaitEnd(END_LIMIT)) {
         throw new RefusedException(

@@ -4,7 +4,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.base.OutputCommand;
-import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.PublicKeys;
 import io.mycelium.cli.statement.StatementWords;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -87,12 +86,8 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
           String revoked,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
-    try {
-      var statement = new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason);
-      return print(by.tell(verb.fleet, verb.output, statement, keys, rootKey(verb.fleet)));
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    return by.tellAsRoot(
+        verb, keys, () -> new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason));
   }
 
   @Command(
@@ -106,13 +101,10 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
-    try {
-      NodeId id = new NodeId(verb.fleet.nodeId(node));
-      var statement = new ReleaseStatement.RevokeNode(id, reason);
-      return print(by.tell(verb.fleet, verb.output, statement, keys, rootKey(verb.fleet)));
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    return by.tellAsRoot(
+        verb,
+        keys,
+        () -> new ReleaseStatement.RevokeNode(new NodeId(verb.fleet.nodeId(node)), reason));
   }
 
   @Command(
@@ -128,9 +120,8 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
               arity = "0..*",
               description = "Running nodes (default: the running sclerotia).")
           @Nullable List<String> nodes) {
-    ReleaseStatement statement =
-        WitnessAppointments.of(verb.fleet, nodes == null ? List.of() : nodes);
-    return print(by.tell(verb.fleet, verb.output, statement, keys, rootKey(verb.fleet)));
+    return by.tellAsRoot(
+        verb, keys, () -> WitnessAppointments.of(verb.fleet, nodes == null ? List.of() : nodes));
   }
 
   @Command(
@@ -173,9 +164,5 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
-  }
-
-  static @Nullable Path rootKey(FleetOptions fleet) {
-    return fleet.rootKeyFile();
   }
 }

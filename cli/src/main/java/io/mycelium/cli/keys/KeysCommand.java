@@ -1,21 +1,21 @@
 package io.mycelium.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.LocalNames;
+import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.client.PublicKeys;
 import io.mycelium.cli.client.SecondsConverter;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.StatementWords;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.release.StatementDraft;
 import io.mycelium.distribution.trust.GroupKey;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
@@ -31,8 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +44,7 @@ import picocli.CommandLine.Parameters;
 public final class KeysCommand extends KeyStatementsCommand {
   private static final String SECRET = ".key";
   private static final String PUBLIC = ".pub";
-  private static final long POLL_MS = 200;
+  private static final Duration POLL = Duration.ofMillis(200);
 
   public KeysCommand(PrivateKeys keys) {
     super(
@@ -91,7 +89,7 @@ public final class KeysCommand extends KeyStatementsCommand {
             "nodes read the key of a group without a passphrase or token: leave out --encrypt and --token, and unset %s; the file is readable by its owner alone"
                 .formatted(KeyFiles.PASSPHRASE_VARIABLE));
       }
-      return group(verb.output, secret, open);
+      return group(verb, secret, open);
     }
     SigningKey key = SigningKey.generate(new SecureRandom());
     try {
@@ -104,7 +102,7 @@ public final class KeysCommand extends KeyStatementsCommand {
     } catch (IOException e) {
       throw new RefusedException("the key can't be written: " + RefusedException.reason(e), e);
     }
-    return made(verb.output, "key " + key.id(), key.id(), secret);
+    return made(verb, "key " + key.id(), key.id(), secret);
   }
 
   @Command(
@@ -139,9 +137,7 @@ public final class KeysCommand extends KeyStatementsCommand {
           "Lists this machine's nodes with their keys and certificate expiry dates. A start"
               + " renews certificates that expire soon.")
   int nodes(@Mixin FleetCommand verb) {
-    FleetDirectory directory =
-        FleetDirectory.open(verb.fleet.data())
-            .orElseThrow(() -> new RefusedException("there is no fleet in " + verb.fleet.data()));
+    FleetDirectory directory = DirectoryAccess.open(verb.fleet.data());
     List<Resource> nodes =
         new TreeMap<>(directory.nodeIds())
             .entrySet().stream()
@@ -179,9 +175,9 @@ public final class KeysCommand extends KeyStatementsCommand {
       throws InterruptedException {
     String old = LocalNames.inTheFleet(verb.fleet.data(), ResourceKind.NODES, name);
     verb.fleet.warden().order("replace", name);
-    long end = System.nanoTime() + limit.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
-    while (System.nanoTime() < end && !never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+    Deadline end = Deadline.after(limit);
+    while (!end.isOver()) {
+      Deadline.pause(POLL);
       WardenState.NodeState now = state(verb.fleet, name);
       if (now.isReady() && !now.node().equals(old)) {
         WitnessAppointments.handOver(verb.fleet, keys, old, now.node(), limit)
@@ -209,14 +205,11 @@ public final class KeysCommand extends KeyStatementsCommand {
   }
 
   private static WardenState.NodeState state(FleetOptions fleet, String name) {
-    return WardenState.read(fleet.data()).stream()
-        .flatMap(state -> state.nodes().stream())
-        .filter(node -> node.name().equals(name))
-        .findFirst()
+    return LocalNodes.named(fleet.data(), name)
         .orElseThrow(() -> new UndecidedException("the warden and its nodes are shutting down"));
   }
 
-  private int group(OutputOptions output, Path secret, Path open) {
+  private int group(OutputCommand verb, Path secret, Path open) {
     GroupKey key = GroupKey.generate(new SecureRandom());
     try {
       KeyFiles.writeGroup(secret, open, key);
@@ -224,16 +217,14 @@ public final class KeysCommand extends KeyStatementsCommand {
       throw new RefusedException("the key can't be written: " + RefusedException.reason(e), e);
     }
     KeyId id = key.publicKey().id();
-    return made(output, "group " + id, id, secret);
+    return made(verb, "group " + id, id, secret);
   }
 
-  private int made(OutputOptions output, String sentence, KeyId id, Path secret) {
+  private int made(OutputCommand verb, String sentence, KeyId id, Path secret) {
     String name = secret.toString().substring(0, secret.toString().length() - SECRET.length());
-    JsonNode made =
-        Json.MAPPER.valueToTree(
-            new Resource(
-                id.hex(), Map.of("secret-file", name + SECRET, "public-file", name + PUBLIC)));
-    return print(output.done(made, sentence));
+    return verb.done(
+        new Resource(id.hex(), Map.of("secret-file", name + SECRET, "public-file", name + PUBLIC)),
+        sentence);
   }
 
   private static Path ending(Path name, String ending) {

@@ -3,8 +3,10 @@ package io.mycelium.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.distribution.release.ReleaseStatement;
@@ -15,7 +17,9 @@ import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.DrainWork;
+import io.mycelium.fleet.routes.ReleasesApi.AppendedStatementFacts;
 import io.mycelium.fleet.routes.RemovalApi;
+import io.mycelium.fleet.routes.RemovalApi.RemovalFacts;
 import io.mycelium.fleet.routes.RemovalApi.RemovalOrder;
 import java.util.Base64;
 import java.util.List;
@@ -67,7 +71,7 @@ public final class NodeRemoveCommand extends FleetCommand implements Callable<In
         done(
             answer,
             "the worker %s is removed; its key is refused, and its name is free".formatted(node));
-        return note();
+        return printNotes();
       }
       // With --key this only finds out whether the node has the route.
       var _ = follow(fleet.client(), id, new RemovalOrder(force || !by.isDraft(), true, ""));
@@ -88,22 +92,19 @@ public final class NodeRemoveCommand extends FleetCommand implements Callable<In
               .formatted(output.display().named(why)));
     }
     revoke(id, signed -> withStatement(id, signed));
-    return note();
+    return printNotes();
   }
 
   private void revoke(NodeId id, Function<SignedStatement, JsonNode> send) {
-    try {
-      var statement = new ReleaseStatement.RevokeNode(id, reason);
-      print(
-          by.tell(
-              fleet,
-              output,
-              statement,
-              new SigningOptions.Route(keys, send),
-              KeyStatementsCommand.rootKey(fleet)));
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    SigningOptions.Route route = new SigningOptions.Route(keys, send);
+    print(
+        Refusals.ofIllegal(
+            () ->
+                by.tell(
+                    this,
+                    new ReleaseStatement.RevokeNode(id, reason),
+                    route,
+                    fleet.rootKeyFile())));
   }
 
   /** Returns the release log's answer. */
@@ -117,12 +118,12 @@ public final class NodeRemoveCommand extends FleetCommand implements Callable<In
         throw e;
       }
       // The node that was asked is the one to remove.
-      answer = follow(fleet.clientOfNode(OlderRemoval.survivor(fleet, id)), id, order);
+      answer = follow(fleet.nodes().withId(OlderRemoval.survivor(fleet, id)), id, order);
     }
     JsonNode appended = answer.at("/facts/statement");
     return Json.MAPPER
         .createObjectNode()
-        .put("name", appended.path("index").asText())
+        .put("name", Long.toString(Records.read(appended, AppendedStatementFacts.class).index()))
         .set("facts", appended);
   }
 
@@ -133,22 +134,21 @@ public final class NodeRemoveCommand extends FleetCommand implements Callable<In
         Unfinished.of(
             "The %s of %s goes on if the fleet has accepted it".formatted(what, node),
             "To return to it, repeat the command.");
-    try (Unfinished.Hook _ = unfinished.onExit(err())) {
-      return poll(client, id, order);
-    }
+    return unfinished.onExit(err(), () -> poll(client, id, order));
   }
 
   private JsonNode poll(ApiClient client, NodeId id, RemovalOrder order) {
     ProgressLines progress = new ProgressLines(err(), "");
     while (true) {
       JsonNode answer = client.json(RemovalApi.REMOVE_NODE.at(id.value()).body(order));
-      DrainWork work = Records.read(answer.at("/facts/work"), DrainWork.class);
+      RemovalFacts facts = Answers.facts(answer, RemovalFacts.class);
+      DrainWork work = facts.work();
       if (work.state().equals("done")) {
         notes = work.notes();
         return answer;
       }
       if (!work.isRunning()) {
-        String removed = answer.at("/facts/removed").asBoolean() ? node + " is removed, but: " : "";
+        String removed = facts.removed() ? node + " is removed, but: " : "";
         throw new RefusedException(removed + output.display().named(work.reason()));
       }
       if (!work.lines().isEmpty()) {
@@ -157,10 +157,8 @@ public final class NodeRemoveCommand extends FleetCommand implements Callable<In
     }
   }
 
-  private int note() {
-    for (String note : notes) {
-      err().printf("note: %s%n", TerminalText.line(output.display().named(note))).flush();
-    }
+  private int printNotes() {
+    notes.forEach(note -> note("note: " + TerminalText.line(output.display().named(note))));
     return ExitCodes.DONE;
   }
 }

@@ -2,8 +2,9 @@ package io.mycelium.cli.keys;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.task.NodeData;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
@@ -37,7 +38,7 @@ record OlderRemoval(FleetOptions fleet, NodeId node, CommandSpec spec) {
     Optional<ApiClient> survivor =
         draft || (!force && data.components().isEmpty())
             ? Optional.empty()
-            : Optional.of(fleet.clientOfNode(other));
+            : Optional.of(fleet.nodes().withId(other));
     revoke.run();
     if (survivor.isPresent()) {
       awaitLeft(survivor.get(), node);
@@ -76,22 +77,21 @@ record OlderRemoval(FleetOptions fleet, NodeId node, CommandSpec spec) {
   /** The id of a member that stays; one that is reachable, if there is one. */
   static String survivor(FleetOptions fleet, NodeId removed) {
     return RemovalApi.survivors(
-            Names.resources(fleet.client().json(ResourcesApi.all(ResourceKind.NODES))), removed)
+            fleet.client().send(ResourcesApi.all(ResourceKind.NODES)).items(), removed)
         .findFirst()
         .orElseThrow(() -> new RefusedException(RemovalApi.onlyMember(removed)));
   }
 
   private static void awaitLeft(ApiClient client, NodeId removed) {
-    long end = System.nanoTime() + NodeData.STEP_LIMIT.toNanos();
-    while (isMember(client, removed) && System.nanoTime() - end < 0) {
+    Deadline end = Deadline.after(NodeData.STEP_LIMIT);
+    while (isMember(client, removed) && !end.isOver()) {
       Polling.pause(POLL);
     }
   }
 
   private static boolean isMember(ApiClient client, NodeId node) {
     try {
-      return !Names.fact(client.json(ResourcesApi.one(ResourceKind.NODES, node.value())), "state")
-          .equals("lost");
+      return !ListedNode.described(client, node.value()).isLost();
     } catch (RefusedException e) {
       // Entities do not answer while they move off the removed node.
       return e instanceof UndecidedException;

@@ -3,8 +3,11 @@ package io.mycelium.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.views.StatementMeaning;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.StatementWords;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
@@ -15,13 +18,16 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.ReleasesApi.AppendedStatementFacts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -50,13 +56,22 @@ public final class SigningOptions {
    * @return what to show
    */
   public String tell(
-      FleetOptions fleet,
-      OutputOptions output,
-      ReleaseStatement statement,
-      PrivateKeys keys,
-      @Nullable Path usual) {
+      FleetCommand command, ReleaseStatement statement, PrivateKeys keys, @Nullable Path usual) {
     return tell(
-        fleet, output, statement, new Route(keys, signed -> Statements.send(fleet, signed)), usual);
+        command,
+        statement,
+        new Route(keys, signed -> Statements.send(command.fleet, signed)),
+        usual);
+  }
+
+  /**
+   * The same with the root's key as the usual one; prints the outcome, and returns the exit code.
+   */
+  public int tellAsRoot(
+      FleetCommand command, PrivateKeys keys, Supplier<ReleaseStatement> statement) {
+    return command.print(
+        Refusals.ofIllegal(
+            () -> tell(command, statement.get(), keys, command.fleet.rootKeyFile())));
   }
 
   /** How a statement is signed and sent; {@code send} returns the release log's answer. */
@@ -68,14 +83,11 @@ public final class SigningOptions {
   }
 
   /** The same by any route. */
-  String tell(
-      FleetOptions fleet,
-      OutputOptions output,
-      ReleaseStatement statement,
-      Route route,
-      @Nullable Path usual) {
+  String tell(FleetCommand command, ReleaseStatement statement, Route route, @Nullable Path usual) {
+    FleetOptions fleet = command.fleet;
     if (draft != null) {
-      return drafted(output, Statements.draft(Statements.log(fleet), statement, draft), draft);
+      return drafted(
+          command.output, Statements.draft(Statements.log(fleet), statement, draft), draft);
     }
     Path signing = key == null ? usual : key;
     if (signing == null) {
@@ -92,7 +104,7 @@ public final class SigningOptions {
     SigningKey signer = route.keys().read(signing);
     try {
       SignedStatement signed = SignedStatement.sign(statement, Statements.fleetOf(fleet), signer);
-      return done(output, statement, route.send().apply(signed));
+      return done(command.output, statement, route.send().apply(signed));
     } catch (UndecidedException e) {
       throw e;
     } catch (RefusedException e) {
@@ -104,22 +116,18 @@ public final class SigningOptions {
    * The same for a statement about a component, which its publisher's key here signs by default.
    */
   public String tellAsPublisher(
-      FleetOptions fleet,
-      OutputOptions output,
-      ReleaseStatement statement,
-      PrivateKeys keys,
-      ComponentId component) {
+      FleetCommand command, ReleaseStatement statement, PrivateKeys keys, ComponentId component) {
     if (key != null || draft != null) {
-      return tell(fleet, output, statement, keys, null);
+      return tell(command, statement, keys, null);
     }
     Path own =
-        PublisherKeys.of(fleet, component)
+        PublisherKeys.of(command.fleet, component)
             .orElseThrow(
                 () ->
                     new RefusedException(
                         "no signing key: %s has no key of 'publish' that may sign for '%s'; name a publisher's or the root key with --key, or write a draft for several signers with --draft"
-                            .formatted(fleet.data(), component)));
-    return tell(fleet, output, statement, keys, own);
+                            .formatted(command.fleet.data(), component)));
+    return tell(command, statement, keys, own);
   }
 
   /** The release log's answer to a statement: what now holds for people, its facts for programs. */
@@ -129,21 +137,21 @@ public final class SigningOptions {
 
   /** The same after any sentence. */
   public static String done(OutputOptions output, String sentence, JsonNode answer) {
+    AppendedStatementFacts facts = Answers.facts(answer, AppendedStatementFacts.class);
     String entry =
-        answer.at("/facts/fresh").asBoolean(true)
+        facts.fresh()
             ? "This is entry %s of the release log."
             : "The release log had this already, as entry %s.";
     return output.done(
         answer,
         sentence
             + "\n"
-            + entry.formatted(answer.at("/facts/index").asText())
-            + (answer.at("/facts/known").asBoolean(true)
+            + entry.formatted(facts.index())
+            + (facts.known()
                 ? ""
                 : "\nThe node that answered does not follow it yet: "
-                    + answer.at("/facts/waits-for").asText())
-            + (answer.path("facts").has("policy") ? "\n" : "")
-            + answer.at("/facts/policy").asText());
+                    + Objects.toString(facts.waitsFor(), ""))
+            + (facts.policy() == null ? "" : "\n" + facts.policy()));
   }
 
   /** The refusal of one signature, in words that help where that one could not be enough. */

@@ -1,14 +1,12 @@
 package io.mycelium.cli.keys;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.RoleClient;
+import io.mycelium.cli.client.Roles;
 import io.mycelium.distribution.release.ReleaseStatement;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.ResourcesApi;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,18 +22,14 @@ final class WitnessAppointments {
 
   /** The statement for these running nodes; without any, for the running sclerotia. */
   static ReleaseStatement of(FleetOptions fleet, List<String> typed) {
-    List<JsonNode> running =
-        fleet
-            .client()
-            .json(ResourcesApi.all(ResourceKind.NODES))
-            .path("items")
-            .valueStream()
-            .filter(node -> Set.of("up", "drained").contains(Names.fact(node, "state")))
+    List<ListedNode> running =
+        ListedNode.all(fleet.client()).stream()
+            .filter(node -> Set.of("up", "drained").contains(node.summary().state()))
             .toList();
     SortedSet<NodeId> nodes = new TreeSet<>();
     for (String name : typed) {
       String id = fleet.nodeId(name);
-      if (running.stream().noneMatch(node -> node.path("name").asText().equals(id))) {
+      if (running.stream().noneMatch(node -> node.id().equals(id))) {
         throw new RefusedException(
             "node %s is not running, so it could witness nothing; see 'mycelium get nodes'"
                 .formatted(name));
@@ -44,8 +38,8 @@ final class WitnessAppointments {
     }
     if (typed.isEmpty()) {
       running.stream()
-          .filter(RoleClient::isSclerotium)
-          .forEach(node -> nodes.add(new NodeId(node.path("name").asText())));
+          .filter(node -> Roles.isSclerotiumKind(node.summary().kind()))
+          .forEach(node -> nodes.add(new NodeId(node.id())));
     }
     if (nodes.isEmpty() || nodes.size() > ReleaseStatement.AppointWitnesses.MAX_NODES) {
       throw new RefusedException(
@@ -69,8 +63,8 @@ final class WitnessAppointments {
     String remedy =
         "the witnesses of the release log must be appointed: run 'mycelium keys appoint-witnesses'";
     try {
-      if (!RoleClient.witnessMajorityRuns(passRole(client, old, renewed, limit))) {
-        Path root = KeyStatementsCommand.rootKey(fleet);
+      if (!passRole(client, old, renewed, limit).witnessMajorityRuns()) {
+        Path root = fleet.rootKeyFile();
         if (root == null || Files.notExists(root)) {
           return Optional.of(remedy);
         }
@@ -81,29 +75,22 @@ final class WitnessAppointments {
       return Optional.of(
           "the role of the old node was not handed over (%s); see 'mycelium node readiness'%s"
               .formatted(
-                  e.getMessage(),
-                  RoleClient.witnessMajorityRuns(client.roles()) ? "" : "; " + remedy));
+                  e.getMessage(), client.roles().witnessMajorityRuns() ? "" : "; " + remedy));
     }
   }
 
-  private static JsonNode passRole(RoleClient client, String old, String renewed, Duration limit)
+  private static Roles passRole(RoleClient client, String old, String renewed, Duration limit)
       throws InterruptedException {
-    JsonNode roles =
+    Roles roles =
         client.await(
-            now -> !RoleClient.isSclerotium(RoleClient.item(now, old)) || canTakeOver(now, renewed),
+            now -> !now.isSclerotium(old) || now.isSclerotium(renewed) || now.of(renewed).ready(),
             limit);
-    JsonNode before = RoleClient.item(roles, old);
-    if (RoleClient.isSclerotium(before) && Names.fact(before, "change").isEmpty()) {
+    if (roles.isSclerotium(old) && roles.of(old).change().isEmpty()) {
       var _ =
-          RoleClient.isSclerotium(RoleClient.item(roles, renewed))
+          roles.isSclerotium(renewed)
               ? client.demote(old)
-              : client.promote(renewed, old, Names.fact(before, "preference").equals("dedicated"));
+              : client.promote(renewed, old, roles.of(old).preference().equals("dedicated"));
     }
     return client.awaitChange(old, limit);
-  }
-
-  private static boolean canTakeOver(JsonNode roles, String node) {
-    JsonNode item = RoleClient.item(roles, node);
-    return RoleClient.isSclerotium(item) || item.path("facts").path("ready").asBoolean();
   }
 }

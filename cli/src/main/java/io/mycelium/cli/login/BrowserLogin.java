@@ -4,11 +4,11 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.cli.client.Contexts;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.dashboard.BrowserLauncher;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SecurityApi.TokenFacts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -62,13 +62,11 @@ final class BrowserLogin {
                     answer.getOrDefault(
                         "error_description", answer.getOrDefault("error", "no code"))));
       }
-      return Names.fact(
-          fleet.json(
-              SecurityApi.FINISH_LOGIN
-                  .at()
-                  .body(
-                      new SecurityApi.LoginProof(answer.get("code"), start.verifier(), redirect))),
-          "token");
+      var proof = new SecurityApi.LoginProof(answer.get("code"), start.verifier(), redirect);
+      return fleet
+          .send(SecurityApi.FINISH_LOGIN.at().body(proof))
+          .as(TokenFacts.Created.class)
+          .token();
     } finally {
       server.stop(0);
     }

@@ -4,22 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.Context;
 import io.mycelium.cli.client.Contexts;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.TokenText;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.NodesApi;
-import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SecurityApi.IdentityFacts;
 import io.mycelium.machine.settings.TlsListener;
 import java.io.ByteArrayInputStream;
 import java.io.Console;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -103,18 +105,19 @@ public final class LoginCommand extends OutputCommand implements Callable<Intege
                 ApiClient.ofAny(List.of(url), "none", authority), callbackPort, err())
             : token();
     ApiClient client = ApiClient.ofAny(List.of(url), token, authority);
-    JsonNode who = client.json(SecurityApi.GET_PRINCIPAL.at());
+    Principal who = client.send(SecurityApi.GET_PRINCIPAL.at());
     JsonNode fleet = client.json(SecurityApi.GET_IDENTITY.at());
+    String rootKey =
+        Base64.getEncoder().encodeToString(Answers.facts(fleet, IdentityFacts.class).rootKey());
     Context context =
-        new Context(chosen, List.of(url), authority, token, Names.fact(fleet, "root-key"))
-            .withAddressesOf(client.json(ResourcesApi.all(ResourceKind.NODES)).path("items"));
+        new Context(chosen, List.of(url), authority, token, rootKey)
+            .withAddressesOf(ListedNode.all(client));
     Contexts contexts = Contexts.ofUser();
     contexts.save(context);
     contexts.use(chosen);
-    String role = who.path("role").asText().toLowerCase(Locale.ROOT);
+    String role = who.role().name().toLowerCase(Locale.ROOT);
     Map<String, Object> facts =
-        Map.of(
-            "fleet", fleet.path("name").asText(), "token", who.path("name").asText(), "role", role);
+        Map.of("fleet", Answers.name(fleet), "token", who.name(), "role", role);
     return done(
         new Resource(chosen, facts),
         "logged in to fleet %s as %s (%s)%s; the current context is %s"
@@ -122,7 +125,7 @@ public final class LoginCommand extends OutputCommand implements Callable<Intege
                 facts.get("fleet"),
                 facts.get("token"),
                 role,
-                who.has("expires") ? " until " + who.path("expires").asText() : "",
+                who.expires().isEmpty() ? "" : " until " + who.expires(),
                 chosen));
   }
 

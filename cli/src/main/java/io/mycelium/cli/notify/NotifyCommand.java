@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.NotifyApi;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
+import io.mycelium.fleet.routes.NotifyApi.WebhookFacts;
+import io.mycelium.fleet.routes.NotifyApi.WebhookKeyFacts;
+import io.mycelium.fleet.routes.NotifyApi.WebhookResultFacts;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +40,7 @@ public final class NotifyCommand extends CommandGroup {
     WebhookBody body = options.body(name);
     FleetOptions fleet = target.fleet();
     JsonNode answer = fleet.client().json(NotifyApi.ADD_WEBHOOK.at().body(body));
-    String format = Names.fact(answer, "format");
+    String format = Answers.facts(answer, WebhookFacts.class).format();
     String rest = name + fleet.asOptions();
     String key =
         format.equals("json") ? "\nFor the key of its signatures: mycelium notify key " + rest : "";
@@ -62,10 +65,11 @@ public final class NotifyCommand extends CommandGroup {
           "Posts a test message from the node that answers, and fails unless it is taken.")
   int test(@Mixin FleetCommand verb, @Parameters(paramLabel = "NAME") String name) {
     JsonNode answer = verb.ask(NotifyApi.TEST_WEBHOOK.at(name));
-    boolean delivered = Names.fact(answer, "state").equals("delivered");
+    WebhookResultFacts result = Answers.facts(answer, WebhookResultFacts.class);
+    boolean delivered = result.state().equals("delivered");
     if (!delivered && !verb.output.isForPrograms()) {
       throw new RefusedException(
-          "webhook %s did not take the message: %s".formatted(name, Names.fact(answer, "reason")));
+          "webhook %s did not take the message: %s".formatted(name, result.reason()));
     }
     verb.done(answer, "Webhook %s took the message.".formatted(name));
     return ExitCodes.of(delivered);
@@ -76,7 +80,7 @@ public final class NotifyCommand extends CommandGroup {
       description = "Prints the secret key with which a receiver checks the signatures.")
   int key(@Mixin FleetCommand verb, @Parameters(paramLabel = "NAME") String name) {
     JsonNode answer = verb.ask(NotifyApi.GET_KEY.at(name));
-    return verb.done(answer, Names.fact(answer, "key"));
+    return verb.done(answer, Answers.facts(answer, WebhookKeyFacts.class).key());
   }
 
   @Command(

@@ -1,10 +1,10 @@
 package io.mycelium.cli.publish;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.UnconfinedNodes;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.SigningOptions;
@@ -180,9 +180,7 @@ public final class PublishCommand extends FleetCommand implements Callable<Integ
     }
     JsonNode answer = during("signing", status -> send(bundle, publisher, status));
     awaitKnown(declared);
-    if (answer.path("facts") instanceof ObjectNode facts) {
-      facts.put("release", declared.component() + "@" + declared.version());
-    }
+    Answers.editable(answer).put("release", declared.component() + "@" + declared.version());
     String sentence =
         "%s is published%s, with %d %s."
             .formatted(
@@ -231,7 +229,7 @@ public final class PublishCommand extends FleetCommand implements Callable<Integ
         var delegation =
             new ReleaseStatement.Delegate(
                 new NamePattern(component.value()), publisher.publicKeys(), 1);
-        var _ = new SigningOptions().tell(fleet, output, delegation, keys, rootKey.get());
+        var _ = new SigningOptions().tell(this, delegation, keys, rootKey.get());
         own.reportDelegation(component, this::note);
         return publisher;
       }
@@ -257,7 +255,7 @@ public final class PublishCommand extends FleetCommand implements Callable<Integ
   private void awaitKnown(Declaration release) {
     int polls = 0;
     try {
-      for (ApiClient node : fleet.clientsOfEachNode().values()) {
+      for (ApiClient node : fleet.nodes().each().values()) {
         while (polls < MAX_POLLS && !knows(node, release)) {
           polls++;
           Polling.pause(POLL);

@@ -5,6 +5,7 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
 import java.util.List;
 import java.util.Map;
 
@@ -17,12 +18,10 @@ final class AffectedServices {
     try {
       return new FleetClient(fleet.client())
           .list(ResourceKind.SERVICES, Map.of())
-          .filter(each -> each.text("component").equals(component.value()))
-          .filter(each -> !each.text("reason").isEmpty())
+          .map(each -> each.as(ServiceFacts.class))
+          .filter(each -> each.component().equals(component.value()) && !each.reason().isEmpty())
           .map(
-              each ->
-                  "service %s is %s: %s"
-                      .formatted(each.name(), each.text("state"), each.text("reason")))
+              each -> "service %s is %s: %s".formatted(each.service(), each.state(), each.reason()))
           .toList();
     } catch (RefusedException e) {
       return List.of("The services that this concerns can't be listed: " + e.getMessage());

@@ -2,21 +2,28 @@ package io.mycelium.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.ProgressBar;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.InstanceFacts.Download;
+import io.mycelium.fleet.routes.InstanceFacts.InstanceBundle;
+import io.mycelium.fleet.routes.ReleasesApi.PreheatCopy;
+import io.mycelium.fleet.routes.ReleasesApi.PreheatFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The copies of a bundle that were ordered, and how far each of them is. */
 final class Preheat {
@@ -34,42 +41,53 @@ final class Preheat {
           "reason");
 
   private static final Set<String> UNDER_WAY = Set.of("discovering", "downloading", "verifying");
-  private static final long POLL_MS = 250;
+  private static final Duration POLL = Duration.ofMillis(250);
 
   private final ApiClient client;
   private final String version;
-  private final List<ObjectNode> copies = new ArrayList<>();
+  private final List<Copy> copies = new ArrayList<>();
+
+  /** One copy. Its row has the fields of the answers as they came. */
+  private static final class Copy {
+    final ObjectNode row = Json.MAPPER.createObjectNode();
+    String state;
+    @Nullable Download download;
+
+    Copy(JsonNode json) {
+      PreheatCopy ordered = Records.read(json, PreheatCopy.class);
+      row.put("name", ordered.instance()).set("facts", json.deepCopy());
+      state = ordered.state();
+    }
+
+    boolean isCached() {
+      return state.equals("cached");
+    }
+  }
 
   /** The copies that an answer of the API names. */
   Preheat(ApiClient client, JsonNode ordered) {
     this.client = client;
-    this.version = Names.fact(ordered, "version");
-    for (JsonNode copy : ordered.path("facts").path("copies")) {
-      ObjectNode item = Json.MAPPER.createObjectNode();
-      item.set("name", copy.path("instance"));
-      item.set("facts", copy.deepCopy());
-      copies.add(item);
-    }
+    this.version = Answers.facts(ordered, PreheatFacts.class).version();
+    ordered.at("/facts/copies").forEach(copy -> copies.add(new Copy(copy)));
   }
 
   /** All copies, one for each row. */
   JsonNode items() {
-    return Json.MAPPER.createArrayNode().addAll(copies);
+    return Json.MAPPER.createArrayNode().addAll(copies.stream().map(copy -> copy.row).toList());
   }
 
   /** Whether all are on disk. */
   boolean isDone() {
-    return copies.stream().allMatch(Preheat::isCached);
+    return copies.stream().allMatch(Copy::isCached);
   }
 
   /** Shows how far they are until none is on its way; refused when the time is over. */
   void await(Duration limit, Consumer<String> status) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
+    Deadline end = Deadline.after(limit);
     String shown = "";
     while (true) {
       look();
-      if (copies.stream().noneMatch(Preheat::isUnderWay)) {
+      if (copies.stream().noneMatch(copy -> UNDER_WAY.contains(copy.state))) {
         return;
       }
       String line = line();
@@ -77,62 +95,53 @@ final class Preheat {
         status.accept(line);
         shown = line;
       }
-      if (System.nanoTime() > end || never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+      if (end.isOver()) {
         throw new RefusedException(
             "after %d s: %s; preheating continues, see 'get instances'"
                 .formatted(limit.toSeconds(), line));
       }
+      Deadline.pause(POLL);
     }
-  }
-
-  private static boolean isCached(JsonNode copy) {
-    return Names.fact(copy, "state").equals("cached");
-  }
-
-  private static boolean isUnderWay(JsonNode copy) {
-    return UNDER_WAY.contains(Names.fact(copy, "state"));
   }
 
   /** Asks the fleet how far they are. */
   void look() {
-    JsonNode instances = client.json(ResourcesApi.all(ResourceKind.INSTANCES)).path("items");
-    for (JsonNode instance : instances) {
-      for (ObjectNode copy : copies) {
-        if (copy.path("name").equals(instance.path("name"))
-            && !Names.fact(copy, "state").equals("refused")) {
-          instance.path("facts").path("bundles").forEach(bundle -> take(copy, bundle));
+    for (JsonNode instance : Answers.items(client.json(ResourcesApi.all(ResourceKind.INSTANCES)))) {
+      for (Copy copy : copies) {
+        if (Answers.name(copy.row).equals(Answers.name(instance))
+            && !copy.state.equals("refused")) {
+          instance.at("/facts/bundles").forEach(bundle -> take(copy, bundle));
         }
       }
     }
   }
 
-  private void take(ObjectNode copy, JsonNode bundle) {
-    if (bundle.path("version").asText().equals(version)
-        && copy.path("facts") instanceof ObjectNode facts) {
-      facts.set("state", bundle.path("state"));
-      facts.set("reason", bundle.path("detail"));
-      if (bundle.path("download") instanceof ObjectNode download) {
-        facts.setAll(download);
+  private void take(Copy copy, JsonNode json) {
+    InstanceBundle bundle = Records.read(json, InstanceBundle.class);
+    if (bundle.version().equals(version)) {
+      copy.state = bundle.state();
+      ObjectNode facts =
+          Answers.editable(copy.row).put("state", bundle.state()).put("reason", bundle.detail());
+      if (bundle.download() != null) {
+        copy.download = bundle.download();
+        facts.setAll(json.withObjectProperty("download"));
       }
     }
   }
 
   /** One line for all of them. */
   String line() {
-    long done = sum("done-bytes");
-    long bytes = sum("bytes");
-    Set<String> peers = new LinkedHashSet<>();
-    Set<String> sources = new LinkedHashSet<>();
-    for (JsonNode copy : copies) {
-      copy.path("facts")
-          .path("from")
-          .properties()
-          .forEach(
-              from ->
-                  (from.getValue().path("link").asText().equals("trusted") ? sources : peers)
-                      .add(from.getKey()));
-    }
-    long here = copies.stream().filter(Preheat::isCached).count();
+    long done = sum(Download::doneBytes);
+    long bytes = sum(Download::bytes);
+    Set<String> peers = new HashSet<>();
+    Set<String> sources = new HashSet<>();
+    downloads()
+        .map(Download::from)
+        .forEach(
+            from ->
+                from.forEach(
+                    (name, sent) -> (sent.link().equals("trusted") ? sources : peers).add(name)));
+    long here = copies.stream().filter(Copy::isCached).count();
     return ("%s %d of %d copies, %d of %d bytes at %d KiB/s from %d peers and %d sources,"
             + " %d %% efficiency")
         .formatted(
@@ -141,23 +150,22 @@ final class Preheat {
             copies.size(),
             done,
             bytes,
-            sum("bytes-per-second") >> 10,
+            sum(Download::bytesPerSecond) >> 10,
             peers.size(),
             sources.size(),
             efficiency());
   }
 
-  private long sum(String fact) {
-    return copies.stream().mapToLong(copy -> copy.path("facts").path(fact).asLong()).sum();
+  private Stream<Download> downloads() {
+    return copies.stream().flatMap(copy -> Stream.ofNullable(copy.download));
   }
 
-  /** That of the copy that uses least of what it could have, for all are waited for. */
-  private int efficiency() {
-    return copies.stream()
-        .map(copy -> copy.path("facts").path("efficiency"))
-        .filter(JsonNode::isNumber)
-        .mapToInt(JsonNode::asInt)
-        .min()
-        .orElse(0);
+  private long sum(ToLongFunction<Download> figure) {
+    return downloads().mapToLong(figure).sum();
+  }
+
+  /** The lowest efficiency, since the command waits for all copies. */
+  private long efficiency() {
+    return downloads().mapToLong(Download::efficiency).min().orElse(0);
   }
 }

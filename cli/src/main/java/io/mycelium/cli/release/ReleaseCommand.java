@@ -6,6 +6,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.bundle.SignedBy;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.BundleTransfer;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.PublicKeys;
@@ -13,7 +14,6 @@ import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.PublisherKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.statement.PublishedPins;
@@ -26,12 +26,12 @@ import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.ReleasesApi.BundleCopiesFacts;
 import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,11 +77,9 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
                       + " ${DEFAULT-VALUE}). It can never be lowered.",
               defaultValue = "1")
           int threshold) {
-    return say(
-        verb.fleet,
-        verb.output,
-        by,
-        verb.fleet.rootKeyFile(),
+    return by.tellAsRoot(
+        verb,
+        keys,
         () ->
             new ReleaseStatement.Delegate(
                 new NamePattern(pattern), PublicKeys.read(publisher), threshold));
@@ -100,11 +98,9 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
               paramLabel = "RANGE",
               description = "A version range such as [1.2.0,2.0.0); * removes the bound.")
           String range) {
-    return say(
-        verb.fleet,
-        verb.output,
-        by,
-        verb.fleet.rootKeyFile(),
+    return by.tellAsRoot(
+        verb,
+        keys,
         () ->
             new ReleaseStatement.Bound(
                 // Not what nodes say of it: a number that is too high would come true one day.
@@ -137,7 +133,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
                     publisher,
                     status,
                     warning -> note("warning: " + warning)));
-    int machines = answer.at("/facts/machines").asInt(1);
+    int machines = Math.max(1, Answers.facts(answer, BundleCopiesFacts.class).machines());
     String stored = machines == 1 ? "one machine has it" : machines + " machines have it";
     return print(
         SigningOptions.done(
@@ -198,11 +194,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return withdraw(
-        verb.fleet,
-        verb.output,
-        by,
-        component,
-        id -> new ReleaseStatement.Yank(id, Version.parse(version), reason));
+        verb, by, component, id -> new ReleaseStatement.Yank(id, Version.parse(version), reason));
   }
 
   @Command(
@@ -216,40 +208,22 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
     return withdraw(
-        verb.fleet,
-        verb.output,
-        by,
-        component,
-        id -> new ReleaseStatement.Revoke(id, Version.parse(version), reason));
+        verb, by, component, id -> new ReleaseStatement.Revoke(id, Version.parse(version), reason));
   }
 
   private int withdraw(
-      FleetOptions fleet,
-      OutputOptions output,
+      FleetCommand verb,
       SigningOptions by,
       String component,
       Function<ComponentId, ReleaseStatement> statement) {
     try {
       ComponentId id = new ComponentId(component);
-      int code = print(by.tellAsPublisher(fleet, output, statement.apply(id), keys, id));
+      int code = print(by.tellAsPublisher(verb, statement.apply(id), keys, id));
       if (!by.isDraft()) {
-        AffectedServices.of(fleet, id)
-            .forEach(line -> note(TerminalText.line(output.display().named(line))));
+        AffectedServices.of(verb.fleet, id)
+            .forEach(line -> note(TerminalText.line(verb.output.display().named(line))));
       }
       return code;
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private int say(
-      FleetOptions fleet,
-      OutputOptions output,
-      SigningOptions by,
-      @Nullable Path usual,
-      Supplier<ReleaseStatement> statement) {
-    try {
-      return print(by.tell(fleet, output, statement.get(), keys, usual));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

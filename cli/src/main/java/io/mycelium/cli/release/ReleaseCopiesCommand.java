@@ -3,10 +3,9 @@ package io.mycelium.cli.release;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.statement.MavenTarget;
@@ -25,12 +24,12 @@ import io.mycelium.distribution.source.StatementFile;
 import io.mycelium.distribution.source.access.Addresses;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ReleasesApi.PreheatBody;
+import io.mycelium.fleet.routes.ReleasesApi.PreheatFacts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -74,8 +73,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     try (BundleTarget target = target(source.of(address))) {
       int done =
           with(
-              verb.fleet,
-              verb.output,
+              verb,
               releases -> {
                 List<Release> chosen =
                     FleetReleases.usable(releases.log(), chosen(components)).stream()
@@ -104,8 +102,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     List<String> missing = new ArrayList<>();
     int done =
         with(
-            verb.fleet,
-            verb.output,
+            verb,
             releases -> {
               ReleaseLog log = releases.log();
               List<Release> chosen =
@@ -137,8 +134,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     List<String> refused = new ArrayList<>();
     int done =
         with(
-            verb.fleet,
-            verb.output,
+            verb,
             releases -> {
               ReleaseLog log = read(folder, verb.fleet.root());
               List<Release> brought =
@@ -198,7 +194,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     ApiClient client = verb.fleet.client();
     PreheatBody order = new PreheatBody(version, zones == null ? List.of() : zones, copies);
     JsonNode ordered = client.json(ReleasesApi.PREHEAT_RELEASE.at(component).body(order));
-    ordered.path("facts").path("shortages").forEach(shortage -> note(shortage.asText()));
+    Answers.facts(ordered, PreheatFacts.class).shortages().forEach(this::note);
     Preheat preheat = new Preheat(client, ordered);
     if (waiting.isWanted()) {
       preheat.await(waiting.limit(), new ProgressLines(err(), ""));
@@ -254,11 +250,10 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     return components == null ? Set.of() : components;
   }
 
-  private int with(
-      FleetOptions fleet, OutputOptions output, Function<FleetReleases, Map<String, Object>> work) {
-    Map<String, Object> done =
-        withProgress("", status -> work.apply(new FleetReleases(fleet, status)));
-    JsonNode answer = Json.MAPPER.valueToTree(new Resource("copies", done));
-    return print(output.one(answer));
+  private int with(FleetCommand verb, Function<FleetReleases, Map<String, Object>> work) {
+    return verb.show(
+        new Resource(
+            "copies",
+            withProgress("", status -> work.apply(new FleetReleases(verb.fleet, status)))));
   }
 }

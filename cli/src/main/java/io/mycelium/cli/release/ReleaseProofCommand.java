@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.PublicKeys;
 import io.mycelium.cli.output.Refusals;
@@ -86,13 +87,12 @@ final class ReleaseProofCommand extends FleetCommand implements Callable<Integer
       }
       return Set.of();
     }
-    try {
-      return witnesses.stream()
-          .map(witness -> PublicKeys.id(witness).hex())
-          .collect(Collectors.toSet());
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    List<String> named = witnesses;
+    return Refusals.ofIllegal(
+        () ->
+            named.stream()
+                .map(witness -> PublicKeys.id(witness).hex())
+                .collect(Collectors.toSet()));
   }
 
   private JsonNode made(PublicKeySet first) {
@@ -103,7 +103,7 @@ final class ReleaseProofCommand extends FleetCommand implements Callable<Integer
     ReleaseLog log = FleetReleases.log(client, first);
     try {
       ReleaseProof proof = ReleaseProof.of(log, new ComponentId(component), Version.parse(version));
-      JsonNode witnesses = client.json(ReleasesApi.LIST_WITNESSES.at()).path("items");
+      JsonNode witnesses = Answers.items(client.json(ReleasesApi.LIST_WITNESSES.at()));
       return ProofFile.of(component + "@" + version, proof, log, witnesses);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);

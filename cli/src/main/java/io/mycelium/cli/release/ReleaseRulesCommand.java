@@ -1,11 +1,8 @@
 package io.mycelium.cli.release;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ReleasesApi.PinBody;
 import io.mycelium.fleet.routes.ReleasesApi.PolicyBody;
@@ -52,7 +49,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
           @Nullable String from) {
     PolicyBody order =
         new PolicyBody(policy, windows == null ? List.of() : windows, from == null ? "" : from);
-    return post(verb.fleet, verb.output, ReleasesApi.SET_UPDATE_POLICY.at(component).body(order));
+    return verb.show(ReleasesApi.SET_UPDATE_POLICY.at(component).body(order));
   }
 
   @Command(name = "pin", description = "Pins a component to a version: new tasks use no other.")
@@ -66,7 +63,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               description = "On this node only: an id, or a name like node-2.")
           @Nullable String node) {
     PinBody order = new PinBody(version, id(verb.fleet, node));
-    return post(verb.fleet, verb.output, ReleasesApi.PIN_VERSION.at(component).body(order));
+    return verb.show(ReleasesApi.PIN_VERSION.at(component).body(order));
   }
 
   @Command(name = "unpin", description = "Removes a pin.")
@@ -78,9 +75,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               paramLabel = "NODE",
               description = "Removes the pin for this node: an id, or a name like node-2.")
           @Nullable String node) {
-    return post(
-        verb.fleet,
-        verb.output,
+    return verb.show(
         ReleasesApi.UNPIN_VERSION.at(component).body(new UnpinBody(id(verb.fleet, node))));
   }
 
@@ -90,16 +85,10 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
           "Lists loaded or cached components that have a newer version, with the update"
               + " decision for each.")
   public int check(@Mixin FleetCommand verb) {
-    JsonNode items = verb.ask(ResourcesApi.all(ResourceKind.UPDATES)).path("items");
-    return verb.list(items, ResourceKind.UPDATES.columns());
+    return verb.list(ResourcesApi.all(ResourceKind.UPDATES), ResourceKind.UPDATES.columns());
   }
 
   private static String id(FleetOptions fleet, @Nullable String node) {
     return node == null ? "" : fleet.nodeId(node);
-  }
-
-  private int post(FleetOptions fleet, OutputOptions output, Call<?, ?> call) {
-    JsonNode answer = fleet.client().json(call);
-    return print(output.one(answer));
   }
 }

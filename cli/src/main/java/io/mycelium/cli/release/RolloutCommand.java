@@ -1,9 +1,7 @@
 package io.mycelium.cli.release;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ReleasesApi.RolloutBody;
 import java.time.Duration;
@@ -104,7 +102,7 @@ public final class RolloutCommand extends CommandGroup {
             text(options.soak),
             text(options.watch),
             options.plan);
-    return show(verb.output, verb.ask(ReleasesApi.START_ROLLOUT.at(component).body(order)));
+    return verb.show(ReleasesApi.START_ROLLOUT.at(component).body(order));
   }
 
   private static String text(@Nullable Duration duration) {
@@ -113,15 +111,11 @@ public final class RolloutCommand extends CommandGroup {
 
   @Command(name = "status", description = "Shows the last rollout of a component.")
   int status(@Mixin FleetCommand verb, @Parameters(paramLabel = "COMPONENT") String component) {
-    return show(verb.output, verb.ask(ReleasesApi.GET_ROLLOUT.at(component)));
+    return verb.show(ReleasesApi.GET_ROLLOUT.at(component));
   }
 
   @Command(name = "abort", description = "Aborts a component's rollout and rolls back.")
   int abort(@Mixin FleetCommand verb, @Parameters(paramLabel = "COMPONENT") String component) {
-    return show(verb.output, verb.ask(ReleasesApi.ABORT_ROLLOUT.at(component)));
-  }
-
-  private int show(OutputOptions output, JsonNode answer) {
-    return print(output.one(answer));
+    return verb.show(ReleasesApi.ABORT_ROLLOUT.at(component));
   }
 }

@@ -1,15 +1,15 @@
 package io.mycelium.cli.resident;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Outages;
 import io.mycelium.cli.client.SecondsConverter;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.resident.Replacement.Progress;
-import io.mycelium.fleet.api.Records;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.Polling;
@@ -19,17 +19,11 @@ import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
 import java.time.Duration;
 import java.util.function.Consumer;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Sends a {@link Replacement}, and shows its progress until it ends. */
 final class ReplacementOptions {
   private static final Duration POLL = Duration.ofMillis(500);
-
-  @Spec(Spec.Target.MIXEE)
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   @Option(names = "--detach", description = "Returns as soon as the fleet has the request.")
   private boolean detach;
@@ -42,26 +36,26 @@ final class ReplacementOptions {
       defaultValue = "600")
   private Duration limit = Duration.ZERO;
 
-  int follow(
-      Replacement kind, Call<Void, Resource> order, FleetOptions fleet, OutputOptions output) {
-    JsonNode answer = fleet.client().json(order);
-    ServiceFacts begun = facts(answer);
+  int follow(Replacement kind, Call<Void, Resource> order, FleetCommand verb) {
+    FleetOptions fleet = verb.fleet;
+    JsonNode answer = verb.ask(order);
+    ServiceFacts begun = Answers.facts(answer, ServiceFacts.class);
     String name = begun.service();
     String goesOn =
         "the fleet carries it out by itself; see 'mycelium describe service %s%s'"
             .formatted(name, fleet.asOptions());
     if (detach) {
-      return print(output.done(answer, "The %s has begun, and %s.".formatted(kind, goesOn)));
+      return verb.done(answer, "The %s has begun, and %s.".formatted(kind, goesOn));
     }
-    ProgressLines lines = new ProgressLines(spec.commandLine().getErr(), kind + ": ");
+    ProgressLines lines = new ProgressLines(verb.err(), kind + ": ");
     Consumer<String> progress =
-        text -> lines.accept(TerminalText.line(output.display().named(text)));
+        text -> lines.accept(TerminalText.line(verb.output.display().named(text)));
     Outages outages = new Outages(fleet, progress);
-    long end = System.nanoTime() + limit.toNanos();
+    Deadline end = Deadline.after(limit);
     ServiceFacts now = begun;
     String shown = "";
     while (kind.of(begun, now) == Progress.UNDER_WAY) {
-      if (System.nanoTime() - end >= 0) {
+      if (end.isOver()) {
         throw new RefusedException(
             "the %s has not ended after %d s (%s), but %s"
                 .formatted(kind, limit.toSeconds(), status(now), goesOn));
@@ -78,7 +72,7 @@ final class ReplacementOptions {
           outages
               .ask(client -> client.json(ResourcesApi.one(ResourceKind.SERVICES, name)))
               .orElse(answer);
-      now = facts(answer);
+      now = Answers.facts(answer, ServiceFacts.class);
     }
     if (kind.of(begun, now) == Progress.FAILED) {
       throw new RefusedException(
@@ -87,9 +81,8 @@ final class ReplacementOptions {
                   .formatted(name, status(now), name, fleet.asOptions())
               : "service %s is %s".formatted(name, status(now)));
     }
-    return print(
-        output.done(
-            answer, "The %s has ended: service %s is %s.".formatted(kind, name, status(now))));
+    return verb.done(
+        answer, "The %s has ended: service %s is %s.".formatted(kind, name, status(now)));
   }
 
   private static String status(ServiceFacts service) {
@@ -100,14 +93,5 @@ final class ReplacementOptions {
             service.wanted(),
             service.version().isEmpty() ? "" : " in version " + service.version(),
             service.reason().isEmpty() ? "" : "; " + service.reason());
-  }
-
-  private static ServiceFacts facts(JsonNode service) {
-    return Records.read(service, Resource.class).as(ServiceFacts.class);
-  }
-
-  private int print(String text) {
-    spec.commandLine().getOut().println(text);
-    return ExitCodes.DONE;
   }
 }

@@ -1,6 +1,5 @@
 package io.mycelium.cli.resident;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.TasksApi;
@@ -25,11 +24,11 @@ public final class ResidentVerbsCommand extends CommandGroup {
   int restart(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = "The resident's whole name.") String name) {
-    JsonNode answer = verb.ask(TasksApi.RESTART_RESIDENT.at(name));
+
     String begun =
         "The restart has begun. To wait for its end: mycelium wait resident %s --for state=running%s"
             .formatted(name, verb.fleet.asOptions());
-    return verb.done(answer, begun);
+    return verb.done(TasksApi.RESTART_RESIDENT.at(name), begun);
   }
 
   @Command(

@@ -29,8 +29,7 @@ public final class ServiceVerbsCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Mixin ReplacementOptions replacement,
       @Parameters(paramLabel = "NAME", description = "The service's whole name.") String name) {
-    return replacement.follow(
-        Replacement.RESTART, ServicesApi.RESTART_SERVICE.at(name), verb.fleet, verb.output);
+    return replacement.follow(Replacement.RESTART, ServicesApi.RESTART_SERVICE.at(name), verb);
   }
 
   @Command(
@@ -47,10 +46,7 @@ public final class ServiceVerbsCommand extends CommandGroup {
               description = "A version that it has run (default: the last before this one).")
           @Nullable String version) {
     return replacement.follow(
-        Replacement.ROLLBACK,
-        ServicesApi.ROLL_BACK_SERVICE.at(name).query("to", version),
-        verb.fleet,
-        verb.output);
+        Replacement.ROLLBACK, ServicesApi.ROLL_BACK_SERVICE.at(name).query("to", version), verb);
   }
 
   @Command(
@@ -60,8 +56,7 @@ public final class ServiceVerbsCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Mixin ReplacementOptions replacement,
       @Parameters(paramLabel = "NAME", description = "The service's whole name.") String name) {
-    return replacement.follow(
-        Replacement.UPDATE, ServicesApi.UPDATE_SERVICE.at(name), verb.fleet, verb.output);
+    return replacement.follow(Replacement.UPDATE, ServicesApi.UPDATE_SERVICE.at(name), verb);
   }
 
   @Command(

@@ -4,16 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.Operation;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SecurityApi.SecretFacts;
 import io.mycelium.runtime.port.PortNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +48,9 @@ public final class SecretCommand extends CommandGroup {
     }
     var call = call(SecurityApi.SET_SECRET, component, name);
     ApiClient client = verb.fleet.client();
-    JsonNode answer = client.json(call.body(input.read()));
-    return changed(
-        verb.fleet,
-        verb.output.done(answer, "set secret %s of %s".formatted(name, component)),
-        component);
+    verb.done(
+        client.json(call.body(input.read())), "set secret %s of %s".formatted(name, component));
+    return noteStale(verb, component);
   }
 
   @Command(name = "list", description = "Lists secrets, without their values.")
@@ -59,13 +58,14 @@ public final class SecretCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "COMPONENT", arity = "0..1") @Nullable String component) {
     List<JsonNode> items =
-        verb.ask(SecurityApi.LIST_SECRETS.at())
-            .path("items")
+        Answers.items(verb.ask(SecurityApi.LIST_SECRETS.at()))
             .valueStream()
-            .filter(each -> component == null || Names.fact(each, "component").equals(component))
+            .filter(
+                each ->
+                    component == null
+                        || Answers.facts(each, SecretFacts.class).component().equals(component))
             .toList();
-    return verb.list(
-        Json.MAPPER.createArrayNode().addAll(items), List.of("component", "name", "version"));
+    return verb.list(items, List.of("component", "name", "version"));
   }
 
   @Command(name = "remove", description = "Removes a secret.")
@@ -73,27 +73,21 @@ public final class SecretCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Parameters(index = "0", paramLabel = "COMPONENT") String component,
       @Parameters(index = "1", paramLabel = "NAME") String name) {
-    var call = call(SecurityApi.REMOVE_SECRET, component, name);
-    JsonNode answer = verb.ask(call);
-    return changed(
-        verb.fleet,
-        verb.output.done(answer, "removed secret %s of %s".formatted(name, component)),
-        component);
+    verb.done(
+        call(SecurityApi.REMOVE_SECRET, component, name),
+        "removed secret %s of %s".formatted(name, component));
+    return noteStale(verb, component);
   }
 
   private static <B> Call<B, Resource> call(
       Operation<B, Resource> operation, String component, String name) {
-    try {
-      return operation.at(new ComponentId(component), PortNames.checked("secret name", name));
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    return Refusals.ofIllegal(
+        () -> operation.at(new ComponentId(component), PortNames.checked("secret name", name)));
   }
 
-  private int changed(FleetOptions fleet, String result, String component) {
-    int code = print(result);
-    StaleSecrets.of(fleet, new ComponentId(component))
+  private int noteStale(FleetCommand verb, String component) {
+    StaleSecrets.of(verb.fleet, new ComponentId(component))
         .forEach(line -> note(TerminalText.line(line)));
-    return code;
+    return ExitCodes.DONE;
   }
 }

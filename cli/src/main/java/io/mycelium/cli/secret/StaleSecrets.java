@@ -3,13 +3,14 @@ package io.mycelium.cli.secret;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.Statements;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResidentStatusFacts;
+import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Names the services and residents whose programs got their secrets when they started. */
 final class StaleSecrets {
@@ -19,17 +20,15 @@ final class StaleSecrets {
   static List<String> of(FleetOptions fleet, ComponentId component) {
     try {
       FleetClient client = new FleetClient(fleet.client());
-      List<String> lines =
-          Stream.concat(
-                  lines(
-                      "service",
-                      running(client, ResourceKind.SERVICES, component, "endpoints", "others"),
-                      fleet),
-                  lines(
-                      "resident",
-                      running(client, ResourceKind.RESIDENTS, component, "nodes"),
-                      fleet))
-              .toList();
+      List<String> lines = new ArrayList<>();
+      client
+          .list(ResourceKind.SERVICES, Map.of())
+          .filter(each -> runs(each.as(ServiceFacts.class), component))
+          .forEach(each -> lines.add(line("service", each.name(), fleet)));
+      client
+          .list(ResourceKind.RESIDENTS, Map.of())
+          .filter(each -> runs(each.as(ResidentStatusFacts.Summary.class), component))
+          .forEach(each -> lines.add(line("resident", each.name(), fleet)));
       return lines.isEmpty() || isProgram(fleet, component) ? lines : List.of();
     } catch (RefusedException e) {
       return List.of(
@@ -38,24 +37,18 @@ final class StaleSecrets {
     }
   }
 
-  /** The component's services or residents that have an entry in one of these lists. */
-  private static Stream<Resource> running(
-      FleetClient client, ResourceKind kind, ComponentId component, String... lists) {
-    return client
-        .list(kind, Map.of())
-        .filter(each -> each.text("component").equals(component.value()))
-        .filter(
-            each ->
-                Stream.of(lists)
-                    .anyMatch(
-                        name -> each.facts().get(name) instanceof List<?> list && !list.isEmpty()));
+  private static boolean runs(ServiceFacts service, ComponentId component) {
+    return service.component().equals(component.value())
+        && !(service.endpoints().isEmpty() && service.others().isEmpty());
   }
 
-  private static Stream<String> lines(String kind, Stream<Resource> running, FleetOptions fleet) {
-    return running.map(
-        each ->
-            "%s %s still has the old secrets; run: mycelium %s restart %s%s"
-                .formatted(kind, each.name(), kind, each.name(), fleet.asOptions()));
+  private static boolean runs(ResidentStatusFacts.Summary resident, ComponentId component) {
+    return resident.component().equals(component.value()) && !resident.nodes().isEmpty();
+  }
+
+  private static String line(String kind, String name, FleetOptions fleet) {
+    return "%s %s still has the old secrets; run: mycelium %s restart %s%s"
+        .formatted(kind, name, kind, name, fleet.asOptions());
   }
 
   private static boolean isProgram(FleetOptions fleet, ComponentId component) {

@@ -5,9 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
@@ -33,6 +34,12 @@ import picocli.CommandLine.Parameters;
 public final class CertificateCommand extends CommandGroup {
 
   private static final String ROUTES = "/certificates";
+
+  /** A certificate or a revocation list. */
+  public record PemFacts(String pem) implements ApiRecord {}
+
+  /** The certificates that a revocation has ended. */
+  public record RevokedFacts(String workload, List<String> serials) implements ApiRecord {}
 
   public CertificateCommand() {
     super("init, root, grant, grants, issue, renew, revoke, list or crl");
@@ -71,12 +78,12 @@ public final class CertificateCommand extends CommandGroup {
     return verb.done(
         answer,
         "created the authority for %s; 'mycelium certificate root' prints what clients trust"
-            .formatted(answer.path("name").asText()));
+            .formatted(Answers.name(answer)));
   }
 
   @Command(name = "root", description = "Prints the root certificate, which clients trust.")
   int root(@Mixin FleetCommand verb) {
-    return printPem(verb.output, get(verb.fleet.client(), "/root"));
+    return printPem(verb, get(verb.fleet.client(), "/root"));
   }
 
   @Command(
@@ -95,7 +102,8 @@ public final class CertificateCommand extends CommandGroup {
     ApiClient client = verb.fleet.client();
     List<String> granted = Objects.requireNonNullElse(names, List.of());
     if (!granted.isEmpty()
-        && client.json(SecurityApi.LIST_TOKENS.at()).findValuesAsText("name").stream()
+        && client.send(SecurityApi.LIST_TOKENS.at()).items().stream()
+            .map(Resource::name)
             .noneMatch(token::equals)) {
       // Not repeated: it may be the token itself.
       throw new RefusedException("no token has this name; see 'mycelium token list'");
@@ -109,8 +117,7 @@ public final class CertificateCommand extends CommandGroup {
 
   @Command(name = "grants", description = "Lists the grants.")
   int grants(@Mixin FleetCommand verb) {
-    JsonNode items = get(verb.fleet.client(), "/grants").path("items");
-    return verb.list(items, List.of("token", "names"));
+    return verb.list(Answers.items(get(verb.fleet.client(), "/grants")), List.of("token", "names"));
   }
 
   @Command(
@@ -127,7 +134,7 @@ public final class CertificateCommand extends CommandGroup {
       @Option(names = "--lifetime", description = "Such as 1h; at most 7d (default: 1d).")
           @Nullable Duration lifetime) {
     Map<String, Object> input = Map.of("name", name, "request", Documents.read(request));
-    return printPem(verb.output, post(verb.fleet.client(), "/issue", with(lifetime, input)));
+    return printPem(verb, post(verb.fleet.client(), "/issue", with(lifetime, input)));
   }
 
   @Command(
@@ -139,7 +146,7 @@ public final class CertificateCommand extends CommandGroup {
       @Option(names = "--lifetime", description = "At most 7d (default: that of the old one).")
           @Nullable Duration lifetime) {
     Map<String, Object> input = Map.of("certificate", Documents.read(certificate));
-    return printPem(verb.output, post(verb.fleet.client(), "/renew", with(lifetime, input)));
+    return printPem(verb, post(verb.fleet.client(), "/renew", with(lifetime, input)));
   }
 
   @Command(name = "revoke", description = "Revokes a certificate and all others for its key.")
@@ -152,23 +159,23 @@ public final class CertificateCommand extends CommandGroup {
             ? Map.of("serial", certificate)
             : Map.of("certificate", Documents.read(Path.of(certificate)));
     JsonNode answer = post(verb.fleet.client(), "/revoke", input);
-    List<String> serials = answer.at("/facts/serials").valueStream().map(JsonNode::asText).toList();
+    RevokedFacts revoked = Answers.facts(answer, RevokedFacts.class);
     return verb.done(
         answer,
         "revoked this key of %s, with its certificates %s"
-            .formatted(Names.fact(answer, "workload"), String.join(", ", serials)));
+            .formatted(revoked.workload(), String.join(", ", revoked.serials())));
   }
 
   @Command(name = "list", description = "Lists the certificates that have not expired.")
   int list(@Mixin FleetCommand verb) {
     return verb.list(
-        get(verb.fleet.client(), "").path("items"),
+        Answers.items(get(verb.fleet.client(), "")),
         List.of("serial", "workload", "state", "expires", "principal"));
   }
 
   @Command(name = "crl", description = "Prints the revocation lists, valid for a day.")
   int crl(@Mixin FleetCommand verb) {
-    return printPem(verb.output, get(verb.fleet.client(), "/crl"));
+    return printPem(verb, get(verb.fleet.client(), "/crl"));
   }
 
   private static Map<String, Object> with(@Nullable Duration lifetime, Map<String, Object> input) {
@@ -187,7 +194,7 @@ public final class CertificateCommand extends CommandGroup {
     return Documents.post(client, ROUTES + route, input);
   }
 
-  private int printPem(OutputOptions output, JsonNode answer) {
-    return print(output.done(answer, Names.fact(answer, "pem").stripTrailing()));
+  private static int printPem(FleetCommand verb, JsonNode answer) {
+    return verb.done(answer, Answers.facts(answer, PemFacts.class).pem().stripTrailing());
   }
 }

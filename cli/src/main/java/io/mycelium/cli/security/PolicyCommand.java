@@ -3,10 +3,11 @@ package io.mycelium.cli.security;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.SecurityApi.SecurityPolicyFacts.Listed;
+import io.mycelium.fleet.routes.SecurityApi.SecurityPolicyFacts.Written;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,9 @@ public final class PolicyCommand extends CommandGroup {
       @Mixin FleetCommand verb, @Parameters(paramLabel = "FILE", description = FILE) Path file) {
     String rules = Documents.read(file);
     JsonNode answer = verb.ask(SecurityApi.SET_SECURITY_POLICY.at().body(rules));
-    String state = isChanged(answer) ? " is in force" : " already has these rules";
-    return verb.done(answer, "security policy " + Names.fact(answer, "version") + state);
+    Written written = Answers.facts(answer, Written.class);
+    String state = written.changed() ? " is in force" : " already has these rules";
+    return verb.done(answer, "security policy " + written.version() + state);
   }
 
   @Command(
@@ -64,8 +66,8 @@ public final class PolicyCommand extends CommandGroup {
       description = "Removes the policy, even if security-services is down. Needs the role admin.")
   int clear(@Mixin FleetCommand verb) {
     JsonNode answer = verb.ask(SecurityApi.CLEAR_SECURITY_POLICY.at());
-    return verb.done(
-        answer, isChanged(answer) ? "cleared the security policy" : "no security policy is set");
+    boolean changed = Answers.facts(answer, Written.class).changed();
+    return verb.done(answer, changed ? "cleared the security policy" : "no security policy is set");
   }
 
   @Command(
@@ -75,11 +77,11 @@ public final class PolicyCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "VERSION", arity = "0..1") @Nullable Long version) {
     JsonNode shown =
-        versions(verb.fleet)
+        Answers.items(verb.ask(SecurityApi.LIST_SECURITY_POLICIES.at()))
             .valueStream()
-            .filter(each -> version == null || each.at("/facts/version").asLong() == version)
+            .filter(each -> version == null || listed(each).version() == version)
             .reduce((_, later) -> later)
-            .filter(each -> !Names.fact(each, "rules").isEmpty())
+            .filter(each -> !listed(each).rules().isEmpty())
             .orElseThrow(
                 () ->
                     new RefusedException(
@@ -87,19 +89,16 @@ public final class PolicyCommand extends CommandGroup {
                             ? "no security policy is set"
                             : "there are no rules of version %d; see 'mycelium policy history'"
                                 .formatted(version)));
-    return verb.done(shown, Names.fact(shown, "rules").stripTrailing());
+    return verb.done(shown, listed(shown).rules().stripTrailing());
   }
 
   @Command(name = "history", description = "Lists who set or cleared the policy, and when.")
   int history(@Mixin FleetCommand verb) {
-    return verb.list(versions(verb.fleet), List.of("version", "change", "principal", "at"));
+    return verb.list(
+        SecurityApi.LIST_SECURITY_POLICIES.at(), List.of("version", "change", "principal", "at"));
   }
 
-  private static JsonNode versions(FleetOptions fleet) {
-    return fleet.client().json(SecurityApi.LIST_SECURITY_POLICIES.at()).path("items");
-  }
-
-  private static boolean isChanged(JsonNode answer) {
-    return answer.at("/facts/changed").asBoolean();
+  private static Listed listed(JsonNode policy) {
+    return Answers.facts(policy, Listed.class);
   }
 }

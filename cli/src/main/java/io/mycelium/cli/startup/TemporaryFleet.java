@@ -1,6 +1,8 @@
 package io.mycelium.cli.startup;
 
 import io.mycelium.cli.Verbs;
+import io.mycelium.cli.client.LocalNodes;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.warden.WardenClient;
@@ -11,8 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -36,7 +36,7 @@ public final class TemporaryFleet implements AutoCloseable {
   private static final Duration END_LIMIT = Duration.ofMinutes(5);
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
-  private static final long LOOK_AGAIN_MS = 100;
+  private static final Duration POLL = Duration.ofMillis(100);
 
   private final Verbs verbs;
   private final Path work;
@@ -95,10 +95,7 @@ public final class TemporaryFleet implements AutoCloseable {
 
   /** The node as its warden knows it. */
   WardenState.NodeState node() {
-    return WardenState.read(data()).stream()
-        .flatMap(state -> state.nodes().stream())
-        .filter(each -> each.name().equals(NODE))
-        .findFirst()
+    return LocalNodes.named(data(), NODE)
         .orElseThrow(() -> new RunFailedException("the fleet has no " + NODE));
   }
 
@@ -133,18 +130,15 @@ public final class TemporaryFleet implements AutoCloseable {
     return node();
   }
 
-  // What is awaited here is timed by the warden, so looking again now and then costs no accuracy.
+  // The warden times these steps, so polling costs no accuracy.
   private static void await(String what, Duration limit, BooleanSupplier goesOn)
       throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
+    Deadline end = Deadline.after(limit);
     while (goesOn.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
+      if (end.isOver()) {
         throw new RunFailedException("%s was not seen within %s".formatted(what, limit));
       }
-      if (never.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
-        return;
-      }
+      Deadline.pause(POLL);
     }
   }
 

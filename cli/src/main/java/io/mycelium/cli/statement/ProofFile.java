@@ -1,12 +1,14 @@
 package io.mycelium.cli.statement;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.spore.CardCodec;
 import io.mycelium.actors.spore.CardRefusedException;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.views.ReleaseView;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -18,9 +20,11 @@ import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessFacts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -35,6 +39,22 @@ import java.util.TreeSet;
 public final class ProofFile {
   private static final int VERSION = 1;
 
+  /** The facts of the file; bytes are in base64. */
+  public record Content(
+      int version,
+      String rootKey,
+      long lastIndex,
+      String head,
+      List<Part> statements,
+      List<Witness> witnesses)
+      implements ApiRecord {}
+
+  /** A statement, with its path to the head. */
+  public record Part(long index, String statement, List<String> path) implements ApiRecord {}
+
+  /** The head that a witness has signed, with its path to the proof's head. */
+  public record Witness(String kind, String signed, List<String> path) implements ApiRecord {}
+
   private ProofFile() {}
 
   /**
@@ -44,36 +64,29 @@ public final class ProofFile {
    */
   public static JsonNode of(
       String release, ReleaseProof proof, ReleaseLog log, JsonNode witnesses) {
-    List<Map<String, Object>> vouches = new ArrayList<>();
-    for (JsonNode witness : witnesses) {
-      JsonNode facts = witness.path("facts");
-      long index = facts.path("index").asLong();
-      // One that is ahead of the node that was asked proves nothing of the log that it gave.
-      if (index <= log.head().lastIndex()) {
-        vouches.add(
-            Map.of(
-                "kind", facts.path("kind").asText(),
-                "signed", facts.path("signed").asText(),
-                "path", path(log.pathSince(index))));
-      }
-    }
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("version", VERSION);
-    facts.put("root-key", text(proof.firstKey().encoded()));
-    facts.put("last-index", proof.head().lastIndex());
-    facts.put("head", proof.head().root().hex());
-    facts.put(
-        "statements",
-        proof.parts().stream()
+    List<Witness> vouches =
+        Answers.each(witnesses, WitnessFacts.class)
+            // A witness that is ahead of the asked node proves nothing of that node's log.
+            .filter(each -> each.index() <= log.head().lastIndex())
             .map(
-                part ->
-                    Map.of(
-                        "index", part.index(),
-                        "statement", text(part.signed().cose()),
-                        "path", path(part.path())))
-            .toList());
-    facts.put("witnesses", vouches);
-    return Json.MAPPER.valueToTree(new Resource(release, facts));
+                each ->
+                    new Witness(
+                        each.kind(), text(each.signed()), path(log.pathSince(each.index()))))
+            .toList();
+    List<Part> parts =
+        proof.parts().stream()
+            .map(part -> new Part(part.index(), text(part.signed().cose()), path(part.path())))
+            .toList();
+    TreeHead head = proof.head();
+    Content content =
+        new Content(
+            VERSION,
+            text(proof.firstKey().encoded()),
+            head.lastIndex(),
+            head.root().hex(),
+            parts,
+            vouches);
+    return Json.MAPPER.valueToTree(Resource.of(release, content));
   }
 
   private static List<String> path(List<Digest> digests) {
@@ -94,14 +107,13 @@ public final class ProofFile {
    */
   public static Resource check(JsonNode file, KeyId fleet, Set<String> trusted) {
     try {
-      JsonNode facts = file.path("facts");
-      if (facts.path("version").asInt() != VERSION) {
+      Content facts = Answers.facts(file, Content.class);
+      if (facts.version() != VERSION) {
         throw new RefusedException(
             "this is not a proof of version %d, which this program reads".formatted(VERSION));
       }
       ReleaseProof proof = read(facts);
-      return new Checked(file.path("name").asText(), proof, proof.verify(fleet))
-          .with(facts, trusted);
+      return new Checked(Answers.name(file), proof, proof.verify(fleet)).with(facts, trusted);
     } catch (VerificationException | IllegalArgumentException e) {
       throw new RefusedException("the proof is refused: " + e.getMessage(), e);
     } catch (IOException e) {
@@ -109,30 +121,30 @@ public final class ProofFile {
     }
   }
 
-  private static ReleaseProof read(JsonNode facts) throws IOException {
+  private static ReleaseProof read(Content facts) throws IOException {
     List<ReleaseProof.Part> parts = new ArrayList<>();
-    for (JsonNode part : facts.path("statements")) {
+    for (Part part : facts.statements()) {
       parts.add(
           new ReleaseProof.Part(
-              part.path("index").asLong(),
-              new SignedStatement(part.path("statement").binaryValue()),
-              path(part.path("path"))));
+              part.index(), new SignedStatement(bytes(part.statement())), digests(part.path())));
     }
     return new ReleaseProof(
-        PublicKeySet.decode(facts.path("root-key").binaryValue()),
-        new TreeHead(facts.path("last-index").asLong(), Digest.ofHex(facts.path("head").asText())),
+        PublicKeySet.decode(bytes(facts.rootKey())),
+        new TreeHead(facts.lastIndex(), Digest.ofHex(facts.head())),
         parts);
   }
 
-  private static List<Digest> path(JsonNode digests) {
-    List<Digest> path = new ArrayList<>();
-    digests.forEach(digest -> path.add(Digest.ofHex(digest.asText())));
-    return path;
+  private static byte[] bytes(String base64) throws IOException {
+    return TextNode.valueOf(base64).binaryValue();
+  }
+
+  private static List<Digest> digests(List<String> path) {
+    return path.stream().map(Digest::ofHex).toList();
   }
 
   /** A proof whose statements are proven; who has witnessed them is still to be seen. */
   private record Checked(String name, ReleaseProof proof, ReleaseLog shown) {
-    Resource with(JsonNode facts, Set<String> trusted) throws IOException {
+    Resource with(Content facts, Set<String> trusted) throws IOException {
       Release release =
           shown.components().stream()
               .flatMap(component -> shown.releases(component).stream())
@@ -142,10 +154,10 @@ public final class ProofFile {
                   () -> new RefusedException("the proof has no release with its name, " + name));
       SortedSet<String> members = new TreeSet<>();
       SortedSet<String> outside = new TreeSet<>();
-      for (JsonNode witness : facts.path("witnesses")) {
-        byte[] signed = witness.path("signed").binaryValue();
-        List<Digest> path = path(witness.path("path"));
-        if (witness.path("kind").asText().equals("outside")) {
+      for (Witness witness : facts.witnesses()) {
+        byte[] signed = bytes(witness.signed());
+        List<Digest> path = digests(witness.path());
+        if (witness.kind().equals("outside")) {
           WitnessedHead head = WitnessedHead.verify(signed, shown.firstKey().id(), this::witness);
           if (proof.isCoveredBy(head.head(), path)) {
             outside.add(head.witness().hex());

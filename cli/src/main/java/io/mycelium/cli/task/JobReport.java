@@ -2,6 +2,7 @@ package io.mycelium.cli.task;
 
 import io.mycelium.actors.job.JobName;
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -9,6 +10,7 @@ import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.LogQuery;
@@ -33,7 +35,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** Shows a job's progress, and its end with the failures and their logs. */
 final class JobReport {
@@ -52,12 +53,12 @@ final class JobReport {
   private final PrintWriter out;
   private final PrintWriter err;
 
-  JobReport(CommandSpec spec, FleetOptions fleet, OutputOptions output) {
-    this.fleet = fleet;
+  JobReport(FleetCommand command) {
+    this.fleet = command.fleet;
     this.client = new FleetClient(fleet.client());
-    this.output = output;
-    this.out = spec.commandLine().getOut();
-    this.err = spec.commandLine().getErr();
+    this.output = command.output;
+    this.out = command.out();
+    this.err = command.err();
   }
 
   /** The chosen name, or a new one that sorts by time. */
@@ -174,10 +175,10 @@ final class JobReport {
   private JobFacts await(JobFacts first, Duration limit) {
     ProgressLines lines = new ProgressLines(err, "");
     lines.accept("Job %s goes on if you stop this command.".formatted(first.job()));
-    long end = System.nanoTime() + limit.toNanos();
+    Deadline end = Deadline.after(limit);
     JobFacts job = first;
     while (!job.hasEnded()) {
-      if (System.nanoTime() - end > 0) {
+      if (end.isOver()) {
         throw new RefusedException(
             "job %s has not ended after %d s: %s"
                 .formatted(job.job(), limit.toSeconds(), counts(job)));

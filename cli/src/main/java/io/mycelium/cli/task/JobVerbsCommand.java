@@ -35,7 +35,7 @@ public final class JobVerbsCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
-    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
+    JobReport report = new JobReport(verb);
     JobFacts job = report.jobs().status(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.show(job);
   }
@@ -78,7 +78,7 @@ public final class JobVerbsCommand extends CommandGroup {
           Path folder,
       @Option(names = "--overwrite", description = FileOptions.OVERWRITE) boolean overwrite,
       @Option(names = "--wait", description = "Waits for the job's end first.") boolean wait) {
-    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
+    JobReport report = new JobReport(verb);
     OutputFolder into = new OutputFolder(folder, overwrite);
     JobFacts now = report.jobs().status(name);
     into.create();
@@ -92,7 +92,7 @@ public final class JobVerbsCommand extends CommandGroup {
   @Command(name = "cancel", description = "Cancels a job's open tasks, and starts no others.")
   int cancel(
       @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
+    JobReport report = new JobReport(verb);
     return report.started(report.jobs().cancel(name));
   }
 
@@ -101,7 +101,7 @@ public final class JobVerbsCommand extends CommandGroup {
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
-    JobReport report = new JobReport(spec(), verb.fleet, verb.output);
+    JobReport report = new JobReport(verb);
     JobFacts job = report.jobs().retry(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.started(job);
   }

@@ -1,8 +1,7 @@
 package io.mycelium.cli.task;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.TimeConverter;
+import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -31,8 +30,8 @@ final class LogOptions {
   }
 
   /** The time of a line and a space, if they were asked for. */
-  String time(JsonNode line) {
-    String time = Names.fact(line, "time");
-    return timestamps && !time.isEmpty() ? TIME.format(Instant.parse(time)) + " " : "";
+  String time(LogLineFacts line) {
+    Instant time = line.time();
+    return timestamps && time != null ? TIME.format(time) + " " : "";
   }
 }

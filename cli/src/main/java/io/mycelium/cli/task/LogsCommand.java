@@ -1,6 +1,8 @@
 package io.mycelium.cli.task;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.Json;
@@ -55,22 +57,20 @@ public final class LogsCommand extends FleetCommand implements Callable<Integer>
     return ExitCodes.of(unread.isEmpty());
   }
 
-  private boolean print(Resource line) {
-    if (line.text("notice").equals(LogLineFacts.UNREACHABLE)) {
-      unread.merge(line.text("node"), 1, Integer::sum);
+  private boolean print(Resource item) {
+    JsonNode json = Json.MAPPER.valueToTree(item);
+    LogLineFacts line = Answers.facts(json, LogLineFacts.class);
+    if (LogLineFacts.UNREACHABLE.equals(line.notice())) {
+      unread.merge(line.node(), 1, Integer::sum);
       return true;
     }
     found = true;
     print(
         output.each(
-            Json.MAPPER.valueToTree(line),
-            json ->
+            json,
+            _ ->
                 "%s%s/%s: %s"
-                    .formatted(
-                        lines.time(json),
-                        line.text("task"),
-                        line.text("attempt"),
-                        line.text("line"))));
+                    .formatted(lines.time(line), line.task(), line.attempt(), line.line())));
     return !out().checkError();
   }
 }

@@ -1,19 +1,24 @@
 package io.mycelium.cli.task;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.TaskId;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.DataSteps;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.TaskJson;
+import io.mycelium.fleet.routes.ComponentFacts;
+import io.mycelium.fleet.routes.ResidentStatusFacts;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Duration;
@@ -78,34 +83,29 @@ public final class NodeData {
   public List<String> components() {
     if (components == null) {
       components =
-          client
-              .get("/v1/components")
-              .path("items")
-              .valueStream()
-              .filter(each -> each.at("/facts/operations").has(ReleaseFacts.DRAIN))
+          Answers.each(list(ResourceKind.COMPONENTS), ComponentFacts.Summary.class)
+              .filter(each -> each.operations().containsKey(ReleaseFacts.DRAIN))
               .filter(
-                  each ->
-                      includesUnused
-                          || each.at("/facts/instances").asInt() > 0
-                          || hasResident(each))
-              .map(each -> each.path("name").asText())
+                  each -> includesUnused || each.instances() > 0 || hasResident(each.component()))
+              .map(ComponentFacts.Summary::component)
               .toList();
     }
     return components;
   }
 
-  private boolean hasResident(JsonNode component) {
-    return client
-        .get("/v1/residents")
-        .path("items")
-        .valueStream()
-        .anyMatch(each -> Names.fact(each, "component").equals(component.path("name").asText()));
+  private boolean hasResident(String component) {
+    return Answers.each(list(ResourceKind.RESIDENTS), ResidentStatusFacts.Summary.class)
+        .anyMatch(each -> each.component().equals(component));
+  }
+
+  private JsonNode list(ResourceKind kind) {
+    return Answers.items(client.json(ResourcesApi.all(kind)));
   }
 
   /** Whether a task is a resident's that stays on a drained node. */
   public boolean isServedBy(JsonNode task) {
-    return ResidentName.ofTask(new TaskId(task.path("name").asText())).isPresent()
-        && components().contains(Names.fact(task, "component"));
+    return ResidentName.ofTask(new TaskId(Answers.name(task))).isPresent()
+        && components().contains(Answers.facts(task, TaskStatusFacts.Origin.class).component());
   }
 
   /**
@@ -170,10 +170,10 @@ public final class NodeData {
                     .formatted(id, step.text(), component),
             "To follow it: mycelium describe task " + id);
     try (Unfinished.Hook _ = unfinished.onExit(command.commandLine().getErr())) {
-      var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
-      JsonNode ended = await(id);
-      if (!Names.fact(ended, "state").equals("succeeded")) {
-        throw new RefusedException(Display.withoutFrames(Names.fact(ended, "reason")).strip());
+      var _ = client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)));
+      Task ended = new Task(await(id));
+      if (!ended.hasSucceeded()) {
+        throw new RefusedException(Display.withoutFrames(ended.reason()).strip());
       }
       return DataSteps.lastCopies(node, step.text(), id.value(), ResultPrinter.text(ended));
     } catch (RefusedException e) {

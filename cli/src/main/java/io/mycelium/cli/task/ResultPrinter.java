@@ -2,7 +2,6 @@ package io.mycelium.cli.task;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskContext;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ProgressLines;
@@ -111,8 +110,8 @@ public record ResultPrinter(CommandLine command, FleetOptions fleet, ApiClient c
   }
 
   /** The result of a task that has succeeded, as a terminal would show it. */
-  public static String text(JsonNode task) {
-    byte[] bytes = new Task(task).result();
+  public static String text(Task task) {
+    byte[] bytes = task.result();
     return asText(bytes).orElse("(%d bytes that are not text)".formatted(bytes.length));
   }
 

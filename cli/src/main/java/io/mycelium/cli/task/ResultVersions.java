@@ -2,14 +2,16 @@ package io.mycelium.cli.task;
 
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
-import io.mycelium.cli.client.Names;
-import io.mycelium.fleet.api.Records;
+import io.mycelium.cli.client.Answers;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ComponentFacts.Pins;
+import io.mycelium.fleet.routes.ReleaseFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +37,7 @@ record ResultVersions(String text, boolean isOutdated) {
 
   /** The release that a task ran last, as NAME@VERSION; empty if it is unknown. */
   static String release(Task task) {
-    return Names.fact(task.json(), "release");
+    return task.facts(TaskStatusFacts.Ran.class).release();
   }
 
   /** The release of one task. Only versions within the range count as newer. */
@@ -113,7 +115,7 @@ record ResultVersions(String text, boolean isOutdated) {
   private static Pins pins(FleetClient fleet, String component) {
     return EarlierWork.find(
             () -> fleet.api().json(ResourcesApi.one(ResourceKind.COMPONENTS, component)))
-        .map(found -> Records.read(found.path("facts"), Pins.class))
+        .map(found -> Answers.facts(found, Pins.class))
         .orElse(NO_PINS);
   }
 
@@ -137,7 +139,11 @@ record ResultVersions(String text, boolean isOutdated) {
     try {
       return fleet
           .list(ResourceKind.RELEASES, Map.of("component", component))
-          .collect(Collectors.toMap(each -> each.name(), each -> each.text("state"), (a, _) -> a));
+          .collect(
+              Collectors.toMap(
+                  Resource::name,
+                  each -> each.as(ReleaseFacts.Summary.class).state(),
+                  (a, _) -> a));
     } catch (RefusedException _) {
       // The results are still worth having, with the names of their releases.
       return Map.of();

@@ -1,13 +1,12 @@
 package io.mycelium.cli.task;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
@@ -105,26 +104,22 @@ public final class RunCommand extends FleetCommand implements Callable<Integer> 
     FleetClient tasks = new FleetClient(client);
     Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
     Unfinished unfinished = Unfinished.task(task.id(), fleet, files.outputFolder().orElse(null));
-    JsonNode ended = new TaskWaiting(limit, spec()).run(client, task, unfinished, err());
-    ResultVersions made = ResultVersions.of(new Task(ended), tasks, versions);
+    Task ended = new Task(new TaskWaiting(limit, spec()).run(client, task, unfinished, err()));
+    ResultVersions made = ResultVersions.of(ended, tasks, versions);
     if (earlier.isPresent()) {
-      requireCurrent(new Task(ended), made);
+      requireCurrent(ended, made);
       note(earlier.get());
     }
-    boolean succeeded = Names.fact(ended, "state").equals("succeeded");
+    boolean succeeded = ended.hasSucceeded();
     boolean hasFiles = true;
     if (output.isForPrograms()) {
-      show(ended);
+      show(ended.json());
     } else if (succeeded) {
-      hasFiles = new ResultPrinter(line(), fleet, client).print(new Task(ended));
+      hasFiles = new ResultPrinter(line(), fleet, client).print(ended);
     }
     try {
       files.finish(
-          client,
-          fleet,
-          new Task(ended),
-          output.isForPrograms() ? ResultVersions.UNKNOWN : made,
-          hasFiles);
+          client, fleet, ended, output.isForPrograms() ? ResultVersions.UNKNOWN : made, hasFiles);
     } catch (RefusedException e) {
       if (succeeded) {
         throw e;
@@ -137,10 +132,10 @@ public final class RunCommand extends FleetCommand implements Callable<Integer> 
           "task %s %s: %s%s\n%s"
               .formatted(
                   task.id(),
-                  Names.fact(ended, "state"),
-                  Display.withoutFrames(Names.fact(ended, "reason")),
+                  ended.state(),
+                  Display.withoutFrames(ended.reason()),
                   ResidentProblems.of(component, client),
-                  TaskOutputCommand.whereItsOutputIs(new Task(ended), fleet)));
+                  TaskOutputCommand.whereItsOutputIs(ended, fleet)));
     }
     return ExitCodes.of(succeeded);
   }
@@ -182,7 +177,7 @@ public final class RunCommand extends FleetCommand implements Callable<Integer> 
             List.of(),
             each.store(client, items),
             webhook);
-    JobReport report = new JobReport(spec(), fleet, output);
+    JobReport report = new JobReport(this);
     OutputFolder folder = files.outputFolder().orElse(null);
     Optional<JobFacts> earlier =
         job == null ? Optional.empty() : EarlierWork.find(() -> report.jobs().status(name));
@@ -204,19 +199,17 @@ public final class RunCommand extends FleetCommand implements Callable<Integer> 
   }
 
   private TaskSubmission task(byte[] input) {
-    try {
-      return scheduling.apply(
-          new TaskSubmission(
-              new TaskId(id == null ? "task-" + UUID.randomUUID() : id),
-              "run-component",
-              component,
-              versions,
-              operation,
-              input,
-              Map.of()),
-          fleet);
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
-    }
+    return Refusals.ofIllegal(
+        () ->
+            scheduling.apply(
+                new TaskSubmission(
+                    new TaskId(id == null ? "task-" + UUID.randomUUID() : id),
+                    "run-component",
+                    component,
+                    versions,
+                    operation,
+                    input,
+                    Map.of()),
+                fleet));
   }
 }

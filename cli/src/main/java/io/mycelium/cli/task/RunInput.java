@@ -2,13 +2,15 @@ package io.mycelium.cli.task;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.json.Json;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.bundle.OperationInput;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.routes.ComponentFacts;
+import io.mycelium.fleet.routes.ComponentFacts.ComponentOperation;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +21,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an operation's JSON input from {@code key=value} arguments. */
@@ -31,12 +32,12 @@ final class RunInput {
   /** Asks the fleet for a component's operations, and returns the reader of one's arguments. */
   static Function<List<String>, byte[]> reader(
       ApiClient client, String component, String versions, String operation) {
-    JsonNode operations =
-        client
-            .json(
-                ResourcesApi.one(
-                    ResourceKind.COMPONENTS, Refusals.ofIllegal(() -> new ComponentId(component))))
-            .at("/facts/operations");
+    ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
+    Map<String, ComponentOperation> operations =
+        Answers.facts(
+                client.json(ResourcesApi.one(ResourceKind.COMPONENTS, id)),
+                ComponentFacts.Summary.class)
+            .operations();
     // The operations are those of the latest release, and say nothing about another.
     return fields ->
         Refusals.ofIllegal(
@@ -50,19 +51,15 @@ final class RunInput {
    * The input for one of the operations that {@code describe component} lists. A component that
    * lists none takes any.
    */
-  static byte[] of(JsonNode operations, String operation, List<String> fields) {
-    if (!operations.isEmpty() && !operations.has(operation)) {
+  static byte[] of(
+      Map<String, ComponentOperation> operations, String operation, List<String> fields) {
+    if (!operations.isEmpty() && !operations.containsKey(operation)) {
       throw new IllegalArgumentException(
           "there is no operation '%s'; the component has: %s"
-              .formatted(
-                  operation,
-                  operations
-                      .propertyStream()
-                      .map(Map.Entry::getKey)
-                      .collect(Collectors.joining(", "))));
+              .formatted(operation, String.join(", ", operations.keySet())));
     }
-    JsonNode inputs = operations.path(operation).path("inputs");
-    return of(inputs.isTextual() ? Optional.of(inputs.asText()) : Optional.empty(), fields);
+    return of(
+        Optional.ofNullable(operations.get(operation)).map(ComponentOperation::inputs), fields);
   }
 
   /** The input, checked and typed by the declared inputs if there are any. */

@@ -1,18 +1,14 @@
 package io.mycelium.cli.task;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ScheduleClient;
-import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
@@ -41,7 +37,7 @@ public final class ScheduleVerbsCommand extends CommandGroup {
       @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
     ScheduleFacts paused = new ScheduleClient(verb.fleet.client()).pause(name);
     print(shown(verb.output, paused));
-    sayWhatGoesOn(paused, paused.runs(), verb.fleet, verb.output);
+    sayWhatGoesOn(paused, paused.runs(), verb);
     return ExitCodes.DONE;
   }
 
@@ -56,11 +52,10 @@ public final class ScheduleVerbsCommand extends CommandGroup {
       @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
     ScheduleRunFacts run = new ScheduleClient(verb.fleet.client()).trigger(name);
     verb.done(
-        json(run.run(), run),
+        Resource.of(run.run(), run),
         "Run %s: %s%s"
             .formatted(run.run(), run.state(), run.reason().isEmpty() ? "" : "; " + run.reason()));
-    describe(verb.fleet, name)
-        .ifPresent(known -> sayWhatGoesOn(known, List.of(run), verb.fleet, verb.output));
+    describe(verb.fleet, name).ifPresent(known -> sayWhatGoesOn(known, List.of(run), verb));
     return run.state().equals("failed") ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 
@@ -70,32 +65,25 @@ public final class ScheduleVerbsCommand extends CommandGroup {
     Optional<ScheduleFacts> schedule = describe(verb.fleet, name);
     RemovedScheduleFacts removed = new ScheduleClient(verb.fleet.client()).remove(name);
     verb.done(
-        json(removed.schedule(), removed), "Schedule %s is removed.".formatted(removed.schedule()));
-    schedule.ifPresent(known -> sayWhatGoesOn(known, known.runs(), verb.fleet, verb.output));
+        Resource.of(removed.schedule(), removed),
+        "Schedule %s is removed.".formatted(removed.schedule()));
+    schedule.ifPresent(known -> sayWhatGoesOn(known, known.runs(), verb));
     return ExitCodes.DONE;
   }
 
   private static Optional<ScheduleFacts> describe(FleetOptions fleet, String name) {
-    return EarlierWork.find(
-        () ->
-            fleet
-                .client()
-                .send(ResourcesApi.one(ResourceKind.SCHEDULES, name))
-                .as(ScheduleFacts.class));
+    return EarlierWork.find(() -> new ScheduleClient(fleet.client()).status(name));
   }
 
   private void sayWhatGoesOn(
-      ScheduleFacts schedule,
-      List<ScheduleRunFacts> runs,
-      FleetOptions fleet,
-      OutputOptions output) {
+      ScheduleFacts schedule, List<ScheduleRunFacts> runs, FleetCommand verb) {
     runs.stream()
-        .filter(run -> run.state().equals("running") && !output.isForPrograms())
+        .filter(run -> run.state().equals("running") && !verb.output.isForPrograms())
         .map(
             run ->
                 schedule.items() == 0
-                    ? Unfinished.task(new TaskId(run.run()), fleet)
-                    : Unfinished.job(run.run(), fleet))
+                    ? Unfinished.task(new TaskId(run.run()), verb.fleet)
+                    : Unfinished.job(run.run(), verb.fleet))
         .forEach(notice -> notice.print(err()));
   }
 
@@ -107,11 +95,7 @@ public final class ScheduleVerbsCommand extends CommandGroup {
             : " Its next times in %s:\n  %s"
                 .formatted(schedule.timeZone(), String.join("\n  ", schedule.nextTimes()));
     return output.done(
-        json(schedule.schedule(), schedule),
+        Json.MAPPER.valueToTree(Resource.of(schedule.schedule(), schedule)),
         "Schedule %s is %s.%s".formatted(schedule.schedule(), schedule.state(), times));
-  }
-
-  private static JsonNode json(String name, ApiRecord facts) {
-    return Json.MAPPER.valueToTree(Resource.of(name, facts));
   }
 }

@@ -1,6 +1,8 @@
 package io.mycelium.cli.task;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.Outages;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
@@ -90,7 +92,8 @@ public final class ServiceLogsCommand extends FleetCommand implements Callable<I
       FeedPage page = client.send(TasksApi.logOf(task, query));
       isIncomplete |=
           page.items().stream()
-              .anyMatch(line -> line.text("notice").equals(LogLineFacts.UNREACHABLE));
+              .anyMatch(
+                  line -> LogLineFacts.UNREACHABLE.equals(line.as(LogLineFacts.class).notice()));
       return page;
     } catch (RefusedException e) {
       if (ApiError.FORBIDDEN.caused(e)) {
@@ -102,15 +105,14 @@ public final class ServiceLogsCommand extends FleetCommand implements Callable<I
     }
   }
 
-  private boolean print(Resource line) {
-    print(
-        output.each(
-            Json.MAPPER.valueToTree(line),
-            json -> "%s%s: %s".formatted(lines.time(json), line.text("task"), line.text("line"))));
+  private boolean print(Resource item) {
+    JsonNode json = Json.MAPPER.valueToTree(item);
+    LogLineFacts line = Answers.facts(json, LogLineFacts.class);
+    print(output.each(json, _ -> "%s%s: %s".formatted(lines.time(line), line.task(), line.line())));
     return !out().checkError();
   }
 
   private void warn(String text) {
-    err().printf("%s%n", TerminalText.line("mycelium: " + text)).flush();
+    note(TerminalText.line("mycelium: " + text));
   }
 }

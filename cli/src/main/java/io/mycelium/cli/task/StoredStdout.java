@@ -2,6 +2,7 @@ package io.mycelium.cli.task;
 
 import io.mycelium.actors.task.KeptFiles;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
@@ -22,14 +23,14 @@ record StoredStdout(long attempt, FleetOptions fleet) {
 
   /** The file, for which it asks again until the limit. */
   LogFile await(Task first, Supplier<Task> again, Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
+    Deadline end = Deadline.after(limit);
     for (Task task = first; ; task = again.get()) {
       Optional<LogFile> found =
           all(task).stream().filter(each -> each.attempt() == attempt).findFirst();
       if (found.isPresent()) {
         return found.get();
       }
-      if (System.nanoTime() - end >= 0) {
+      if (end.isOver()) {
         throw missing(task);
       }
       Polling.pause(POLL);

@@ -3,10 +3,12 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,11 +30,11 @@ final class TaskCancelCommand extends FleetCommand implements Callable<Integer> 
     JsonNode answer =
         client.json(TasksApi.CANCEL_TASK.at(Names.whole(client, ResourceKind.TASKS, task)));
     if (waiting.isWanted()) {
-      TaskId whole = new TaskId(answer.path("name").asText());
+      TaskId whole = new TaskId(Answers.name(answer));
       answer = waiting.await(client, whole, Unfinished.task(whole, fleet), err());
     }
     show(answer);
-    boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("cancelled");
+    boolean good = !waiting.isWanted() || new Task(answer).state().equals("cancelled");
     return ExitCodes.of(good);
   }
 }

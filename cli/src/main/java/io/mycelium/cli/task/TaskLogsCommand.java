@@ -3,6 +3,7 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
@@ -98,9 +99,10 @@ final class TaskLogsCommand extends FleetCommand implements Callable<Integer> {
     }
   }
 
-  private boolean print(JsonNode line) {
-    isUnreachable = Names.fact(line, "notice").equals(LogLineFacts.UNREACHABLE);
-    print(output.each(line, one -> lines.time(one) + Names.fact(one, "line")));
+  private boolean print(JsonNode json) {
+    LogLineFacts line = Answers.facts(json, LogLineFacts.class);
+    isUnreachable = LogLineFacts.UNREACHABLE.equals(line.notice());
+    print(output.each(json, _ -> lines.time(line) + line.line()));
     return !out().checkError();
   }
 }

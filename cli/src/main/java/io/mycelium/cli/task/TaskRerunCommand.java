@@ -3,6 +3,7 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
@@ -73,7 +74,7 @@ final class TaskRerunCommand extends FleetCommand implements Callable<Integer> {
         new Task(new TaskWaiting(limit, spec()).await(client, accepted, unfinished, err()));
     List<String> differences = RunDifferences.between(first, second);
     ObjectNode answer = second.json().deepCopy();
-    ObjectNode facts = answer.withObjectProperty("facts");
+    ObjectNode facts = Answers.editable(answer);
     facts.put("rerun-of", whole).put("equal", differences.isEmpty());
     differences.forEach(facts.putArray("differences")::add);
     done(answer, text(whole, second, differences));
@@ -83,7 +84,7 @@ final class TaskRerunCommand extends FleetCommand implements Callable<Integer> {
   private static String text(String first, Task second, List<String> differences) {
     String ended =
         second.hasSucceeded()
-            ? "Task %s ran %s again.".formatted(second.id(), Names.fact(second.json(), "release"))
+            ? "Task %s ran %s again.".formatted(second.id(), ResultVersions.release(second))
             : "Task %s %s: %s"
                 .formatted(second.id(), second.state(), Display.withoutFrames(second.reason()));
     if (!differences.isEmpty()) {

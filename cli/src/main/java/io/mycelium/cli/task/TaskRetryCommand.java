@@ -3,10 +3,12 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,7 +29,7 @@ final class TaskRetryCommand extends FleetCommand implements Callable<Integer> {
     ApiClient client = fleet.client();
     JsonNode answer =
         client.json(TasksApi.RETRY_TASK.at(Names.whole(client, ResourceKind.TASKS, task)));
-    TaskId whole = new TaskId(answer.path("name").asText());
+    TaskId whole = new TaskId(Answers.name(answer));
     if (waiting.isWanted()) {
       answer = waiting.await(client, whole, Unfinished.task(whole, fleet), err());
     }
@@ -35,7 +37,7 @@ final class TaskRetryCommand extends FleetCommand implements Callable<Integer> {
     if (!waiting.isWanted() && !output.isForPrograms()) {
       Unfinished.task(whole, fleet).print(err());
     }
-    boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
+    boolean good = !waiting.isWanted() || new Task(answer).hasSucceeded();
     return ExitCodes.of(good);
   }
 }

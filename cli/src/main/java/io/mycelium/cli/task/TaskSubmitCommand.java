@@ -3,7 +3,6 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.TaskSubmission;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Submits a task and, if told so, waits for its outcome. */
 @Command(name = "submit", description = "Submits a task.")
@@ -96,23 +94,21 @@ final class TaskSubmitCommand extends FleetCommand implements Callable<Integer> 
     } else if (!output.isForPrograms() && !new Task(answer).hasEnded()) {
       unfinished.print(err());
     }
-    boolean good = !waits || Names.fact(answer, "state").equals("succeeded");
+    boolean good = !waits || new Task(answer).hasSucceeded();
     return ExitCodes.of(good);
   }
 
   private TaskSubmission task() {
-    try {
-      return new TaskSubmission(
-          new TaskId(id == null ? "task-" + UUID.randomUUID() : id),
-          kind,
-          component,
-          versions,
-          operation,
-          inputBytes(),
-          Map.of());
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(line(), String.valueOf(e.getMessage()), e);
-    }
+    return checked(
+        () ->
+            new TaskSubmission(
+                new TaskId(id == null ? "task-" + UUID.randomUUID() : id),
+                kind,
+                component,
+                versions,
+                operation,
+                inputBytes(),
+                Map.of()));
   }
 
   private byte[] inputBytes() {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.TaskOptionTable;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ProgressBar;
@@ -15,6 +14,7 @@ import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,7 +99,7 @@ public final class TaskWaiting {
     String shown = "";
     Task task = first;
     while (!task.hasEnded()) {
-      String line = progress(task.state(), task.json());
+      String line = progress(task.facts(TaskStatusFacts.Summary.class));
       if (!line.equals(shown)) {
         err.println(line);
         err.flush();
@@ -123,12 +123,11 @@ public final class TaskWaiting {
     return Duration.ofNanos(Math.clamp(endNanos - System.nanoTime(), 0, PROGRESS_EVERY.toNanos()));
   }
 
-  private String progress(String state, JsonNode task) {
-    JsonNode fraction = task.path("facts").path("progress");
-    String bar = fraction.isNumber() ? ProgressBar.of(fraction.asDouble()) + " " : "";
-    String reason = Names.fact(task, "reason").lines().findFirst().orElse("");
-    return bar
-        + state
+  private String progress(TaskStatusFacts.Summary task) {
+    String reason = task.reason().lines().findFirst().orElse("");
+    return ProgressBar.of(task.progress())
+        + " "
+        + task.state()
         + " "
         + TerminalText.line(Table.shortened(Display.of(command).message(reason)));
   }

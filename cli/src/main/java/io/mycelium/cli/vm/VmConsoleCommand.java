@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.declared.Rows;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
@@ -55,6 +57,9 @@ public final class VmConsoleCommand extends FleetCommand implements Callable<Int
   private final Queue<String> typed = new ConcurrentLinkedQueue<>();
   private String cursor = "";
 
+  /** A part of the console's output, and the cursor after it. */
+  public record Page(String text, String next) {}
+
   @Override
   public Integer call() {
     ComponentId component = BundledExtensions.ownerOf(VERB).orElseThrow();
@@ -64,14 +69,14 @@ public final class VmConsoleCommand extends FleetCommand implements Callable<Int
             component,
             BundledExtensions.of(component).orElseThrow().tables().getFirst());
     JsonNode machine = machines.open(name);
-    String shown = machine.path("name").asText();
-    if (Names.fact(machine, "node").isEmpty()) {
-      throw new RefusedException(
-          "machine %s waits for a node: %s".formatted(shown, Names.fact(machine, "detail")));
+    String shown = Answers.name(machine);
+    Rows.Row row = Rows.Row.of(machine);
+    if (row.node().isEmpty()) {
+      throw new RefusedException("machine %s waits for a node: %s".formatted(shown, row.detail()));
     }
     String path = "/components/%s/machines/%s/console".formatted(component, Names.part(shown));
     typed.addAll(lines);
-    exchange(fleet.clientOfNode(Names.fact(machine, "node")), path);
+    exchange(fleet.nodes().withId(row.node()), path);
     if (follow) {
       Thread.ofPlatform()
           .daemon()
@@ -80,17 +85,17 @@ public final class VmConsoleCommand extends FleetCommand implements Callable<Int
                   new BufferedReader(new InputStreamReader(System.in, UTF_8))
                       .lines()
                       .forEach(typed::add));
-      follow(machines, machine, path);
+      follow(machines, row, path);
     }
     return ExitCodes.DONE;
   }
 
-  private void follow(Rows machines, JsonNode first, String path) {
-    for (JsonNode machine = first;
-        !Rows.hasEnded(machine);
-        machine = machines.ofTask(Names.fact(first, "task"))) {
+  private void follow(Rows machines, Rows.Row first, String path) {
+    for (Rows.Row machine = first;
+        !machine.ended();
+        machine = Rows.Row.of(machines.ofTask(first.task()))) {
       try {
-        ApiClient host = fleet.clientOfNode(Names.fact(machine, "node"));
+        ApiClient host = fleet.nodes().withId(machine.node());
         while (!out().checkError()) {
           exchange(host, path);
           Polling.pause(POLL);
@@ -108,8 +113,9 @@ public final class VmConsoleCommand extends FleetCommand implements Callable<Int
       var _ = host.post(path, "text/plain", (line + "\n").getBytes(UTF_8));
     }
     JsonNode page = host.get(path + "?after=" + Protocol.encode(cursor));
-    cursor = page.path("next").asText();
-    String text = page.path("text").asText();
+    Page read = Records.read(page, Page.class);
+    cursor = read.next();
+    String text = read.text();
     if (!output.isForPrograms()) {
       out().print(TerminalText.block(CONTROLS.matcher(text).replaceAll(""), 0));
     } else if (!follow || !text.isEmpty()) {

@@ -3,8 +3,10 @@ package io.mycelium.cli.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.ListedNode;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.Records;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +23,8 @@ final class FleetStatusTest {
               {"name": "c", "facts": {"state": "up"}}]}
             """);
     FleetStatus status = new FleetStatus();
-    status.nodes(nodes.path("items"));
-    status.versions(Names.resources(nodes));
+    status.nodes(ListedNode.of(nodes.path("items")));
+    status.versions(Records.read(nodes, ListPage.class).items());
 
     assertThat(status.json().at("/facts/health").asText()).isEqualTo("healthy");
     assertThat(status.json().at("/notes/0").asText())
@@ -34,12 +36,13 @@ final class FleetStatusTest {
   void unconfinedNodes_areNoted_andTheFleetIsHealthy() throws IOException {
     FleetStatus status = new FleetStatus();
     status.nodes(
-        Json.MAPPER.readTree(
-            """
+        ListedNode.of(
+            Json.MAPPER.readTree(
+                """
             [{"name": "a", "facts": {"name": "node-1", "state": "up"}},
              {"name": "b", "facts": {"name": "pi", "state": "up", "worker": true, "unconfined": true}},
              {"name": "c", "facts": {"state": "lost", "unconfined": true}}]
-            """));
+            """)));
 
     assertThat(status.problems()).isEmpty();
     assertThat(status.notes())
