@@ -69,7 +69,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.AutoComplete;
@@ -82,7 +81,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "mycelium",
     description = "Runs your scripts, jobs and services on a fleet of your own machines.",
     versionProvider = RootCommand.Versions.class)
-public final class RootCommand extends BaseCommand implements Callable<Integer> {
+public final class RootCommand extends BaseCommand {
   private static final Set<String> HELP = Set.of("-h", "--help");
   private static final Set<String> VERSION = Set.of("-V", "--version");
 
@@ -294,11 +293,6 @@ public final class RootCommand extends BaseCommand implements Callable<Integer> 
     return e instanceof RefusedException
         || e instanceof WardenException
         || e instanceof VerificationException;
-  }
-
-  @Override
-  public Integer call() {
-    throw usage("missing command");
   }
 
   /** The answer to {@code --version}, with the commit that the launcher names. */

@@ -2,18 +2,15 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
-import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
-import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,9 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "at",
     description = "Shows nodes, instances, tasks and releases as they were at a time.",
     preprocessor = TimeConverter.Positional.class)
-final class AuditAtCommand extends OutputCommand implements Callable<Integer> {
-
-  @Mixin private final AuditSource source = new AuditSource();
+final class AuditAtCommand extends QueryCommand {
 
   @Parameters(
       index = "0",
@@ -55,7 +50,7 @@ final class AuditAtCommand extends OutputCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<ResourceKind> kinds = source.checked(() -> AuditQuery.kinds(kind));
+    List<ResourceKind> kinds = checked(() -> AuditQuery.kinds(kind));
     ResourceKind first = kinds.getFirst();
     String id = name.isEmpty() ? name : source.names().inResource(first, name);
     JsonNode answer = source.ask(new AuditQuery.At(source.covered(time), kinds, id, open));
@@ -71,14 +66,9 @@ final class AuditAtCommand extends OutputCommand implements Callable<Integer> {
     } else {
       shown = kinds.stream().map(each -> list(answer, each)).collect(Collectors.joining("\n\n"));
     }
-    if (answer.has(AuditSource.UNPROVEN)) {
-      // A bare list has no place for the mark.
-      source.print(output, answer, () -> shown);
-    } else {
-      print(shown);
-      source.printNotes(answer);
-    }
-    return ExitCodes.DONE;
+    Remarks remarks = Records.read(answer, Remarks.class);
+    // A bare list has no place for the mark of an unproven answer.
+    return remarks.isProven() ? printWithNotes(shown, remarks) : answer(answer, () -> shown);
   }
 
   private String list(JsonNode answer, ResourceKind of) {

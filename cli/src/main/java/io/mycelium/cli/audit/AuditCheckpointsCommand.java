@@ -10,7 +10,6 @@ import io.mycelium.fleet.routes.AuditApi.CheckpointFacts;
 import io.mycelium.fleet.routes.AuditApi.CheckpointReportFacts;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,7 +18,7 @@ import picocli.CommandLine.Option;
     name = "checkpoints",
     description =
         "Lists each node's latest checkpoint. Exits with 1 if a node has raised an alarm.")
-final class AuditCheckpointsCommand extends FleetCommand implements Callable<Integer> {
+final class AuditCheckpointsCommand extends FleetCommand {
 
   private static final List<String> COLUMNS =
       List.of("node", "events", "index", "merkle-root", "at", "alarm");

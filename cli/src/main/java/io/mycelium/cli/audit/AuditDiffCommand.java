@@ -2,15 +2,11 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
-import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
-import io.mycelium.cli.output.ExitCodes;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows what changed between two times. */
@@ -18,9 +14,7 @@ import picocli.CommandLine.Parameters;
     name = "diff",
     description = "Shows which nodes, instances, tasks and releases changed between two times.",
     preprocessor = TimeConverter.Positional.class)
-final class AuditDiffCommand extends OutputCommand implements Callable<Integer> {
-
-  @Mixin private final AuditSource source = new AuditSource();
+final class AuditDiffCommand extends QueryCommand {
 
   @Parameters(
       index = "0",
@@ -39,10 +33,8 @@ final class AuditDiffCommand extends OutputCommand implements Callable<Integer> 
   @Override
   public Integer call() {
     JsonNode answer =
-        source.ask(
-            source.checked(() -> new AuditQuery.Diff(source.covered(from), source.covered(to))));
+        source.ask(checked(() -> new AuditQuery.Diff(source.covered(from), source.covered(to))));
     List<String> columns = List.of("kind", "resource", "change", "details");
-    source.print(output, answer, () -> output.list(Answers.items(answer), columns));
-    return ExitCodes.DONE;
+    return answer(answer, () -> output.list(Answers.items(answer), columns));
   }
 }

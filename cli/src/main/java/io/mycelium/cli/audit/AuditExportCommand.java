@@ -15,7 +15,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Writes the event log to a file that can be verified and queried without a fleet.",
     footer = TimeConverter.HELP)
-final class AuditExportCommand extends FleetCommand implements Callable<Integer> {
+final class AuditExportCommand extends FleetCommand {
 
   @Parameters(
       paramLabel = "FILE",

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.audit.replay.AuditQuery;
-import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.ExitCodes;
@@ -26,11 +25,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,13 +36,11 @@ import picocli.CommandLine.Parameters;
     name = "exposure",
     description =
         "Shows on which nodes, for which tasks and for how long a library was on disk and in memory. Exits with 1 if something is undecided.")
-final class AuditExposureCommand extends OutputCommand implements Callable<Integer> {
+final class AuditExposureCommand extends QueryCommand {
   /** The package URLs of one request; they are in its URL. */
   private static final int BATCH = 25;
 
   private static final int SHOWN_TASKS = 3;
-
-  @Mixin private final AuditSource source = new AuditSource();
 
   @Parameters(
       arity = "0..*",
@@ -92,7 +87,7 @@ final class AuditExposureCommand extends OutputCommand implements Callable<Integ
       ObjectNode facts = Answers.editable(row).put("verdict", own.verdict().word());
       own.advisories().forEach(facts.putArray("advisories")::add);
     }
-    source.print(output, answer, () -> text(answer, found.purls(), undecided, known.unknown()));
+    answer(answer, () -> text(answer, found.purls(), undecided, known.unknown()));
     return ExitCodes.of(isDecided);
   }
 
@@ -101,7 +96,7 @@ final class AuditExposureCommand extends OutputCommand implements Callable<Integ
       throw usage("name a library by its package URL, or advisories with --osv FILE");
     }
     List<Advisory> all =
-        new ArrayList<>(source.checked(() -> typed.stream().map(Advisory::typed).toList()));
+        new ArrayList<>(checked(() -> typed.stream().map(Advisory::typed).toList()));
     for (Path file : files) {
       try {
         all.addAll(Advisory.ofOsv(TextFile.lenient(Files.readAllBytes(file))));

@@ -6,9 +6,8 @@ import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.NameSource;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -22,18 +21,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that say which event log a query reads. */
 final class AuditSource implements NameSource {
-  /** The field of an answer that is not proven, with the reason. */
-  static final String UNPROVEN = "unproven";
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
@@ -55,6 +50,12 @@ final class AuditSource implements NameSource {
   private boolean unproven;
 
   private @Nullable ExportAudit export;
+
+  /** An event of an audit route: the number of events read so far, the failure, or the result. */
+  public record Progress(@Nullable Long events, @Nullable Failure error, JsonNode result) {}
+
+  /** The reason why a query has failed. */
+  public record Failure(String code, String message) {}
 
   private Optional<ExportAudit> export() {
     if (file == null) {
@@ -78,15 +79,6 @@ final class AuditSource implements NameSource {
         .orElseGet(() -> follow(fleet.client(), call(query), progress));
   }
 
-  /** Builds a value from arguments; an illegal one is reported as wrong usage. */
-  <T> T checked(Supplier<T> value) {
-    try {
-      return value.get();
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-    }
-  }
-
   @Override
   public NodeNames names() {
     // A file of format 1 has no names, but the directory may be of its fleet.
@@ -96,36 +88,15 @@ final class AuditSource implements NameSource {
         .orElseGet(fleet::names);
   }
 
-  /** Prints an answer whole for programs, or as text and notes for people. */
-  void print(OutputOptions output, JsonNode answer, Supplier<String> text) {
-    PrintWriter out = spec.commandLine().getOut();
-    if (answer.has(UNPROVEN) && !output.isForPrograms()) {
-      out.println("UNPROVEN: " + answer.path(UNPROVEN).asText() + "\n");
-    }
-    out.println(output.isForPrograms() ? output.one(answer) : text.get());
-    if (!output.isForPrograms()) {
-      printNotes(answer);
-    }
-  }
-
-  /** Prints to standard error what the log can't show. */
-  void printNotes(JsonNode answer) {
-    answer
-        .path("notes")
-        .forEach(
-            note ->
-                spec.commandLine().getErr().println("note: " + TerminalText.line(note.asText())));
-  }
-
   /** Calls an audit route, prints its progress, and returns its result. */
   static JsonNode follow(ApiClient client, Call<Void, ?> call, PrintWriter progress) {
-    List<JsonNode> last = new ArrayList<>();
+    List<Progress> last = new ArrayList<>();
     client.follow(
         call,
-        event -> {
-          if (event.has("events")) {
-            progress.printf("%d events read%n", event.path("events").asLong());
-            progress.flush();
+        json -> {
+          Progress event = Records.read(json, Progress.class);
+          if (event.events() != null) {
+            progress.printf("%d events read%n", event.events()).flush();
             return true;
           }
           last.add(event);
@@ -134,12 +105,11 @@ final class AuditSource implements NameSource {
     if (last.isEmpty()) {
       throw new RefusedException("the node stopped before it answered; its log has the cause");
     }
-    JsonNode error = last.getFirst().path("error");
-    if (!error.isMissingNode()) {
-      throw new RefusedException(
-          "%s (%s)".formatted(error.path("message").asText(), error.path("code").asText()));
+    Failure error = last.getFirst().error();
+    if (error != null) {
+      throw new RefusedException("%s (%s)".formatted(error.message(), error.code()));
     }
-    return last.getFirst().path("result");
+    return last.getFirst().result();
   }
 
   private static Call<Void, ?> call(AuditQuery query) {

@@ -12,7 +12,6 @@ import io.mycelium.fleet.routes.AuditApi.LogVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Checks the event log or an export against its hash chains and signed checkpoints. Exits"
             + " with 1 if something was changed.")
-final class AuditVerifyCommand extends FleetCommand implements Callable<Integer> {
+final class AuditVerifyCommand extends FleetCommand {
 
   @Parameters(
       arity = "0..1",
@@ -73,7 +72,8 @@ final class AuditVerifyCommand extends FleetCommand implements Callable<Integer>
       return Json.MAPPER.valueToTree(digests.facts());
     }
     digests.notes().stream()
-        .filter(note -> note.startsWith("witness "))
+        .filter(
+            note -> witnessed.stream().map(Countersignature::toString).anyMatch(note::startsWith))
         .forEach(verdict.withArrayProperty("notes")::add);
     return verdict;
   }

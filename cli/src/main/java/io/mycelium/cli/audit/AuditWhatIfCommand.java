@@ -2,24 +2,18 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.replay.AuditQuery;
-import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.TimeConverter;
-import io.mycelium.cli.output.ExitCodes;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Replays past use under other limits. */
 @Command(
     name = "what-if",
     description = "Counts the downloads, evictions and reloads of past use under other limits.")
-final class AuditWhatIfCommand extends OutputCommand implements Callable<Integer> {
-
-  @Mixin private final AuditSource source = new AuditSource();
+final class AuditWhatIfCommand extends QueryCommand {
 
   @Option(
       names = "--retention",
@@ -51,12 +45,11 @@ final class AuditWhatIfCommand extends OutputCommand implements Callable<Integer
   public Integer call() {
     JsonNode answer =
         source.ask(
-            source.checked(
+            checked(
                 () ->
                     AuditQuery.WhatIf.parse(
                         retention, memoryLimit, idleGrace, source.covered(time))));
     List<String> columns = List.of("measure", "recorded", "what-if");
-    source.print(output, answer, () -> output.list(Answers.items(answer), columns));
-    return ExitCodes.DONE;
+    return answer(answer, () -> output.list(Answers.items(answer), columns));
   }
 }

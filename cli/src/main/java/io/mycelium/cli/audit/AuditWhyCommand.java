@@ -5,33 +5,29 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.Trails;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.TimeConverter;
 import io.mycelium.cli.output.Display;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FileTransfers;
-import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
+import io.mycelium.fleet.routes.AuditApi.Explanation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Explains the state of an instance, a task, a resident or a node's role, or a file's origin. */
 @Command(
@@ -45,18 +41,10 @@ import picocli.CommandLine.Spec;
       "   or: mycelium audit why file DIGEST|PATH [--at TIME] [OPTIONS]",
       "   or: mycelium audit why setting KEY [--at TIME] [OPTIONS]",
       "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
-    },
-    mixinStandardHelpOptions = true)
-final class AuditWhyCommand implements Callable<Integer> {
+    })
+final class AuditWhyCommand extends QueryCommand {
 
   private static final int TIME_WIDTH = 26;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
-
-  @Mixin private final AuditSource source = new AuditSource();
-  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Parameters(
       arity = "1..2",
@@ -76,18 +64,20 @@ final class AuditWhyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     time = source.covered(time);
-    JsonNode answer = source.ask(source.checked(this::query));
-    source.print(output, answer, () -> text(answer));
-    return ExitCodes.DONE;
+    JsonNode answer = source.ask(checked(this::query));
+    return answer(answer, () -> text(answer));
   }
 
   private String text(JsonNode answer) {
+    Explanation why = Records.read(answer, Explanation.class);
     StringBuilder text = new StringBuilder();
-    for (JsonNode step : answer.path("items")) {
-      text.append(TerminalText.pad(Names.fact(step, "at"), TIME_WIDTH));
-      text.append(sentence(Names.fact(step, "says"))).append('\n');
+    for (Resource item : why.items()) {
+      CauseStepFacts.Sentence step = item.as(CauseStepFacts.Sentence.class);
+      text.append(TerminalText.pad(Objects.toString(step.at(), ""), TIME_WIDTH))
+          .append(sentence(step.says()))
+          .append('\n');
     }
-    return text + "\n" + sentence(answer.path("summary").asText());
+    return text + "\n" + sentence(why.summary());
   }
 
   private String sentence(String text) {
@@ -108,9 +98,9 @@ final class AuditWhyCommand implements Callable<Integer> {
           "'%s' is neither a local file nor a digest of 8 to 64 hexadecimal digits"
               .formatted(typed));
     }
-    return Ticker.during(
-        status -> FileTransfers.identify(file, new TransferProgress(status, typed, 0, 1)).digest(),
-        new ProgressLines(spec.commandLine().getErr(), ""));
+    return withProgress(
+        "",
+        status -> FileTransfers.identify(file, new TransferProgress(status, typed, 0, 1)).digest());
   }
 
   private AuditQuery query() {

@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Parameters;
     name = "witness",
     description =
         "Countersigns the latest checkpoint of the event log, if that extends the one that this witness signed last. Needs no key of the fleet.")
-public final class AuditWitnessCommand extends FleetCommand implements Callable<Integer> {
+public final class AuditWitnessCommand extends FleetCommand {
   private final PrivateKeys keys;
 
   @Mixin private final FleetDemand demand = new FleetDemand();

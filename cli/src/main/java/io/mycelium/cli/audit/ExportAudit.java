@@ -107,9 +107,7 @@ final class ExportAudit {
       notes.forEach(answer.withArrayProperty("notes")::add);
       return fault == null
           ? answer
-          : answer.put(
-              AuditSource.UNPROVEN,
-              "this file is NOT INTACT, so the answer may be false: " + fault);
+          : answer.put("unproven", "this file is NOT INTACT, so the answer may be false: " + fault);
     } catch (AuditException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

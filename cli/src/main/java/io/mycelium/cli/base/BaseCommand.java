@@ -3,6 +3,7 @@ package io.mycelium.cli.base;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
 import java.io.PrintWriter;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -14,10 +15,16 @@ import picocli.CommandLine.Spec;
 
 /** The help flags, streams and usage errors of a command. */
 @Command(mixinStandardHelpOptions = true)
-public abstract class BaseCommand {
+public abstract class BaseCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec own;
+
+  /** Runs the command, and returns its exit code. One that only has subcommands asks for one. */
+  @Override
+  public Integer call() throws Exception {
+    throw usage("missing command");
+  }
 
   /** The command as picocli runs it. */
   public final CommandLine line() {

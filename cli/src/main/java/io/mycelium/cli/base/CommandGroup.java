@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 /** A command that only has subcommands. Of its methods, only the one that is called is built. */
 @Command(addMethodSubcommands = false)
-public abstract class CommandGroup extends BaseCommand implements Runnable {
+public abstract class CommandGroup extends BaseCommand {
   private final String choices;
 
   /** A group whose usage error lists its subcommands in alphabetical order. */
@@ -19,7 +19,7 @@ public abstract class CommandGroup extends BaseCommand implements Runnable {
   }
 
   @Override
-  public final void run() {
+  public final Integer call() {
     String sorted = String.join(", ", new TreeSet<>(spec().subcommands().keySet()));
     throw usage("missing command: " + (choices.isEmpty() ? sorted : choices));
   }

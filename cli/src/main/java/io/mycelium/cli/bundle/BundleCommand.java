@@ -1,9 +1,9 @@
 package io.mycelium.cli.bundle;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.OutputCommand;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -170,7 +170,7 @@ public final class BundleCommand extends CommandGroup {
       throws IOException {
     JsonNode shown =
         BundleFacts.of(file, manifest.manifest(), PublishedPins.report(bundle, manifest));
-    BundleAttestations.show((ObjectNode) shown.path("facts"), bundle, manifest);
+    BundleAttestations.show(Answers.editable(shown), bundle, manifest);
     print(output.one(shown));
   }
 

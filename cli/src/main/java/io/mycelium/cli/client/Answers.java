@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads records from an answer that is kept as JSON, so that {@code -o json} can print the fields
- * of later versions too. {@link Records#read} says which values the fields get that older nodes
- * lack.
+ * of later versions too. A text, list or map that an older node lacks is empty, also if its
+ * component is nullable; see {@link Records#read}.
  */
 public final class Answers {
   private Answers() {}

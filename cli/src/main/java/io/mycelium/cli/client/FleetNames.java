@@ -46,7 +46,7 @@ final class FleetNames {
   private NodeNames asked() {
     Map<String, String> nameOfId = new HashMap<>();
     for (ListedNode node : fleet.nodes().listed()) {
-      node.name().filter(name -> !name.isEmpty()).ifPresent(name -> nameOfId.put(node.id(), name));
+      node.name().ifPresent(name -> nameOfId.put(node.id(), name));
     }
     return new NodeNames(nameOfId);
   }

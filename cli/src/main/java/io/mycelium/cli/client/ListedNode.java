@@ -33,7 +33,8 @@ public record ListedNode(JsonNode json) {
 
   /** Its name, unless the fleet knows none. */
   public Optional<String> name() {
-    return Optional.ofNullable(facts(NodeFacts.Origin.class).name());
+    return Optional.ofNullable(facts(NodeFacts.Origin.class).name())
+        .filter(name -> !name.isEmpty());
   }
 
   /** Its name, or else the beginning of its id. */

@@ -1,5 +1,6 @@
 package io.mycelium.cli.client;
 
+import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.NodeFacts;
@@ -48,12 +49,11 @@ public final class UnconfinedNodes {
     if (names.isEmpty()) {
       return Optional.empty();
     }
-    int more = names.size() - MAX_NAMED;
+
     return Optional.of(
         "programs run unconfined on %s%s: with no sandbox, they can read the node's keys; 'mycelium doctor' there gives the remedy"
             .formatted(
-                String.join(", ", names.stream().limit(MAX_NAMED).toList()),
-                more > 0 ? " and %d more nodes".formatted(more) : ""));
+                TerminalText.some(names, MAX_NAMED), names.size() > MAX_NAMED ? " nodes" : ""));
   }
 
   /** The {@link Sandbox#remedy} that a node of this machine has stored, if it has. */

@@ -4,7 +4,6 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.client.ConfigClient;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -13,7 +12,7 @@ import picocli.CommandLine.Mixin;
     name = "apply",
     description =
         "Sets services, residents, schedules, update policies, webhooks and live settings from a file.")
-public final class ApplyCommand extends FleetCommand implements Callable<Integer> {
+public final class ApplyCommand extends FleetCommand {
 
   @Mixin private final FleetFileOptions files = new FleetFileOptions();
 

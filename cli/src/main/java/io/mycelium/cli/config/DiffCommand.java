@@ -5,7 +5,6 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.client.ConfigClient;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "diff",
     description = "Checks a fleet file, and shows the changes that apply would make.")
-public final class DiffCommand extends FleetCommand implements Callable<Integer> {
+public final class DiffCommand extends FleetCommand {
 
   @Mixin private final FleetFileOptions files = new FleetFileOptions();
 

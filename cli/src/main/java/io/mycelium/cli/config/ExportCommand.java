@@ -8,14 +8,13 @@ import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFileApi;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Prints the fleet as a file. */
 @Command(name = "export", description = "Prints the fleet file for the present or a past time.")
-public final class ExportCommand extends FleetCommand implements Callable<Integer> {
+public final class ExportCommand extends FleetCommand {
 
   @Option(
       names = "--at",

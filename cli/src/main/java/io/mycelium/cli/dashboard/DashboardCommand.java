@@ -13,7 +13,6 @@ import io.mycelium.fleet.operator.RefusedException;
 import java.net.URI;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "dashboard",
     description = "Prints a one-time link to the dashboard, and opens it in a browser.")
-public final class DashboardCommand extends FleetCommand implements Callable<Integer> {
+public final class DashboardCommand extends FleetCommand {
 
   @Option(names = "--no-open", description = "Only prints the link.")
   private boolean noOpen;

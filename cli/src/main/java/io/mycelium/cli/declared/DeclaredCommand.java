@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** A declared command for picocli: its options, its help, and their values as a scope. */
-final class DeclaredCommand extends FleetCommand implements Callable<Integer> {
+final class DeclaredCommand extends FleetCommand {
   private static final String TIMEOUT = "--timeout";
 
   private final Extension extension;

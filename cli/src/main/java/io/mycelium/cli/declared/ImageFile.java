@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -40,7 +39,7 @@ record ImageFile(Path file, long size, String head) {
           hasTrailer ? size - TRAILER_BYTES : size,
           size == 0 ? "" : textAt(image, 0, HEAD_BYTES));
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw Refusals.cannotBe("read", file, e);
     }
   }
 
@@ -64,12 +63,8 @@ record ImageFile(Path file, long size, String head) {
         progress.accept(offset);
       }
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw Refusals.cannotBe("read", file, e);
     }
     return client.post(target + size, BYTES, new byte[0]);
-  }
-
-  private static RefusedException unreadable(Path file, IOException e) {
-    return Refusals.cannotBe("read", file, e);
   }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -19,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = "Runs and measures an end-to-end demonstration on a temporary fleet.")
-public final class DemoCommand extends BaseCommand implements Callable<Integer> {
+public final class DemoCommand extends BaseCommand {
 
   private final Supplier<CommandLine> program;
 

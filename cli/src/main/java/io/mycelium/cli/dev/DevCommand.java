@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Parameters;
         "Builds a component and publishes it to a local fleet, again after each change. Starts"
             + " the fleet if it does not run, and delegates the component's name to a"
             + " development key.")
-public final class DevCommand extends BaseCommand implements Callable<Integer> {
+public final class DevCommand extends BaseCommand {
   private final Supplier<CommandLine> program;
   private final Set<String> noted = new HashSet<>();
 

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Saves the fleet's journal, keys, bundles and the files that components offer to one file."
             + " Keep it as secret as the fleet directory.")
-public final class BackupCommand extends FleetCommand implements Callable<Integer> {
+public final class BackupCommand extends FleetCommand {
 
   @Parameters(
       paramLabel = "FILE",

@@ -4,7 +4,6 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Names;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.ResourcesApi;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     description = "Shows the details of one resource, including the reason for its state.")
-public final class DescribeCommand extends FleetCommand implements Callable<Integer> {
+public final class DescribeCommand extends FleetCommand {
 
   @Mixin private final KindParameter what = new KindParameter();
 

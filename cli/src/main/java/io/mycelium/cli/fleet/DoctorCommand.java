@@ -44,15 +44,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** Checks this machine and the fleet on it, and says what to do. */
 @Command(name = "doctor", description = "Checks this machine and its fleet, and suggests fixes.")
-public final class DoctorCommand extends FleetCommand implements Callable<Integer> {
+public final class DoctorCommand extends FleetCommand {
   private static final List<String> COLUMNS = List.of("state", "check", "says");
+  private static final String NONE = "none yet";
   private static final int JAVA = 25;
   private static final long MIN_FREE_BYTES = 512L * 1024 * 1024;
 
@@ -85,17 +85,17 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   public Integer call() {
     fleet.needNoLogin();
     List<Check> checks = new ArrayList<>();
-    checks.add(java());
-    checks.add(disk());
-    checks.add(directory());
+    checks.addAll(List.of(java(), disk()));
+    checks.add(
+        ofDirectory("fleet", "none in %s yet".formatted(fleet.data()), DoctorCommand::directory));
     checks.add(settings());
     CassandraHealth.of(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
-    checks.add(root());
+    checks.add(ofDirectory("root", NONE, DoctorCommand::root));
+    Check certificates = ofDirectory("certificates", NONE, this::certificates);
     if (isWorker()) {
-      checks.addAll(List.of(certificates(), nodes(), gateways(), programsOfWorker()));
+      checks.addAll(List.of(certificates, nodes(), gateways(), programsOfWorker()));
     } else {
-      checks.addAll(
-          List.of(keys(), certificates(), nodes(), readiness(), releases(), checkpoints()));
+      checks.addAll(List.of(keys(), certificates, nodes(), readiness(), releases(), checkpoints()));
       checks.addAll(capabilities());
       checks.addAll(problems());
     }
@@ -152,22 +152,22 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     }
   }
 
-  private Check directory() {
+  /** A check of the fleet's directory, which passes with the text {@code none} if there is none. */
+  private Check ofDirectory(String name, String none, Function<FleetDirectory, Check> check) {
     try {
-      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
-      if (found.isEmpty()) {
-        return new Check("fleet", true, "none in %s yet".formatted(fleet.data()));
-      }
-      FleetDirectory here = found.get();
-      String says = "%s; nodes on this machine: %d".formatted(here.fleet(), here.nodeIds().size());
-      return Stream.concat(Stream.of(here.root()), here.nodeNames().stream().map(here::node))
-          .flatMap(folder -> WriteProbe.of(folder).stream())
-          .findFirst()
-          .map(problem -> new Check("fleet", false, problem.text()))
-          .orElse(new Check("fleet", true, says));
+      return FleetDirectory.open(fleet.data()).map(check).orElse(new Check(name, true, none));
     } catch (WardenException e) {
-      return new Check("fleet", false, OperatorWords.of(e));
+      return new Check(name, false, OperatorWords.of(e));
     }
+  }
+
+  private static Check directory(FleetDirectory here) {
+    String says = "%s; nodes on this machine: %d".formatted(here.fleet(), here.nodeIds().size());
+    return Stream.concat(Stream.of(here.root()), here.nodeNames().stream().map(here::node))
+        .flatMap(folder -> WriteProbe.of(folder).stream())
+        .findFirst()
+        .map(problem -> new Check("fleet", false, problem.text()))
+        .orElse(new Check("fleet", true, says));
   }
 
   private Check settings() {
@@ -176,18 +176,9 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   }
 
   /** Whether each node still has the root key that it was admitted under. */
-  private Check root() {
-    try {
-      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
-      if (found.isEmpty()) {
-        return new Check("root", true, "none yet");
-      }
-      FleetDirectory directory = found.get();
-      directory.nodeIds().keySet().forEach(directory::rootPublicKeyFor);
-      return new Check("root", true, directory.rootPublicKey().id().shortForm());
-    } catch (WardenException e) {
-      return new Check("root", false, OperatorWords.of(e));
-    }
+  private static Check root(FleetDirectory here) {
+    here.nodeIds().keySet().forEach(here::rootPublicKeyFor);
+    return new Check("root", true, here.rootPublicKey().id().shortForm());
   }
 
   /** Where one key is enough to make the nodes run something. */
@@ -195,7 +186,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     try {
       Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
       if (found.isEmpty()) {
-        return new Check("keys", true, "none yet");
+        return new Check("keys", true, NONE);
       }
       FleetDirectory directory = found.get();
       List<String> alone =
@@ -213,38 +204,33 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   }
 
   /** Until when the nodes of this machine can show who they are. */
-  private Check certificates() {
-    try {
-      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
-      List<NodeIdentity> nodes =
-          found.stream()
-              .flatMap(directory -> directory.nodeIds().keySet().stream().map(directory::identity))
-              .sorted(Comparator.comparing(NodeIdentity::end))
-              .toList();
-      if (nodes.isEmpty()) {
-        return new Check("certificates", true, "none yet");
-      }
-      NodeIdentity first = nodes.getFirst();
-      Instant now = InstantSource.system().instant();
-      if (first.start().isAfter(now)) {
-        return new Check(
-            "certificates",
-            false,
-            "a node certificate is not valid before %s; check the clock%s"
-                .formatted(first.start(), renewalAdvice()));
-      }
-      boolean due = first.isDue(now);
+  private Check certificates(FleetDirectory here) {
+    List<NodeIdentity> nodes =
+        here.nodeIds().keySet().stream()
+            .map(here::identity)
+            .sorted(Comparator.comparing(NodeIdentity::end))
+            .toList();
+    if (nodes.isEmpty()) {
+      return new Check("certificates", true, NONE);
+    }
+    NodeIdentity first = nodes.getFirst();
+    Instant now = InstantSource.system().instant();
+    if (first.start().isAfter(now)) {
       return new Check(
           "certificates",
-          !due,
-          "the first node certificate expires at %s, the authority's at %s%s"
-              .formatted(
-                  first.end(),
-                  first.authority().getNotAfter().toInstant(),
-                  due ? renewalAdvice() : ""));
-    } catch (WardenException e) {
-      return new Check("certificates", false, OperatorWords.of(e));
+          false,
+          "a node certificate is not valid before %s; check the clock%s"
+              .formatted(first.start(), renewalAdvice()));
     }
+    boolean due = first.isDue(now);
+    return new Check(
+        "certificates",
+        !due,
+        "the first node certificate expires at %s, the authority's at %s%s"
+            .formatted(
+                first.end(),
+                first.authority().getNotAfter().toInstant(),
+                due ? renewalAdvice() : ""));
   }
 
   private String renewalAdvice() {
@@ -256,7 +242,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   /** What the running nodes say of themselves; they are not ready without their journal. */
   private Check readiness() {
     Set<String> reasons = new LinkedHashSet<>();
-    for (WardenState.NodeState node : started()) {
+    for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
       try {
         var _ = fleet.nodes().local(node).json(NodesApi.GET_READINESS.at());
       } catch (RefusedException e) {
@@ -269,15 +255,11 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
         reasons.isEmpty() ? "no running node refuses requests" : String.join("; ", reasons));
   }
 
-  private List<WardenState.NodeState> started() {
-    return LocalNodes.ready(fleet.data());
-  }
-
   /** Why what is new in the release log is not used, on any node of this machine. */
   private Check releases() {
     // Most often all nodes say the same.
     Map<String, List<String>> waiting = new LinkedHashMap<>();
-    for (WardenState.NodeState node : started()) {
+    for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
       try {
         JsonNode report = fleet.nodes().local(node).json(ReleasesApi.LIST_WITNESSES.at());
         String why = Answers.facts(report, WitnessReportFacts.class).waitsFor();
@@ -291,11 +273,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
     return new Check(
         "releases",
         waiting.isEmpty(),
-        waiting.isEmpty()
-            ? "no release is waiting"
-            : waiting.entrySet().stream()
-                .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
-                .collect(Collectors.joining("; ")));
+        waiting.isEmpty() ? "no release is waiting" : KubernetesReport.text(waiting));
   }
 
   /** Whether a node has found that the event log does not extend what it signed. */
@@ -340,7 +318,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   private List<Check> capabilities() {
     KubernetesReport kubernetes = new KubernetesReport();
     ConfinementReport programs = new ConfinementReport();
-    for (WardenState.NodeState node : started()) {
+    for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
       try {
         NodeFacts.Capabilities facts =
             ListedNode.described(fleet.nodes().local(node), node.node())
@@ -361,7 +339,7 @@ public final class DoctorCommand extends FleetCommand implements Callable<Intege
   private Check programsOfWorker() {
     FleetDirectory here = FleetDirectory.open(fleet.data()).orElseThrow();
     ConfinementReport programs = new ConfinementReport();
-    for (WardenState.NodeState node : started()) {
+    for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
       UnconfinedNodes.remedy(here, node.name())
           .ifPresentOrElse(
               remedy -> programs.add(node.name(), remedy, ""),

@@ -10,13 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** Stops a fleet on this machine. */
 @Command(name = "down", description = "Stops the fleet on this machine and keeps its data.")
-public final class DownCommand extends FleetCommand implements Callable<Integer> {
+public final class DownCommand extends FleetCommand {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @Override

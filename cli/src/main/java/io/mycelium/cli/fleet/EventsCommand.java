@@ -8,14 +8,13 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.AuditApi;
 import java.time.ZoneId;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Shows what happened, oldest first. */
 @Command(name = "events", description = "Prints the event log, oldest first.")
-public final class EventsCommand extends FleetCommand implements Callable<Integer> {
+public final class EventsCommand extends FleetCommand {
   private static final int PAGE = 500;
 
   @Option(names = "--follow", description = "Keeps printing new events until interrupted.")

@@ -16,14 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists all of a kind. */
 @Command(name = "get", description = "Lists all resources of a kind.")
-public final class GetCommand extends FleetCommand implements Callable<Integer> {
+public final class GetCommand extends FleetCommand {
   private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
   private static final Set<ResourceKind> WITH_AGE =
       Set.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);

@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Parameters;
     name = "join",
     description =
         "Joins this machine to a fleet and runs its node. In a directory that has joined before, it starts the node; a worker first follows its member to the URL.")
-public final class JoinCommand extends BaseCommand implements Callable<Integer> {
+public final class JoinCommand extends BaseCommand {
 
   @Parameters(paramLabel = "URL", description = "Any node of the fleet, https://HOST:7480.")
   private String url = "";

@@ -28,9 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,7 +37,7 @@ import picocli.CommandLine.Option;
     name = "leave",
     description =
         "Drains this worker, removes it from its fleet for good, and stops it. Needs no token, and deletes no file.")
-public final class LeaveCommand extends FleetCommand implements Callable<Integer> {
+public final class LeaveCommand extends FleetCommand {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration LOG_PATIENCE = Duration.ofSeconds(20);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
@@ -207,8 +205,7 @@ public final class LeaveCommand extends FleetCommand implements Callable<Integer
   }
 
   private static String some(List<String> names) {
-    return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
-        + (names.size() > MAX_NAMED ? " and %d more".formatted(names.size() - MAX_NAMED) : "");
+    return TerminalText.some(names, MAX_NAMED);
   }
 
   private void say(String text) {

@@ -3,7 +3,6 @@ package io.mycelium.cli.fleet;
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.FleetOptions;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Stops or kills a node's process on this machine, holds it down, or lets it"
             + " start again.")
-public final class NodeCommand extends BaseCommand implements Callable<Integer> {
+public final class NodeCommand extends BaseCommand {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 

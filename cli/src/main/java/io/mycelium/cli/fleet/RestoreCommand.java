@@ -17,7 +17,6 @@ import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = "Restores a backup into a new fleet directory; start the fleet with 'up'.")
-public final class RestoreCommand extends FleetCommand implements Callable<Integer> {
+public final class RestoreCommand extends FleetCommand {
   private static final String REPEATED_WORK =
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
   private static final String RETURNING_WORKERS =

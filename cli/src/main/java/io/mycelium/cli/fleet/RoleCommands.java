@@ -13,7 +13,6 @@ import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.NodesApi.NodeRoleFacts;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,7 +25,7 @@ final class RoleCommands {
   private RoleCommands() {}
 
   /** What a promotion and a demotion have in common. */
-  abstract static class Change extends FleetCommand implements Callable<Integer> {
+  abstract static class Change extends FleetCommand {
 
     @Parameters(paramLabel = "NODE", description = NODE)
     private String node = "";
@@ -139,7 +138,7 @@ final class RoleCommands {
   @Command(
       name = "readiness",
       description = "Shows whether a node, or each node, is ready for promotion, or why not.")
-  static final class ShowReadiness extends FleetCommand implements Callable<Integer> {
+  static final class ShowReadiness extends FleetCommand {
     private static final List<String> COLUMNS =
         List.of("node", "kind", "term", "witness", "ready", "change", "reason");
 

@@ -44,7 +44,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +61,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description =
         "Shows the fleet's health and its problems on one screen; exits with 1 unless its nodes are healthy.")
-public final class StatusCommand extends FleetCommand implements Callable<Integer> {
+public final class StatusCommand extends FleetCommand {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(6);
   private static final int MAX_PROBLEMS_SHOWN = 6;
   private static final List<String> COLUMNS =

@@ -21,7 +21,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Option;
     description =
         "Starts a fleet on this machine, creating it on first use. Adopts nodes that are"
             + " still running after their warden died.")
-public final class UpCommand extends BaseCommand implements Callable<Integer> {
+public final class UpCommand extends BaseCommand {
   private static final int FIRST_NODES = 3;
 
   @Mixin private final FleetOptions fleet = new FleetOptions();

@@ -15,7 +15,6 @@ import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Parameters;
 
 /** Waits until a fact has a value. */
 @Command(name = "wait", description = "Waits until a field of a resource has the given value.")
-public final class WaitCommand extends FleetCommand implements Callable<Integer> {
+public final class WaitCommand extends FleetCommand {
   private static final Duration POLL = Duration.ofMillis(200);
 
   @Mixin private final KindParameter what = new KindParameter();

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "accept-restore",
     description =
         "Lets this machine's stopped nodes run on a journal that was restored from a backup, though they have seen a later one.")
-public final class AcceptRestoreCommand extends FleetCommand implements Callable<Integer> {
+public final class AcceptRestoreCommand extends FleetCommand {
 
   @Option(
       names = "--journal",

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Option;
         "Moves finished tasks from the store into files in the fleet directory's archive folder,"
             + " where 'audit' still reads them.",
     footer = TimeConverter.HELP)
-final class JournalArchiveCommand extends FleetCommand implements Callable<Integer> {
+final class JournalArchiveCommand extends FleetCommand {
 
   @Option(
       names = "--before",

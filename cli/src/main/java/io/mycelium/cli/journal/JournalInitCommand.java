@@ -6,7 +6,6 @@ import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "init",
     description =
         "Creates a Cassandra keyspace and the journal's tables, as far as they are missing.")
-final class JournalInitCommand extends FleetCommand implements Callable<Integer> {
+final class JournalInitCommand extends FleetCommand {
 
   @Parameters(
       arity = "0..1",

@@ -8,7 +8,6 @@ import io.mycelium.machine.warden.OrphanNodes;
 import io.mycelium.machine.warden.WardenClient;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,7 +17,7 @@ import picocli.CommandLine.Option;
     description =
         "Copies the embedded journal of a stopped fleet to Cassandra, verifies the copy, and switches"
             + " the fleet to it. Run it again to resume.")
-final class JournalMigrateCommand extends FleetCommand implements Callable<Integer> {
+final class JournalMigrateCommand extends FleetCommand {
 
   @Option(
       names = "--to",

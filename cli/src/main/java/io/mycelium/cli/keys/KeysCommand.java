@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "keys",
     description =
-        "Generates, shows, rotates and revokes keys, and collects signatures for" + " statements.")
+        "Generates, shows, rotates and revokes keys, and collects signatures for statements.")
 public final class KeysCommand extends KeyStatementsCommand {
   private static final String SECRET = ".key";
   private static final String PUBLIC = ".pub";

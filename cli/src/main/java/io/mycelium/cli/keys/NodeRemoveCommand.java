@@ -23,7 +23,6 @@ import io.mycelium.fleet.routes.RemovalApi.RemovalFacts;
 import io.mycelium.fleet.routes.RemovalApi.RemovalOrder;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     description =
         "Takes a node out of the fleet for good; its tasks start again elsewhere. An admin's token removes a worker; any other node, and a worker with --key or --draft, is revoked by the fleet's root.")
-public final class NodeRemoveCommand extends FleetCommand implements Callable<Integer> {
+public final class NodeRemoveCommand extends FleetCommand {
 
   private final PrivateKeys keys;
   private List<String> notes = List.of();

@@ -138,6 +138,7 @@ public final class SigningOptions {
   /** The same after any sentence. */
   public static String done(OutputOptions output, String sentence, JsonNode answer) {
     AppendedStatementFacts facts = Answers.facts(answer, AppendedStatementFacts.class);
+    String policy = Objects.toString(facts.policy(), "");
     String entry =
         facts.fresh()
             ? "This is entry %s of the release log."
@@ -151,7 +152,7 @@ public final class SigningOptions {
                 ? ""
                 : "\nThe node that answered does not follow it yet: "
                     + Objects.toString(facts.waitsFor(), ""))
-            + (facts.policy() == null ? "" : "\n" + facts.policy()));
+            + (policy.isEmpty() ? "" : "\n" + policy));
   }
 
   /** The refusal of one signature, in words that help where that one could not be enough. */

@@ -11,6 +11,7 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.TokenText;
 import io.mycelium.cli.output.Refusals;
+import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Principal;
@@ -23,7 +24,6 @@ import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.fleet.routes.SecurityApi.IdentityFacts;
 import io.mycelium.machine.settings.TlsListener;
 import java.io.ByteArrayInputStream;
-import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,7 +46,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "login",
     description = "Stores a fleet's URL and a token as a context, which later commands use.")
-public final class LoginCommand extends OutputCommand implements Callable<Integer> {
+public final class LoginCommand extends OutputCommand {
   private static final int MAX_FILE_BYTES = 16 << 10;
 
   @Parameters(paramLabel = "URL", description = "Any node's API, for example https://HOST:7480.")
@@ -171,7 +170,7 @@ public final class LoginCommand extends OutputCommand implements Callable<Intege
     String found =
         "%s has the certificate authority %s; compare it with the ca-digest that 'mycelium status' shows on a machine of the fleet"
             .formatted(url, other.get());
-    if (terminal()
+    if (TerminalText.console()
         .map(user -> user.readLine("%s.%nTrust it? Type yes: ", found))
         .filter("yes"::equals)
         .isEmpty()) {
@@ -234,16 +233,12 @@ public final class LoginCommand extends OutputCommand implements Callable<Intege
   }
 
   private static String askForToken() {
-    char[] typed = terminal().map(user -> user.readPassword("Token: ")).orElse(null);
+    char[] typed = TerminalText.console().map(user -> user.readPassword("Token: ")).orElse(null);
     if (typed == null) {
       throw new RefusedException(
           "a token is needed: name its file with --token-file, or set MYCELIUM_TOKEN; or log in with --oidc");
     }
     return TokenText.of(new String(typed).getBytes(UTF_8), "the token");
-  }
-
-  private static Optional<Console> terminal() {
-    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
 
   private static byte[] read(Path file) {

@@ -5,7 +5,6 @@ import io.mycelium.cli.client.Contexts;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "logout",
     description = "Deletes a context with its token, which stays valid until 'token revoke'.")
-public final class LogoutCommand extends OutputCommand implements Callable<Integer> {
+public final class LogoutCommand extends OutputCommand {
 
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "Default: the current context.")
   private @Nullable String name;

@@ -1,9 +1,7 @@
 package io.mycelium.cli.output;
 
 import io.mycelium.fleet.operator.Ticker;
-import java.io.Console;
 import java.io.PrintWriter;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -26,14 +24,10 @@ public final class ProgressLines implements Consumer<String> {
 
   @Override
   public synchronized void accept(String text) {
-    if (!text.equals(last) || (!text.isEmpty() && isTerminal())) {
+    if (!text.equals(last) || (!text.isEmpty() && TerminalText.console().isPresent())) {
       last = text;
       err.println(prefix + text);
       err.flush();
     }
-  }
-
-  private static boolean isTerminal() {
-    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 }

@@ -1,6 +1,9 @@
 package io.mycelium.cli.output;
 
+import java.io.Console;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +23,17 @@ public final class TerminalText {
     return set.matches("[1-9][0-9]{0,5}")
         ? Math.max(MIN_COLUMNS, Integer.parseInt(set))
         : DEFAULT_COLUMNS;
+  }
+
+  /** The console, if a person is at a terminal. */
+  public static Optional<Console> console() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+  }
+
+  /** The first names, separated by commas, and the number of the others. */
+  public static String some(List<String> names, int most) {
+    return String.join(", ", names.stream().limit(most).toList())
+        + (names.size() > most ? " and %d more".formatted(names.size() - most) : "");
   }
 
   /** The text as one line: line breaks and tabs are escaped too. */

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "init",
     description =
         "Writes a folder with a small example program, ready for 'publish'. It overwrites nothing.")
-public final class InitCommand extends OutputCommand implements Callable<Integer> {
+public final class InitCommand extends OutputCommand {
   private static final String DESCRIPTION =
       """
       # version: 1.0.0   # without it, each change is published as the next patch version

@@ -35,7 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,7 +46,7 @@ import picocli.CommandLine.Parameters;
     name = "publish",
     description =
         "Bundles, signs and publishes the folder of a program, or builds and publishes a Maven module. It is safe to repeat.")
-public final class PublishCommand extends FleetCommand implements Callable<Integer> {
+public final class PublishCommand extends FleetCommand {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int MAX_POLLS = 60;
 

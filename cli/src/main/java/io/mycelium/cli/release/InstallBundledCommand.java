@@ -25,7 +25,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +38,7 @@ import picocli.CommandLine.ParentCommand;
     description =
         "Signs and publishes the components that come with this installation. Versions that the"
             + " fleet already has are skipped.")
-final class InstallBundledCommand extends FleetCommand implements Callable<Integer> {
+final class InstallBundledCommand extends FleetCommand {
 
   @ParentCommand
   @SuppressWarnings("NullAway.Init")

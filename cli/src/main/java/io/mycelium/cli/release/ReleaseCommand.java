@@ -14,6 +14,7 @@ import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.PublisherKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
+import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.statement.PublishedPins;
@@ -216,17 +217,13 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       SigningOptions by,
       String component,
       Function<ComponentId, ReleaseStatement> statement) {
-    try {
-      ComponentId id = new ComponentId(component);
-      int code = print(by.tellAsPublisher(verb, statement.apply(id), keys, id));
-      if (!by.isDraft()) {
-        AffectedServices.of(verb.fleet, id)
-            .forEach(line -> note(TerminalText.line(verb.output.display().named(line))));
-      }
-      return code;
-    } catch (IllegalArgumentException e) {
-      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
+    print(Refusals.ofIllegal(() -> by.tellAsPublisher(verb, statement.apply(id), keys, id)));
+    if (!by.isDraft()) {
+      AffectedServices.of(verb.fleet, id)
+          .forEach(line -> note(TerminalText.line(verb.output.display().named(line))));
     }
+    return ExitCodes.DONE;
   }
 
   private static JsonNode publish(

@@ -71,21 +71,20 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     List<String> missing = new ArrayList<>();
     URI address = address(to);
     try (BundleTarget target = target(source.of(address))) {
-      int done =
-          with(
-              verb,
-              releases -> {
-                List<Release> chosen =
-                    FleetReleases.usable(releases.log(), chosen(components)).stream()
-                        .filter(release -> isFoundIn(address, release, leftOut::add))
-                        .filter(release -> releases.has(release, missing::add))
-                        .toList();
-                int added = releases.copyTo(target, chosen);
-                return Map.of(
-                    "to", Addresses.shown(address), "bundles", chosen.size(), "new-bundles", added);
-              });
+      with(
+          verb,
+          releases -> {
+            List<Release> chosen =
+                FleetReleases.usable(releases.log(), chosen(components)).stream()
+                    .filter(release -> isFoundIn(address, release, leftOut::add))
+                    .filter(release -> releases.has(release, missing::add))
+                    .toList();
+            int added = releases.copyTo(target, chosen);
+            return Map.of(
+                "to", Addresses.shown(address), "bundles", chosen.size(), "new-bundles", added);
+          });
       leftOut.forEach(this::note);
-      return exitCode(missing, done);
+      return exitCode(missing);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -100,31 +99,30 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
       @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
           @Nullable Set<String> components) {
     List<String> missing = new ArrayList<>();
-    int done =
-        with(
-            verb,
-            releases -> {
-              ReleaseLog log = releases.log();
-              List<Release> chosen =
-                  FleetReleases.usable(log, chosen(components)).stream()
-                      .filter(release -> releases.has(release, missing::add))
-                      .toList();
-              try (DirectoryTarget target = new DirectoryTarget(folder)) {
-                Files.createDirectories(folder);
-                releases.copyTo(target, chosen);
-                StatementFile.write(log, folder.resolve(StatementFile.NAME));
-              } catch (IOException e) {
-                throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
-              }
-              return Map.of(
-                  "to",
-                  folder.toString(),
-                  "statements",
-                  log.head().lastIndex(),
-                  "bundles",
-                  chosen.size());
-            });
-    return exitCode(missing, done);
+    with(
+        verb,
+        releases -> {
+          ReleaseLog log = releases.log();
+          List<Release> chosen =
+              FleetReleases.usable(log, chosen(components)).stream()
+                  .filter(release -> releases.has(release, missing::add))
+                  .toList();
+          try (DirectoryTarget target = new DirectoryTarget(folder)) {
+            Files.createDirectories(folder);
+            releases.copyTo(target, chosen);
+            StatementFile.write(log, folder.resolve(StatementFile.NAME));
+          } catch (IOException e) {
+            throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
+          }
+          return Map.of(
+              "to",
+              folder.toString(),
+              "statements",
+              log.head().lastIndex(),
+              "bundles",
+              chosen.size());
+        });
+    return exitCode(missing);
   }
 
   @Command(
@@ -132,40 +130,38 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
       description = "Imports a folder that 'export' wrote in another part of the same fleet.")
   public int importFrom(@Mixin FleetCommand verb, @Parameters(paramLabel = "FOLDER") Path folder) {
     List<String> refused = new ArrayList<>();
-    int done =
-        with(
-            verb,
-            releases -> {
-              ReleaseLog log = read(folder, verb.fleet.root());
-              List<Release> brought =
-                  FleetReleases.usable(log, Set.of()).stream()
-                      .filter(release -> FleetReleases.isIn(folder, release))
-                      .toList();
-              // The bytes are there before anybody can ask for them.
-              releases.copyFrom(new DirectorySource(folder), brought);
-              int added =
-                  releases.append(
-                      log,
-                      (index, why) ->
-                          refused.add("statement %d is refused: %s".formatted(index, why)));
-              releases.upload(folder, brought, refused::add);
-              return Map.of(
-                  "from",
-                  folder.toString(),
-                  "new-statements",
-                  added,
-                  "refused-statements",
-                  refused.size(),
-                  "bundles",
-                  brought.size());
-            });
-    return exitCode(refused, done);
+    with(
+        verb,
+        releases -> {
+          ReleaseLog log = read(folder, verb.fleet.root());
+          List<Release> brought =
+              FleetReleases.usable(log, Set.of()).stream()
+                  .filter(release -> FleetReleases.isIn(folder, release))
+                  .toList();
+          // The bytes are there before anybody can ask for them.
+          releases.copyFrom(new DirectorySource(folder), brought);
+          int added =
+              releases.append(
+                  log,
+                  (index, why) -> refused.add("statement %d is refused: %s".formatted(index, why)));
+          releases.upload(folder, brought, refused::add);
+          return Map.of(
+              "from",
+              folder.toString(),
+              "new-statements",
+              added,
+              "refused-statements",
+              refused.size(),
+              "bundles",
+              brought.size());
+        });
+    return exitCode(refused);
   }
 
   /** The exit code of a verb that has gone on after failures, which are said now. */
-  private int exitCode(List<String> failures, int done) {
+  private int exitCode(List<String> failures) {
     failures.forEach(this::note);
-    return failures.isEmpty() ? done : ExitCodes.FAILED;
+    return ExitCodes.of(failures.isEmpty());
   }
 
   @Command(
@@ -250,8 +246,8 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     return components == null ? Set.of() : components;
   }
 
-  private int with(FleetCommand verb, Function<FleetReleases, Map<String, Object>> work) {
-    return verb.show(
+  private void with(FleetCommand verb, Function<FleetReleases, Map<String, Object>> work) {
+    verb.show(
         new Resource(
             "copies",
             withProgress("", status -> work.apply(new FleetReleases(verb.fleet, status)))));

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Proves that a release is in the release log, and shows its witnesses. With -o"
             + " json, prints a proof that anyone can check offline with --verify.")
-final class ReleaseProofCommand extends FleetCommand implements Callable<Integer> {
+final class ReleaseProofCommand extends FleetCommand {
   /** A proof with a release of the largest size and as many delegations as one may have. */
   private static final long MAX_BYTES = 64L << 20;
 

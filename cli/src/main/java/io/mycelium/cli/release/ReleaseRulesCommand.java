@@ -32,7 +32,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
       @Parameters(
               paramLabel = "POLICY",
               description =
-                  "manual, patch, minor or always (the newest version, as without a" + " policy).")
+                  "manual, patch, minor or always (the newest version, as without a policy).")
           String policy,
       @Option(
               names = "--window",

@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Parameters;
         "Verifies the whole release log, from any machine, and signs its head as an"
             + " external witness. The fleet's root names the witnesses with 'keys rotate"
             + " --witness'.")
-public final class ReleaseWitnessCommand extends FleetCommand implements Callable<Integer> {
+public final class ReleaseWitnessCommand extends FleetCommand {
   private final PrivateKeys keys;
 
   @Parameters(

@@ -3,7 +3,6 @@ package io.mycelium.cli.resident;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "add",
     description = "Keeps an operation of a component running on each selected node.")
-final class ResidentAddCommand extends FleetCommand implements Callable<Integer> {
+final class ResidentAddCommand extends FleetCommand {
 
   @Mixin private final RuleOptions rule = new RuleOptions();
 

@@ -4,7 +4,6 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "add",
     description = "Keeps healthy replicas of an operation behind one port of every member.")
-final class ServiceAddCommand extends FleetCommand implements Callable<Integer> {
+final class ServiceAddCommand extends FleetCommand {
 
   @Mixin private final RuleOptions rule = new RuleOptions();
 

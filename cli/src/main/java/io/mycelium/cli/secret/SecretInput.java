@@ -3,6 +3,7 @@ package io.mycelium.cli.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.Secrets;
+import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.Console;
@@ -44,7 +45,7 @@ final class SecretInput {
         return in.readNBytes(MAX_READ_BYTES);
       }
     }
-    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    Optional<Console> terminal = TerminalText.console();
     if (terminal.isEmpty()) {
       return System.in.readNBytes(MAX_READ_BYTES);
     }

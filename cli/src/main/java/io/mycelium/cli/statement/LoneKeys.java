@@ -3,6 +3,7 @@ package io.mycelium.cli.statement;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.NamePattern;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Where one key is enough to make nodes run something: whoever steals it can do so, too. That is as
@@ -44,19 +44,10 @@ public final class LoneKeys {
                   + " PATTERN KEY --threshold 2' requires two, 'mycelium release bound NAME"
                   + " VERSION'"
                   + " allows only one published version to run)")
-              .formatted(named(open)));
+              .formatted(
+                  TerminalText.some(open.stream().map(NamePattern::value).toList(), MAX_PATTERNS)));
     }
     return found;
-  }
-
-  private static String named(List<NamePattern> patterns) {
-    String first =
-        patterns.stream()
-            .limit(MAX_PATTERNS)
-            .map(NamePattern::value)
-            .collect(Collectors.joining(", "));
-    int more = patterns.size() - MAX_PATTERNS;
-    return more > 0 ? "%s and %d more".formatted(first, more) : first;
   }
 
   private static List<NamePattern> patterns(ReleaseLog log) {

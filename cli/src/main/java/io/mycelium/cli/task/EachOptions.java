@@ -190,7 +190,8 @@ final class EachOptions {
                 }
               } catch (RefusedException e) {
                 String remedy =
-                    String.valueOf(e.getMessage()).startsWith("there is no input 'line'")
+                    e.getCause() instanceof RunInput.UnknownInputException unknown
+                            && unknown.key.equals("line")
                         ? "; name one with --as KEY"
                         : "";
                 throw new RefusedException(

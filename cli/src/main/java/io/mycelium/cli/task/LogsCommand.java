@@ -12,14 +12,13 @@ import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Searches the logs of all listed tasks. */
 @Command(name = "logs", description = "Searches the logs of tasks on all nodes.")
-public final class LogsCommand extends FleetCommand implements Callable<Integer> {
+public final class LogsCommand extends FleetCommand {
 
   @Mixin private final LogOptions lines = new LogOptions();
 

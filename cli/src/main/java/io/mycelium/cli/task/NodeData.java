@@ -83,14 +83,19 @@ public final class NodeData {
   public List<String> components() {
     if (components == null) {
       components =
-          Answers.each(list(ResourceKind.COMPONENTS), ComponentFacts.Summary.class)
-              .filter(each -> each.operations().containsKey(ReleaseFacts.DRAIN))
-              .filter(
-                  each -> includesUnused || each.instances() > 0 || hasResident(each.component()))
-              .map(ComponentFacts.Summary::component)
+          list(ResourceKind.COMPONENTS)
+              .valueStream()
+              .filter(this::keepsData)
+              .map(Answers::name)
               .toList();
     }
     return components;
+  }
+
+  private boolean keepsData(JsonNode component) {
+    ComponentFacts.Summary facts = Answers.facts(component, ComponentFacts.Summary.class);
+    return facts.operations().containsKey(ReleaseFacts.DRAIN)
+        && (includesUnused || facts.instances() > 0 || hasResident(Answers.name(component)));
   }
 
   private boolean hasResident(String component) {

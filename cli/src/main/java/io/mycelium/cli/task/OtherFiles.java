@@ -1,5 +1,6 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.cli.output.TerminalText;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -47,8 +48,7 @@ final class OtherFiles extends SimpleFileVisitor<Path> {
 
   /** The first names, and the number of the others. */
   static String listed(List<String> names) {
-    return String.join(", ", names.stream().limit(MAX_NAMED).toList())
-        + (names.size() > MAX_NAMED ? " and %d more".formatted(names.size() - MAX_NAMED) : "");
+    return TerminalText.some(names, MAX_NAMED);
   }
 
   @Override

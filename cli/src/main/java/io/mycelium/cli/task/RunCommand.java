@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "run",
     description = "Runs an operation of a component, waits, and prints the result.",
     footer = "%n'mycelium describe component NAME' lists the operations and their inputs.")
-public final class RunCommand extends FleetCommand implements Callable<Integer> {
+public final class RunCommand extends FleetCommand {
 
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskOptions scheduling = new TaskOptions();

@@ -2,15 +2,13 @@ package io.mycelium.cli.task;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.json.Json;
-import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.bundle.OperationInput;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.routes.ComponentFacts;
-import io.mycelium.fleet.routes.ComponentFacts.ComponentOperation;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an operation's JSON input from {@code key=value} arguments. */
@@ -29,15 +28,25 @@ final class RunInput {
 
   private RunInput() {}
 
+  /** A field that the operation does not declare. */
+  static final class UnknownInputException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    final String key;
+
+    UnknownInputException(String key, String usage) {
+      super("there is no input '%s'%s".formatted(key, usage));
+      this.key = key;
+    }
+  }
+
   /** Asks the fleet for a component's operations, and returns the reader of one's arguments. */
   static Function<List<String>, byte[]> reader(
       ApiClient client, String component, String versions, String operation) {
     ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
-    Map<String, ComponentOperation> operations =
-        Answers.facts(
-                client.json(ResourcesApi.one(ResourceKind.COMPONENTS, id)),
-                ComponentFacts.Summary.class)
-            .operations();
+    // A record would read inputs that are not declared as an empty declaration, which allows none.
+    JsonNode operations =
+        client.json(ResourcesApi.one(ResourceKind.COMPONENTS, id)).at("/facts/operations");
     // The operations are those of the latest release, and say nothing about another.
     return fields ->
         Refusals.ofIllegal(
@@ -51,15 +60,18 @@ final class RunInput {
    * The input for one of the operations that {@code describe component} lists. A component that
    * lists none takes any.
    */
-  static byte[] of(
-      Map<String, ComponentOperation> operations, String operation, List<String> fields) {
-    if (!operations.isEmpty() && !operations.containsKey(operation)) {
+  static byte[] of(JsonNode operations, String operation, List<String> fields) {
+    if (!operations.isEmpty() && !operations.has(operation)) {
       throw new IllegalArgumentException(
           "there is no operation '%s'; the component has: %s"
-              .formatted(operation, String.join(", ", operations.keySet())));
+              .formatted(
+                  operation,
+                  operations
+                      .propertyStream()
+                      .map(Map.Entry::getKey)
+                      .collect(Collectors.joining(", "))));
     }
-    return of(
-        Optional.ofNullable(operations.get(operation)).map(ComponentOperation::inputs), fields);
+    return of(Optional.ofNullable(operations.path(operation).path("inputs").textValue()), fields);
   }
 
   /** The input, checked and typed by the declared inputs if there are any. */
@@ -81,7 +93,7 @@ final class RunInput {
               .findAny()
               .map(OperationInput::type);
       if (declared.isPresent() && type.isEmpty()) {
-        throw new IllegalArgumentException("there is no input '%s'%s".formatted(key, usage));
+        throw new UnknownInputException(key, usage);
       }
       String as = parts.group(2).isEmpty() ? type.orElse("") : "json";
       values.put(key, as.isEmpty() ? guessed(parts.group(3)) : typed(key, parts.group(3), as));

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Parameters;
     description = "Adds a schedule, and shows its next times.",
     footer =
         "%nFiles and lines are read now; add the schedule with --replace when they change. --at and --after do not apply.")
-final class ScheduleAddCommand extends FleetCommand implements Callable<Integer> {
+final class ScheduleAddCommand extends FleetCommand {
 
   @Mixin private final TaskOptions scheduling = new TaskOptions();
   @Mixin private final EachOptions each = new EachOptions();

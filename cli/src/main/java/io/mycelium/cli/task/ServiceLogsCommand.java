@@ -20,7 +20,6 @@ import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Parameters;
     name = "logs",
     description =
         "Shows the logs of a service's replicas, also of the last 20 that have stopped or failed.")
-public final class ServiceLogsCommand extends FleetCommand implements Callable<Integer> {
+public final class ServiceLogsCommand extends FleetCommand {
   private static final Duration POLL = Duration.ofSeconds(1);
 
   @Mixin private final LogOptions lines = new LogOptions();

@@ -10,14 +10,13 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Tells a task to stop. */
 @Command(name = "cancel", description = "Cancels a task.")
-final class TaskCancelCommand extends FleetCommand implements Callable<Integer> {
+final class TaskCancelCommand extends FleetCommand {
 
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
 

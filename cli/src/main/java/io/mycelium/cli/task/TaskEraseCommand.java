@@ -6,7 +6,6 @@ import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.TasksApi;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,7 +14,7 @@ import picocli.CommandLine.Parameters;
     name = "erase",
     description =
         "Destroys the input, result, files and logs of an ended task for good. The task must have been submitted with tasks.erasable on.")
-final class TaskEraseCommand extends FleetCommand implements Callable<Integer> {
+final class TaskEraseCommand extends FleetCommand {
 
   @Parameters(paramLabel = "TASK", description = "Its whole id.")
   private String task = "";

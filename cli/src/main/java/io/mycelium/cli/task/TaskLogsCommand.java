@@ -15,7 +15,6 @@ import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
 
 /** Shows what a task has logged. */
 @Command(name = "logs", description = "Shows a task's log.")
-final class TaskLogsCommand extends FleetCommand implements Callable<Integer> {
+final class TaskLogsCommand extends FleetCommand {
 
   @Parameters(paramLabel = "TASK")
   private String task = "";

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Parameters;
         "Runs the same release on the same inputs as a new task, and says whether the outputs are equal.",
     footer =
         "%nThe exit status is 0 only if the new task succeeds with the same result and output files.")
-final class TaskRerunCommand extends FleetCommand implements Callable<Integer> {
+final class TaskRerunCommand extends FleetCommand {
 
   @Parameters(paramLabel = "TASK")
   private String name = "";

@@ -10,14 +10,13 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Runs a failed or cancelled task again. */
 @Command(name = "retry", description = "Runs a failed or cancelled task again, under the same id.")
-final class TaskRetryCommand extends FleetCommand implements Callable<Integer> {
+final class TaskRetryCommand extends FleetCommand {
 
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
 

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /** Submits a task and, if told so, waits for its outcome. */
 @Command(name = "submit", description = "Submits a task.")
-final class TaskSubmitCommand extends FleetCommand implements Callable<Integer> {
+final class TaskSubmitCommand extends FleetCommand {
 
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();

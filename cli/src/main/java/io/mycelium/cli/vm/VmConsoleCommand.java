@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Parameters;
 
 /** Reads and writes a machine's serial console, line by line. */
 @Command(name = "console", description = "Prints the latest output of a machine's serial console.")
-public final class VmConsoleCommand extends FleetCommand implements Callable<Integer> {
+public final class VmConsoleCommand extends FleetCommand {
   /** The verb of the declared commands to which this one is added. */
   public static final String VERB = "vm";
 

@@ -4,21 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.fleet.routes.ComponentFacts.ComponentOperation;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RunInputTest {
-  private static final Map<String, ComponentOperation> OPERATIONS =
-      Map.of(
-          "put",
-          new ComponentOperation("", "key:text ttl?:number force?:boolean tags?:json"),
-          "status",
-          new ComponentOperation("", ""),
-          "old",
-          new ComponentOperation("Declares no inputs.", null));
+  private static final JsonNode OPERATIONS =
+      Json.MAPPER.valueToTree(
+          Map.of(
+              "put", Map.of("inputs", "key:text ttl?:number force?:boolean tags?:json"),
+              "status", Map.of("inputs", ""),
+              "old", Map.of("description", "Declares no inputs.")));
 
   private static String input(String operation, String fields) {
     return new String(RunInput.of(OPERATIONS, operation, List.of(fields.split(" ", -1))), UTF_8);
