@@ -10,13 +10,13 @@ import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.settings.CacheSettings;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.api.actors.EntityChecks;
-import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
@@ -57,21 +57,18 @@ final class ProblemWiring {
   private final InstantSource clock = InstantSource.system();
   private final NodeContext context;
   private final Optional<KnownRoster> roster;
-  private final LiveFleet.Parts parts;
+  private final BundleAccess access;
   private final Supplier<ProblemSettings> settings;
   private final MemberChecks members;
   private final ProblemBoard board;
   private volatile @Nullable Instant founded;
 
   ProblemWiring(
-      NodeContext context,
-      Optional<KnownRoster> roster,
-      LiveFleet.Parts parts,
-      NodeFeatures features,
-      ProofWiring proof) {
+      NodeContext context, Optional<KnownRoster> roster, NodeFeatures features, ProofWiring proof) {
+
     this.context = context;
     this.roster = roster;
-    this.parts = parts;
+    this.access = features.dataPlane.access();
     this.settings = context.live().reading(ProblemSettings::from);
     Supplier<QueueLimits> queue = context.live().reading(QueueLimits::from);
     this.members =
@@ -100,7 +97,7 @@ final class ProblemWiring {
                 Thread::startVirtualThread,
                 problem -> settings.get().ignores(problem)));
     FleetTokens tokens = new FleetTokens(context.self().directory().root());
-    new EntityChecks(parts, clock).addTo(board, this::expected, tokens::all);
+    new EntityChecks(context, clock).addTo(board, this::expected, tokens::all);
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
@@ -263,8 +260,7 @@ final class ProblemWiring {
                                     .join()
                                     .filter(inventory -> inventory.has(bundle.root()))
                                     .isPresent()),
-                        machines(
-                            cards, node -> parts.access().refusal(bundle.root(), node).isEmpty())))
+                        machines(cards, node -> access.refusal(bundle.root(), node).isEmpty())))
             .toList();
     CacheSettings cache = context.settings().cache();
     return CopyProblems.ofBundles(copies, cache.rules().minCopies())

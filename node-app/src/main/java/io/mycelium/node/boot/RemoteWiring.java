@@ -19,7 +19,6 @@ import io.mycelium.machine.warden.WardenState;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.actors.BundleOrders;
 import io.mycelium.node.api.actors.LastCopies;
-import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.TokenOrders;
 import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.api.http.RemoteRoutes;
@@ -37,7 +36,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -53,11 +51,8 @@ final class RemoteWiring {
   private final Supplier<Readiness> started;
 
   RemoteWiring(
-      NodeContext context,
-      LiveFleet.Parts parts,
-      NodeFeatures features,
-      VersionGate gate,
-      Supplier<Readiness> started) {
+      NodeContext context, NodeFeatures features, VersionGate gate, Supplier<Readiness> started) {
+
     this.started = started;
     this.context = context;
     LocalNode self = context.self();
@@ -70,18 +65,12 @@ final class RemoteWiring {
             new FleetTokens(directory.root()),
             gate,
             new SecureRandom());
-    BundleOrders.Machine machine =
-        new BundleOrders.Machine(
-            context.node(),
-            context.settings().zone(),
-            directory.source(),
-            features.agent.bundles().disk(),
-            () -> Set.copyOf(directory.nodeIds().values()));
+
     this.api =
         new RemoteApi(
             identity(self),
             tokens,
-            new BundleOrders(parts, machine),
+            new BundleOrders(context, features.agent.bundles().disk(), features.dataPlane.access()),
             new LastCopies(
                     () -> FleetMember.readCopy(context.folders().root()),
                     () -> context.reach().get().reachable(),

@@ -8,7 +8,6 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.LiveSettings;
@@ -47,7 +46,7 @@ final class SettingWiring {
   }
 
   /** Follows changes from now on; the shard regions must have started. */
-  FleetSettingStore start(LiveFleet.Parts parts, VersionGate gate) {
+  FleetSettingStore start(VersionGate gate) {
     Function<String, KeyValueStore> store = who -> context.store(SettingChange.STORE, who);
     var _ =
         store
@@ -62,7 +61,7 @@ final class SettingWiring {
             store,
             context.names(),
             component -> {
-              LiveFleetFile.requirePublished(parts, component);
+              LiveFleetFile.requirePublished(context, component);
               return Extensions.of(context.registry().log(), component)
                   .map(Extension::settings)
                   .orElse(List.of());

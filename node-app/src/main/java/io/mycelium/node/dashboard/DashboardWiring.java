@@ -11,7 +11,6 @@ import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.api.actors.Timeline;
 import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.http.TableRoutes;
 import io.mycelium.node.api.http.ViewRoutes;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.wiring.NodeContext;
@@ -64,21 +63,17 @@ public final class DashboardWiring {
     context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), timeline::dropIfIdle);
     Supplier<List<String>> up =
         () -> context.reach().get().reachable().stream().map(NodeId::value).toList();
-    List<Route> tables =
-        TableRoutes.over(
-            new DeclaredTables(
-                context.registry()::log, context.entities(), proof.journal(), tasks, up));
-    List<Route> views =
-        ViewRoutes.over(
-            new JournalViews(
-                proof.journal(), context.entities(), tasks, timeline, proof.proof()::read),
-            up,
-            () -> NodeRelay.of(context).reachable().stream().map(NodeId::value).toList(),
-            carrier);
+    JournalReader archived = proof.journal();
     return Stream.of(
             login.routes(),
-            views,
-            tables,
+            new JournalViews(archived, context.entities(), tasks, timeline, proof.proof()::read, up)
+                .routes(),
+            ViewRoutes.over(
+                up,
+                () -> NodeRelay.of(context).reachable().stream().map(NodeId::value).toList(),
+                carrier),
+            new DeclaredTables(context.registry()::log, context.entities(), archived, tasks, up)
+                .routes(),
             ActivityViews.over(journal, tasks, InstantSource.system()))
         .flatMap(List::stream)
         .toList();

@@ -28,8 +28,7 @@ import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.RemovalApi;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.UncopiedLogs;
-import io.mycelium.node.api.FleetApi;
-import io.mycelium.node.api.drain.DrainedFleet;
+import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.drain.NodeRemovals;
 import io.mycelium.node.api.drain.RemovalPorts;
 import io.mycelium.node.api.http.Route;
@@ -65,7 +64,7 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
 
   private final NodeContext context;
 
-  private final FleetApi api;
+  private final LiveFleet fleet;
   private final FleetSettingStore settings;
   private final SecurityWiring security;
   private final Optional<KnownRoster> roster;
@@ -76,12 +75,12 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
   public RemovalWiring(
       NodeContext context,
       Optional<KnownRoster> roster,
-      FleetApi api,
+      LiveFleet fleet,
       FleetSettingStore settings,
       SecurityWiring security) {
     this.context = context;
 
-    this.api = api;
+    this.fleet = fleet;
     this.settings = settings;
     this.security = security;
     this.roster = roster;
@@ -98,7 +97,7 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
   }
 
   /** Starts the sweep, and returns the routes. */
-  public List<Route> start(DrainedFleet drains, Function<NodeId, Resource> lastCopies) {
+  public List<Route> start(Function<NodeId, Resource> lastCopies) {
     roster.ifPresent(
         own -> {
           own.admission().requireForEphemeral(this::requireNoOlderMember);
@@ -109,10 +108,10 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
         new NodeRemovals(
             new RemovalPorts(
                 context.node(),
-                drains,
-                api.queries()::list,
+                fleet.drains(),
+                fleet.queries()::list,
                 node -> lastCopies.apply(node).as(NodesApi.LastCopiesFacts.class),
-                api.commands()::release,
+                fleet.commands()::release,
                 departures));
     return List.of(
         Route.of(
@@ -123,14 +122,14 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
             }),
         JoinRoutes.leaving(
             roster.map(KnownRoster::admission),
-            new LeavingWorkers(departures, api.commands(), this::boundTasks)::step));
+            new LeavingWorkers(departures, fleet.commands(), this::boundTasks)::step));
   }
 
   /** Leaves out the tasks of residents and services, and those that do not answer. */
   private List<String> boundTasks(NodeId worker) {
     List<Resource> waiting;
     try {
-      waiting = api.queries().page(ResourceKind.TASKS, NEWEST_WAITING).items();
+      waiting = fleet.queries().page(ResourceKind.TASKS, NEWEST_WAITING).items();
     } catch (UnavailableException | JournalUnavailableException notKnown) {
       return List.of();
     }
@@ -198,7 +197,7 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
     }
     Supplier<List<Resource>> members =
         () ->
-            api.queries().list(ResourceKind.NODES).stream()
+            fleet.queries().list(ResourceKind.NODES).stream()
                 .filter(node -> !node.text("worker").equals("true"))
                 .toList();
     Optional<Outcome.Refused> refusal =

@@ -19,6 +19,7 @@ import io.mycelium.fleet.routes.ResourcesApi.StatementReportFacts;
 import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.node.problem.ProblemView;
+import io.mycelium.node.wiring.NodeContext;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,26 +34,28 @@ final class ActorFleetQueries implements FleetQueries {
   /** The most statements in one answer, each of 192 KiB at most. */
   private static final int MAX_STATEMENTS = 32;
 
-  private final LiveFleet.Parts parts;
+  private final NodeContext context;
+  private final LiveFleet.Readings readings;
   private final EntityClient asking;
-  private final ProblemBoard problems;
+
   private final InstanceListing instances;
   private final TaskListing tasks;
   private final StatementTimes times;
   private final Map<ResourceKind, Listing> listings = new EnumMap<>(ResourceKind.class);
 
   ActorFleetQueries(
-      LiveFleet.Parts parts, EntityClient asking, ClusterReach reach, ProblemBoard problems) {
-    NodeListing nodes = new NodeListing(parts, asking, reach);
-    this.parts = parts;
+      NodeContext context, LiveFleet.Readings readings, EntityClient asking, ClusterReach reach) {
+    NodeListing nodes = new NodeListing(context, readings.opinions(), asking, reach);
+    this.context = context;
+    this.readings = readings;
     this.asking = asking;
-    this.problems = problems;
+
     this.instances = new InstanceListing(asking, nodes);
-    this.tasks = new TaskListing(asking, parts.tasks());
-    this.times = new StatementTimes(parts.journal());
-    ComponentRegistry registry = parts.registry();
+    this.tasks = new TaskListing(asking, readings.tasks());
+    this.times = new StatementTimes(context.journal());
+    ComponentRegistry registry = context.registry();
     listings.put(ResourceKind.NODES, nodes);
-    listings.put(ResourceKind.COMPONENTS, new ComponentListing(parts, asking, nodes));
+    listings.put(ResourceKind.COMPONENTS, new ComponentListing(context, asking, nodes));
     listings.put(ResourceKind.INSTANCES, instances);
     listings.put(ResourceKind.TASKS, tasks);
     listings.put(
@@ -63,10 +66,10 @@ final class ActorFleetQueries implements FleetQueries {
         () -> StatementView.statements(registry.verified(), times.current()));
     listings.put(ResourceKind.KEYS, () -> KeyView.keys(registry.verified()));
     listings.put(
-        ResourceKind.SWARMS, () -> parts.swarms().all().stream().map(SwarmView::of).toList());
+        ResourceKind.SWARMS, () -> readings.swarms().all().stream().map(SwarmView::of).toList());
     listings.put(ResourceKind.UPDATES, this::updates);
-    listings.put(ResourceKind.PROBLEMS, new ProblemListing(problems));
-    ResourceTypes.ALL.forEach(type -> listings.put(type.kind(), type.listing(parts, asking)));
+    listings.put(ResourceKind.PROBLEMS, new ProblemListing(readings.problems()));
+    ResourceTypes.ALL.forEach(type -> listings.put(type.kind(), type.listing(context, asking)));
   }
 
   private record ProblemListing(ProblemBoard board) implements Listing {
@@ -112,7 +115,7 @@ final class ActorFleetQueries implements FleetQueries {
 
   @Override
   public Report statements(long after) {
-    ReleaseLog log = parts.registry().verified();
+    ReleaseLog log = context.registry().verified();
     return new Report(
         new StatementReportFacts(log.head().lastIndex()).fields(),
         log.entriesFrom(after + 1, MAX_STATEMENTS).stream().map(StatementView::signed).toList());
@@ -120,7 +123,7 @@ final class ActorFleetQueries implements FleetQueries {
 
   @Override
   public Report witnesses() {
-    return parts.witnesses().get();
+    return readings.witnesses().get();
   }
 
   @Override
@@ -137,16 +140,16 @@ final class ActorFleetQueries implements FleetQueries {
   }
 
   private ComponentVersionRegistry versions() {
-    return ComponentVersionRegistry.of(parts.registry().log());
+    return ComponentVersionRegistry.of(context.registry().log());
   }
 
   @Override
   public Readiness readiness() {
-    return parts.readiness().get();
+    return readings.readiness().get();
   }
 
   @Override
   public MetricSnapshots metrics() {
-    return ProblemView.beside(parts.metrics().get(), problems.last().all());
+    return ProblemView.beside(readings.metrics().get(), readings.problems().last().all());
   }
 }

@@ -1,6 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.ComponentActor;
@@ -16,6 +15,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.ApiError;
@@ -29,6 +29,7 @@ import io.mycelium.fleet.routes.ReleasesApi.UploadFacts;
 import io.mycelium.machine.source.FleetSource;
 import io.mycelium.machine.source.Uploads;
 import io.mycelium.node.api.RemoteApi;
+import io.mycelium.node.wiring.NodeContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -48,7 +49,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -59,30 +59,22 @@ public final class BundleOrders implements RemoteApi.BundleControl {
   /** How long one request waits for an upload's verification. */
   private static final Duration STORE_WAIT = Duration.ofSeconds(10);
 
-  private final LiveFleet.Parts parts;
-  private final Machine machine;
+  private final NodeContext context;
+  private final ComponentDiskCache cache;
+  private final BundleAccess access;
+  private final Path source;
   private final EntityClient asking;
   private final Uploads uploads;
   private final Map<String, Future<Outcome>> storing = new ConcurrentHashMap<>();
 
-  /**
-   * This node's part of its machine.
-   *
-   * @param nodes the ids of the nodes that share the source folder
-   */
-  public record Machine(
-      NodeId self,
-      String zone,
-      Path source,
-      ComponentDiskCache cache,
-      Supplier<Set<String>> nodes) {}
-
   /** Orders of one node. */
-  public BundleOrders(LiveFleet.Parts parts, Machine machine) {
-    this.parts = parts;
-    this.machine = machine;
-    this.asking = new EntityClient(parts.entities(), parts.journal());
-    this.uploads = new Uploads(new FleetSource(machine.source()), InstantSource.system());
+  public BundleOrders(NodeContext context, ComponentDiskCache cache, BundleAccess access) {
+    this.context = context;
+    this.cache = cache;
+    this.access = access;
+    this.source = context.self().directory().source();
+    this.asking = new EntityClient(context.entities(), context.journal());
+    this.uploads = new Uploads(new FleetSource(source), InstantSource.system());
   }
 
   @Override
@@ -153,19 +145,19 @@ public final class BundleOrders implements RemoteApi.BundleControl {
     }
     Manifest manifest = release.get();
     List<NodeId> others = second ? otherMachines(manifest) : List.of();
-    boolean inFolder = Files.exists(machine.source().resolve(manifest.root().hex() + ".bundle"));
+    boolean inFolder = Files.exists(source.resolve(manifest.root().hex() + ".bundle"));
     if (inFolder && others.isEmpty()) {
       return progress(true, 1, "stored");
     }
-    if (parts.access().refusal(manifest.root(), machine.self()).isPresent()) {
+    if (access.refusal(manifest.root(), context.node()).isPresent()) {
       return new Outcome.Refused(
           Outcome.Reason.FORBIDDEN,
           "this node is not entitled to %s, so it can't pass it on; use --url with one that is"
               .formatted(component));
     }
     Cause cause = Cause.of(who.name(), "copy");
-    if (machine.cache().open(manifest.root()).isEmpty()) {
-      return outcome(preheat(machine.self(), manifest, cause), inFolder ? 1 : 0, others.isEmpty());
+    if (cache.open(manifest.root()).isEmpty()) {
+      return outcome(preheat(context.node(), manifest, cause), inFolder ? 1 : 0, others.isEmpty());
     }
     Outcome outcome = progress(true, 1, "stored");
     for (NodeId other : others) {
@@ -186,7 +178,7 @@ public final class BundleOrders implements RemoteApi.BundleControl {
           progress(false, before, phase.name().toLowerCase(Locale.ROOT));
       case PreheatReply.Refused(String reason, boolean retryable) ->
           retryable
-              ? progress(false, before, (reason + " " + parts.registry().waitsFor()).strip())
+              ? progress(false, before, (reason + " " + context.registry().waitsFor()).strip())
               : new Outcome.Refused(Outcome.Reason.CONFLICT, reason);
     };
   }
@@ -203,21 +195,21 @@ public final class BundleOrders implements RemoteApi.BundleControl {
   }
 
   private List<NodeId> otherMachines(Manifest release) {
-    Set<NodeId> reachable = new ClusterReach(parts.system()).get().reachable();
-    Set<String> here = machine.nodes().get();
+
+    Set<String> here = Set.copyOf(context.self().directory().nodeIds().values());
     return SecondCopy.candidates(
-        parts.spores().current().cards().values().stream()
-            .filter(card -> reachable.contains(card.node()) && !here.contains(card.node().value()))
+        context.reachableCards().stream()
+            .filter(card -> !here.contains(card.node().value()))
             .map(
                 card ->
                     new CopyPlan.Place(
                         card.node(),
                         card.facts().zone(),
-                        parts.access().refusal(release.root(), card.node()).isEmpty(),
+                        access.refusal(release.root(), card.node()).isEmpty(),
                         card.facts().holdings().mayHold(release.root()),
                         card.facts().capacity().diskFreeBytes() >= release.contentBytes()))
             .toList(),
-        machine.zone(),
+        context.settings().zone(),
         release.root());
   }
 
@@ -233,8 +225,7 @@ public final class BundleOrders implements RemoteApi.BundleControl {
           "%s is restricted; downloading it needs the role admin".formatted(component));
     }
     return release.flatMap(
-        manifest ->
-            read(machine.source(), machine.cache(), ContentLayout.of(manifest), (int) index));
+        manifest -> read(source, cache, ContentLayout.of(manifest), (int) index));
   }
 
   /** A chunk from a machine's source folder or a node's cache, unverified. */
@@ -259,10 +250,10 @@ public final class BundleOrders implements RemoteApi.BundleControl {
 
   /** A release may have been published a moment ago, and need not be witnessed yet. */
   private Optional<VerifiedManifest> release(ComponentId component, Version version) {
-    if (parts.registry().verified().bundle(component, version).isEmpty()) {
-      var _ = KnownLog.await(parts.registry(), asking);
+    if (context.registry().verified().bundle(component, version).isEmpty()) {
+      var _ = KnownLog.await(context.registry(), asking);
     }
-    return parts.registry().verified().bundle(component, version).map(Release::verified);
+    return context.registry().verified().bundle(component, version).map(Release::verified);
   }
 
   private static Outcome progress(boolean done, int machines, String state) {

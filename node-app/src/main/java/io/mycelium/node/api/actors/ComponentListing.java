@@ -3,6 +3,7 @@ package io.mycelium.node.api.actors;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.views.ReleaseView;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Shows the components that have releases. */
-record ComponentListing(LiveFleet.Parts parts, EntityClient asking, NodeListing nodes)
+record ComponentListing(NodeContext context, EntityClient asking, NodeListing nodes)
     implements Listing {
   @Override
   public List<Resource> list() {
@@ -22,7 +23,7 @@ record ComponentListing(LiveFleet.Parts parts, EntityClient asking, NodeListing 
                 placed
                     .computeIfAbsent(id.component(), any -> new ArrayList<>())
                     .add(id.node().value()));
-    var log = parts.registry().log();
+    var log = context.registry().log();
     return log.components().stream()
         .map(
             component ->
@@ -37,6 +38,6 @@ record ComponentListing(LiveFleet.Parts parts, EntityClient asking, NodeListing 
 
   private Resource withSettings(Resource component) {
     return ReleaseView.withSettings(
-        component, parts.settings().apply(new ComponentId(component.name())));
+        component, context.agent().settings(new ComponentId(component.name())));
   }
 }

@@ -24,8 +24,11 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ExtensionsApi;
 import io.mycelium.fleet.routes.ExtensionsApi.ExtensionFacts;
-import io.mycelium.node.api.FleetTables;
+import io.mycelium.node.api.http.ApiRequest;
+import io.mycelium.node.api.http.ListParameters;
+import io.mycelium.node.api.http.Route;
 import io.mycelium.persistence.JournalReader;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,9 +44,22 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Reads the tables that components declare, from their stores and tasks. It loads no component. */
-public final class DeclaredTables implements FleetTables {
+public final class DeclaredTables {
   /** The most tasks that are asked for their status at once. */
   private static final int MAX_QUESTIONS = 256;
+
+  /**
+   * Selects rows.
+   *
+   * @param all whether the rows of ended tasks are included
+   * @param row the name of a row or the id of a task; empty for every row
+   * @param page only its order, limit and cursor count
+   */
+  record Query(boolean all, String row, ListQuery page) {
+    boolean selects(String name) {
+      return row.isEmpty() || row.equalsIgnoreCase(name);
+    }
+  }
 
   private final Supplier<ReleaseLog> log;
   private final EntityClient asking;
@@ -63,8 +79,30 @@ public final class DeclaredTables implements FleetTables {
     this.up = up;
   }
 
-  @Override
-  public List<Resource> extensions(boolean bundled) {
+  /** The routes for the extensions of components and their tables. */
+  public List<Route> routes() {
+    return List.of(
+        Route.of(
+            ExtensionsApi.LIST_EXTENSIONS,
+            request -> ListPage.of(extensions(flag(request, "bundled")))),
+        Route.of(
+            ExtensionsApi.LIST_ROWS,
+            request ->
+                rows(
+                    request.component(),
+                    request.path("table"),
+                    new Query(
+                        flag(request, "all"),
+                        request.query("row", ""),
+                        ListParameters.of(request)))));
+  }
+
+  private static boolean flag(ApiRequest request, String name) {
+    return !request.query(name, "").isEmpty() && request.flag(name);
+  }
+
+  /** The extensions of the published components, and if asked the installation's others. */
+  private List<Resource> extensions(boolean bundled) {
     Map<String, Resource> all = new TreeMap<>();
     Stream.concat(
             bundled ? BundledExtensions.all().stream() : Stream.empty(),
@@ -84,8 +122,7 @@ public final class DeclaredTables implements FleetTables {
             Json.readObject(extension.json().getBytes(UTF_8), "the extension of " + name)));
   }
 
-  @Override
-  public ListPage rows(ComponentId component, String name, Query query) {
+  private ListPage rows(ComponentId component, String name, Query query) {
     Extension extension =
         Extensions.of(log.get(), component)
             .or(() -> BundledExtensions.of(component))

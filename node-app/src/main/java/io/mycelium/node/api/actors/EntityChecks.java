@@ -1,6 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -26,7 +25,6 @@ import io.mycelium.actors.schedule.ScheduleReply;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceReply;
-import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenEvent;
 import io.mycelium.actors.token.TokenState;
@@ -45,6 +43,8 @@ import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.Onsets;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.node.problem.WorkProblems;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
@@ -61,7 +61,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
@@ -89,14 +88,14 @@ public final class EntityChecks {
       LongSupplier maxLogBytes) {}
 
   /** The checks of one member. */
-  public EntityChecks(LiveFleet.Parts parts, InstantSource clock) {
+  public EntityChecks(NodeContext context, InstantSource clock) {
     this(
         new Sources(
-            parts.entities(),
-            parts.journal(),
-            () -> reachable(parts),
-            parts.registry()::verified,
-            () -> ReleaseLogLimit.from(parts.system().settings().config())),
+            context.entities(),
+            context.journal(),
+            NodeRelay.of(context)::reachable,
+            context.registry()::verified,
+            () -> ReleaseLogLimit.from(context.config())),
         clock);
   }
 
@@ -179,13 +178,6 @@ public final class EntityChecks {
             "take lost workers out with 'mycelium node remove'")
         .ifPresent(found::add);
     return found;
-  }
-
-  private static Set<NodeId> reachable(LiveFleet.Parts parts) {
-    return Stream.concat(
-            new ClusterReach(parts.system()).get().reachable().stream(),
-            parts.workers().connectedCards().map(NodeCard::node))
-        .collect(Collectors.toSet());
   }
 
   private List<Finding> services() {

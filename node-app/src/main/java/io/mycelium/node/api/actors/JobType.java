@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -25,8 +26,8 @@ final class JobType implements ResourceType {
   }
 
   @Override
-  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
-    return new JobQueries(asking, parts.journal());
+  public Listing listing(NodeContext context, EntityClient asking) {
+    return new JobQueries(asking, context.journal());
   }
 
   @Override

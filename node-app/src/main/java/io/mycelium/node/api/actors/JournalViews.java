@@ -1,46 +1,44 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.api.TaskId;
-import io.mycelium.fleet.api.ListQuery;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.node.api.FleetViews;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.routes.ViewsApi;
+import io.mycelium.node.api.http.ApiResponse;
+import io.mycelium.node.api.http.ListParameters;
+import io.mycelium.node.api.http.Route;
 import io.mycelium.persistence.JournalReader;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
-/** The views of a node, from its event log and the entities. */
+/**
+ * The views of the event log and the entities that are cheap enough for a dashboard to poll.
+ *
+ * @param lastVerification the time and result of the last verification on this machine
+ * @param up the ids of the reachable members
+ */
 public record JournalViews(
     JournalReader journal,
     Entities entities,
     TaskBoard tasks,
     Timeline timeline,
-    Supplier<Object> lastVerification)
-    implements FleetViews {
-  @Override
-  public Map<String, Long> taskCounts() {
-    return tasks.countsByState();
-  }
-
-  @Override
-  public List<Resource> attempts(TaskId task) {
-    return TaskAttempts.read(journal, task).shown();
-  }
-
-  @Override
-  public Map<String, Object> at(Instant time, ListQuery query) {
-    return timeline.at(time, query);
-  }
-
-  @Override
-  public List<Resource> volumes(List<String> up) {
-    return VolumeList.read(new EntityClient(entities, journal), up);
-  }
-
-  @Override
-  public Object verification() {
-    return lastVerification.get();
+    Supplier<Object> lastVerification,
+    Supplier<List<String>> up) {
+  /** The routes. */
+  public List<Route> routes() {
+    return List.of(
+        Route.of(ViewsApi.COUNT_TASKS, _ -> Json.MAPPER.valueToTree(tasks.countsByState())),
+        Route.of(
+            ViewsApi.LIST_ATTEMPTS,
+            request -> ListPage.of(TaskAttempts.read(journal, request.task()).shown())),
+        Route.responding(
+            ViewsApi.GET_TIMELINE,
+            request ->
+                ApiResponse.ok(timeline.at(request.timeOrNow("time"), ListParameters.of(request)))),
+        Route.of(
+            ViewsApi.LIST_VOLUMES,
+            _ -> ListPage.of(VolumeList.read(new EntityClient(entities, journal), up.get()))),
+        Route.responding(
+            ViewsApi.GET_LAST_VERIFICATION, _ -> ApiResponse.ok(lastVerification.get())));
   }
 }

@@ -1,7 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.HybridClock;
-import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -14,8 +14,9 @@ import java.util.function.IntFunction;
  */
 public record KindPorts(
     NodeContext context,
-    LiveFleet.Parts parts,
-    FleetApi api,
+    LiveFleet fleet,
+    PolicyGate policy,
+    TaskBoard tasks,
     Regions regions,
     LiveJobs jobs,
     IntFunction<Optional<String>> whyTaken) {
@@ -28,7 +29,7 @@ public record KindPorts(
   }
 
   RuleChecks checks() {
-    return new RuleChecks(parts, api);
+    return new RuleChecks(context, policy, fleet.gate());
   }
 
   /** The clock that stamps events. */

@@ -2,143 +2,109 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.view.ClusterReach;
-import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.spore.SporeBoard;
-import io.mycelium.actors.worker.WorkerBoard;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.audit.proof.FleetProof;
-import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.download.Swarms;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.peer.BundleAccess;
-import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.reputation.Reputation;
-import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.node.api.CacheControl;
-import io.mycelium.node.api.FleetApi;
-import io.mycelium.node.api.MemoryControl;
+import io.mycelium.machine.settings.LiveKeys;
+import io.mycelium.node.api.EventFeed;
+import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.FleetQueries;
+import io.mycelium.node.api.FleetRoles;
 import io.mycelium.node.api.PolicyGate;
-import io.mycelium.node.api.SecretControl;
 import io.mycelium.node.api.drain.DrainedFleet;
 import io.mycelium.node.log.LogSources;
 import io.mycelium.node.problem.ProblemBoard;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.node.wiring.NodeContext;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Makes the ports of the fleet over its living parts. */
-public final class LiveFleet {
-  private LiveFleet() {}
+/**
+ * The ports of the API that a member's entities and event log serve.
+ *
+ * @param gate refuses new formats while some node can't read them
+ * @param drains the fleet as drains and removals need it
+ */
+public record LiveFleet(
+    FleetQueries queries,
+    FleetCommands commands,
+    EventFeed feed,
+    FleetRoles roles,
+    VersionGate gate,
+    DrainedFleet drains) {
+  /**
+   * The features that the queries read.
+   *
+   * @param opinions this node's ratings of its peers as sources
+   * @param swarms its downloads
+   * @param witnesses reports the witnesses of the release log
+   */
+  public record Readings(
+      TaskBoard tasks,
+      LogSources logs,
+      Reputation opinions,
+      Swarms swarms,
+      ProblemBoard problems,
+      Supplier<Report> witnesses,
+      Supplier<Readiness> readiness,
+      Supplier<MetricSnapshots> metrics) {}
 
   /**
-   * What this node is made of, as far as its API needs it.
+   * The features that the commands use.
    *
-   * @param system the actor system
-   * @param entities the entities of the fleet
-   * @param journal the event log
+   * @param agent is told of new statements
    * @param journalAnswers whether the event log has answered a moment ago
-   * @param pace delays submissions
-   * @param tasks the list of tasks
-   * @param spores what was heard by gossip
-   * @param workers the workers of the fleet
-   * @param opinions what this node thinks of its peers as sources
-   * @param registry the releases that were verified here
-   * @param access which node may have which bundle
-   * @param readiness whether this node takes requests
-   * @param metrics what this node measures of itself
-   * @param swarms its downloads
-   * @param witnesses who vouches for the release log
-   * @param revoked takes other nodes out of the fleet whose keys the root has revoked, and says
-   *     whether this one is revoked too. Blocks
-   * @param names the names of nodes
-   * @param settings which keys are set for a component on this node, and where
-   * @param cache the disk cache of this node
-   * @param memory what components hold in its memory
-   * @param policy the security policy
-   * @param facts describes tasks for it
-   * @param logs where the logs of attempts are read
-   * @param files the fleet's stored files
-   * @param erasable whether new tasks are erasable
+   * @param access decides which node may have which bundle
    * @param eviction has a node evict its pods
-   * @param nanos a monotonic clock
    */
-  public record Parts(
-      ActorSystem<?> system,
-      Entities entities,
-      JournalReader journal,
+  public record Orders(
+      ActorRef<NodeAgent.Command> agent,
       BooleanSupplier journalAnswers,
       SubmissionPace pace,
-      TaskBoard tasks,
-      SporeBoard spores,
-      WorkerBoard workers,
-      Reputation opinions,
-      ComponentRegistry registry,
       BundleAccess access,
-      Supplier<Readiness> readiness,
-      Supplier<MetricSnapshots> metrics,
-      Swarms swarms,
-      Supplier<Report> witnesses,
-      Predicate<List<RevokedNode>> revoked,
-      Supplier<NodeNames> names,
-      Function<ComponentId, Map<String, String>> settings,
-      CacheControl cache,
-      MemoryControl memory,
       PolicyGate policy,
-      PolicyFacts facts,
-      LogSources logs,
       FileStore files,
-      BooleanSupplier erasable,
-      Function<NodeId, DrainedFleet.Pods> eviction,
-      LongSupplier nanos) {}
+      Function<NodeId, DrainedFleet.Pods> eviction) {}
 
-  /** The ports that are made elsewhere. */
-  public record Ports(
-      FleetAudit audit, FleetProof proof, SecretControl secrets, ProblemBoard problems) {}
-
-  /** The ports; {@code agent} is where the hands of this node are told of news. */
-  public static FleetApi api(Parts parts, ActorRef<NodeAgent.Command> agent, Ports ports) {
-    EntityClient asking = new EntityClient(parts.entities(), parts.journal());
-    ClusterReach reach = new ClusterReach(parts.system());
-    EntityClient submitting =
-        new EntityClient(parts.entities(), parts.journal(), parts.journalAnswers());
-    ResidentOrders residents = new ResidentOrders(asking, parts.registry());
-    ActorFleetQueries readings = new ActorFleetQueries(parts, asking, reach, ports.problems());
-    VersionGate gate = new VersionGate(() -> readings.list(ResourceKind.NODES), parts.names());
-    return new FleetApi(
-        readings,
+  /** The ports of one member. */
+  public static LiveFleet of(NodeContext context, Readings readings, Orders orders) {
+    ComponentRegistry registry = context.registry();
+    EntityClient asking = new EntityClient(context.entities(), context.journal());
+    ClusterReach reach = context.cluster();
+    ActorFleetQueries queries = new ActorFleetQueries(context, readings, asking, reach);
+    VersionGate gate = new VersionGate(() -> queries.list(ResourceKind.NODES), context.names());
+    MoveOrders moves = new MoveOrders(asking, registry, queries, orders.eviction());
+    FleetCommands commands =
         new ActorFleetCommands(
-            submitting,
-            parts.registry(),
-            new StatementOrders(asking, parts.registry(), agent, parts.revoked(), gate),
-            readings.rollouts(),
+            new EntityClient(context.entities(), context.journal(), orders.journalAnswers()),
+            registry,
+            new StatementOrders(
+                asking, registry, orders.agent(), context.self().expulsion()::obeyOfOthers, gate),
+            queries.rollouts(),
             new PreheatOrders(
-                asking, parts.registry(), parts.spores(), parts.workers(), reach, parts.access()),
-            residents,
-            new TaskAdmission(parts.policy(), parts.facts(), asking),
-            parts.pace(),
-            new InputFiles(parts.files(), gate),
-            parts.erasable(),
-            new MoveOrders(asking, parts.registry(), readings, parts.eviction())),
-        new JournalEventFeed(parts.journal(), new TaskLogs(parts, asking), parts.nanos()),
-        parts.cache(),
-        parts.memory(),
+                asking, registry, context.spores(), context.workers(), reach, orders.access()),
+            new ResidentOrders(asking, registry),
+            new TaskAdmission(orders.policy(), PolicyFacts.of(context), asking),
+            orders.pace(),
+            new InputFiles(orders.files(), gate),
+            context.live().reading(LiveKeys::erasesTasks)::get,
+            moves);
+    TaskLogs logs = new TaskLogs(context, readings.tasks(), readings.logs(), asking);
+    return new LiveFleet(
+        queries,
+        commands,
+        new JournalEventFeed(context.journal(), logs, System::nanoTime),
         new RoleOrders(asking),
-        ports.audit(),
-        ports.proof(),
-        ports.secrets());
+        gate,
+        moves.fleet(commands));
   }
 }

@@ -20,6 +20,7 @@ import io.mycelium.node.notify.WebhookSection;
 import io.mycelium.node.notify.Webhooks;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingSection;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -38,10 +39,11 @@ public record LiveFleetFile(KindPorts ports, FleetSettingStore settings, Webhook
   private static final String WEBHOOKS = "notify";
 
   /** Refuses a component that has never had a release. Blocks. */
-  public static void requirePublished(LiveFleet.Parts parts, ComponentId component) {
-    BooleanSupplier published = () -> !parts.registry().log().releases(component).isEmpty();
+  public static void requirePublished(NodeContext context, ComponentId component) {
+    BooleanSupplier published = () -> !context.registry().log().releases(component).isEmpty();
     if (!published.getAsBoolean()
-        && !(KnownLog.await(parts.registry(), new EntityClient(parts.entities(), parts.journal()))
+        && !(KnownLog.await(
+                context.registry(), new EntityClient(context.entities(), context.journal()))
             && published.getAsBoolean())) {
       throw new ApiException(
           ApiError.NOT_FOUND,
@@ -125,7 +127,7 @@ public record LiveFleetFile(KindPorts ports, FleetSettingStore settings, Webhook
   }
 
   private UpdatePolicySection policies(Principal who) {
-    return new UpdatePolicySection(ports.parts(), ports.api().commands(), who);
+    return new UpdatePolicySection(ports.context(), ports.fleet().commands(), who);
   }
 
   private List<String> names(EntityTypeKey<?> key) {

@@ -7,11 +7,11 @@ import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Readiness;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.UnavailableException;
-import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.notify.Notifier;
 import io.mycelium.node.notify.Webhooks;
+import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /** Makes the ports of jobs and schedules, for the API and for their entities. */
 public final class LiveJobs {
-  private final LiveFleet.Parts parts;
+  private final NodeContext context;
   private final Supplier<Readiness> started;
   private final JobPlans plans;
   private final Launches launches;
@@ -28,24 +28,25 @@ public final class LiveJobs {
 
   /** Nothing is launched unless {@code started} is ready, as no request of the API is taken. */
   public LiveJobs(
-      LiveFleet.Parts parts,
-      FleetApi api,
+      NodeContext context,
+      LiveFleet fleet,
+      PolicyGate policy,
       FleetFiles files,
       Supplier<Readiness> started,
       Webhooks webhooks) {
-    this.parts = parts;
+    this.context = context;
     this.started = started;
-    JournalReader journal = parts.journal();
-    EntityClient asking = new EntityClient(parts.entities(), journal);
-    VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), parts.names());
-    ResidentOrders residents = new ResidentOrders(asking, parts.registry());
+    JournalReader journal = context.journal();
+    EntityClient asking = new EntityClient(context.entities(), journal);
+    VersionGate gate = fleet.gate();
+    ResidentOrders residents = new ResidentOrders(asking, context.registry());
     JobAdmission admission =
         new JobAdmission(
-            new TaskAdmission(parts.policy(), parts.facts(), asking),
+            new TaskAdmission(policy, PolicyFacts.of(context), asking),
             new TaskPrerequisites(asking, new InputFiles(files, gate)),
             new NeededResidents(
                 new NeededResidents.Residents(
-                    residents::describe, residents::list, api.commands()::addResident),
+                    residents::describe, residents::list, fleet.commands()::addResident),
                 MoveOrders.CLOCK),
             files,
             journal);
@@ -65,7 +66,7 @@ public final class LiveJobs {
 
   /** The ends of jobs and runs that name a webhook. */
   public Notifier.Ends ends() {
-    return new JobEnds(parts.journal(), schedules::webhookOf);
+    return new JobEnds(context.journal(), schedules::webhookOf);
   }
 
   /** The schedules that name a webhook. Blocks. */
@@ -77,7 +78,7 @@ public final class LiveJobs {
 
   /** The launcher of one job's items. */
   JobPorts.Launcher launcher(JobName name) {
-    ItemReader reader = new ItemReader(parts.journal());
+    ItemReader reader = new ItemReader(context.journal());
     return (job, item) -> inBackground(() -> launches.item(name, job, item, reader));
   }
 

@@ -16,8 +16,10 @@ import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.NodeFactsView;
 import io.mycelium.distribution.release.RevokedNode;
+import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,12 +31,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the nodes, from the supervisor, their entities and their cards. */
-record NodeListing(LiveFleet.Parts parts, EntityClient asking, ClusterReach reach)
+record NodeListing(
+    NodeContext context, Reputation opinions, EntityClient asking, ClusterReach reach)
     implements Listing {
   @Override
   public List<Resource> list() {
     return nodes().stream()
-        .map(node -> CapabilityView.marked(node, parts.spores().capabilities()))
+        .map(node -> CapabilityView.marked(node, context.spores().capabilities()))
         .toList();
   }
 
@@ -42,7 +45,7 @@ record NodeListing(LiveFleet.Parts parts, EntityClient asking, ClusterReach reac
   public Optional<Resource> describe(String name) {
     return Listing.super
         .describe(name)
-        .map(node -> CapabilityView.with(node, parts.spores().capabilities()));
+        .map(node -> CapabilityView.with(node, context.spores().capabilities()));
   }
 
   private List<FleetReply.NodeLine> lines() {
@@ -84,10 +87,10 @@ record NodeListing(LiveFleet.Parts parts, EntityClient asking, ClusterReach reac
   private List<Resource> nodes(List<FleetReply.NodeLine> lines, NodeFactsView.Source source) {
     Map<NodeId, NodeState> states = states(lines);
     SporeFleetViews.Reach members = reach.get();
-    Map<NodeId, NodeCard> cards = new HashMap<>(parts.spores().current().cards());
-    parts.workers().current().forEach((node, worker) -> cards.put(node, worker.card()));
+    Map<NodeId, NodeCard> cards = new HashMap<>(context.spores().current().cards());
+    context.workers().current().forEach((node, worker) -> cards.put(node, worker.card()));
     List<NodeId> removed =
-        parts.registry().verified().revokedNodes().stream().map(RevokedNode::node).toList();
+        context.registry().verified().revokedNodes().stream().map(RevokedNode::node).toList();
     return lines.stream()
         .map(
             line ->
@@ -97,16 +100,16 @@ record NodeListing(LiveFleet.Parts parts, EntityClient asking, ClusterReach reac
                         states.get(line.node()),
                         cards.get(line.node()),
                         members.reachable().contains(line.node())
-                            || parts.workers().connected(line.node()).isPresent(),
+                            || context.workers().connected(line.node()).isPresent(),
                         source),
-                    parts.opinions().of(line.node())))
+                    opinions.of(line.node())))
         .map(
             node -> {
               NodeId id = new NodeId(node.name());
               Optional<String> running =
                   reach
                       .version(id)
-                      .or(() -> parts.workers().connected(id).map(WorkerBoard.Worker::version));
+                      .or(() -> context.workers().connected(id).map(WorkerBoard.Worker::version));
               boolean isUnknown =
                   running.isEmpty()
                       && !states.containsKey(id)
@@ -127,7 +130,7 @@ record NodeListing(LiveFleet.Parts parts, EntityClient asking, ClusterReach reac
   }
 
   private List<FleetReply.NodeLine> heard() {
-    return parts.spores().current().cards().values().stream()
+    return context.spores().current().cards().values().stream()
         .sorted(Comparator.comparing(NodeCard::node))
         .map(
             card ->

@@ -16,12 +16,13 @@ import io.mycelium.fleet.routes.FleetFile.ResidentEntry;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.apply.Section;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.Map;
 import java.util.Optional;
 
 /** The residents of a fleet file. */
 record ResidentSection(
-    LiveFleet.Parts parts,
+    NodeContext context,
     FleetCommands commands,
     RuleChecks checks,
     EntryFields fields,
@@ -39,9 +40,9 @@ record ResidentSection(
 
   @Override
   public Map<String, ResidentEntry> stored() {
-    EntityClient asking = new EntityClient(parts.entities(), parts.journal());
+    EntityClient asking = new EntityClient(context.entities(), context.journal());
     return Section.byName(
-        new EntityNames(parts.journal(), ResidentActor.KEY).open(),
+        new EntityNames(context.journal(), ResidentActor.KEY).open(),
         name ->
             asking.untilAnswered(ResidentActor.KEY, name, ResidentCommand.Describe::new)
                         instanceof ResidentReply.Description resident
@@ -87,7 +88,7 @@ record ResidentSection(
 
   @Override
   public Optional<String> reasonToKeep(ResidentEntry entry) {
-    return Extensions.of(parts.registry().log(), new ComponentId(entry.component()))
+    return Extensions.of(context.registry().log(), new ComponentId(entry.component()))
         .filter(
             extension ->
                 extension.residents().stream()

@@ -6,6 +6,7 @@ import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,8 +27,8 @@ final class ResidentType implements ResourceType {
   }
 
   @Override
-  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
-    return new ResidentOrders(asking, parts.registry());
+  public Listing listing(NodeContext context, EntityClient asking) {
+    return new ResidentOrders(asking, context.registry());
   }
 
   @Override
@@ -40,7 +41,7 @@ final class ResidentType implements ResourceType {
             TasksApi.RESTART_RESIDENT,
             request ->
                 residents.restart(ResidentRoutes.name(request), checks, request.who()).orThrow());
-    return Stream.concat(ResidentRoutes.over(ports.api().commands()).stream(), Stream.of(restart))
+    return Stream.concat(ResidentRoutes.over(ports.fleet().commands()).stream(), Stream.of(restart))
         .toList();
   }
 
@@ -48,8 +49,8 @@ final class ResidentType implements ResourceType {
   public Optional<RuleSection<?, ?, ?>> section(KindPorts ports, RuleSection.Request request) {
     return Optional.of(
         new ResidentSection(
-            ports.parts(),
-            ports.api().commands(),
+            ports.context(),
+            ports.fleet().commands(),
             ports.checks(),
             request.fields(),
             request.who()));

@@ -3,6 +3,7 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ interface ResourceType {
   default void startEarly(Regions regions, ResidentPorts ports) {}
 
   /** Answers the routes that list and describe the kind. */
-  Listing listing(LiveFleet.Parts parts, EntityClient asking);
+  Listing listing(NodeContext context, EntityClient asking);
 
   /** Starts the other entities and the waking of all, and returns the kind's own routes. */
   List<Route> start(KindPorts ports);

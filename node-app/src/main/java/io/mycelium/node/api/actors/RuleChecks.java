@@ -16,8 +16,8 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.PolicyGate;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.Optional;
 
 /**
@@ -34,12 +34,12 @@ final class RuleChecks {
   private final VersionGate gate;
 
   /** The checks of one node. */
-  RuleChecks(LiveFleet.Parts parts, FleetApi api) {
-    EntityClient asking = new EntityClient(parts.entities(), parts.journal());
-    this.registry = parts.registry();
+  RuleChecks(NodeContext context, PolicyGate policy, VersionGate gate) {
+    EntityClient asking = new EntityClient(context.entities(), context.journal());
+    this.registry = context.registry();
     this.residents = new ResidentOrders(asking, registry);
-    this.policy = new TaskAdmission(parts.policy(), parts.facts(), asking);
-    this.gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), parts.names());
+    this.policy = new TaskAdmission(policy, PolicyFacts.of(context), asking);
+    this.gate = gate;
   }
 
   /** Checks a resident. */

@@ -30,8 +30,8 @@ final class ScheduleType implements ResourceType {
   }
 
   @Override
-  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
-    return new ScheduleQueries(asking, parts.journal(), InstantSource.system());
+  public Listing listing(NodeContext context, EntityClient asking) {
+    return new ScheduleQueries(asking, context.journal(), InstantSource.system());
   }
 
   @Override

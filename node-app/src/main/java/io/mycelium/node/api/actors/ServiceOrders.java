@@ -36,7 +36,7 @@ final class ServiceOrders {
   ServiceOrders(KindPorts ports) {
     this.asking = ports.asking();
     this.services = new ServiceQueries(asking);
-    this.tasks = ports.parts().tasks();
+    this.tasks = ports.tasks();
     this.checks = ports.checks();
     this.whyTaken = ports.whyTaken();
   }

@@ -10,6 +10,7 @@ import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
 import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +29,7 @@ final class ServiceType implements ResourceType {
   }
 
   @Override
-  public Listing listing(LiveFleet.Parts parts, EntityClient asking) {
+  public Listing listing(NodeContext context, EntityClient asking) {
     return new ServiceQueries(asking);
   }
 

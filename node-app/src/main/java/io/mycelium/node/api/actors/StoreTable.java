@@ -11,7 +11,6 @@ import io.mycelium.audit.views.EventView;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.node.api.FleetTables;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,7 @@ record StoreTable(String prefix, Function<String, KeyValueReply.Entries> entries
   /** A deeper value is shown as text, so that clients can parse the answer that contains it. */
   private static final int MAX_DEPTH = 16;
 
-  ListPage page(FleetTables.Query query) {
+  ListPage page(DeclaredTables.Query query) {
     List<Resource> rows = new ArrayList<>();
     String after = query.page().cursor();
     KeyValueReply.Entries some;

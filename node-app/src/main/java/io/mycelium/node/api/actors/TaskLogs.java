@@ -5,6 +5,7 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.TaskLine;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.FeedPage;
@@ -14,6 +15,8 @@ import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.node.api.actors.TaskAttempts.Attempt;
 import io.mycelium.node.log.LogReader;
+import io.mycelium.node.log.LogSources;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,11 +35,15 @@ final class TaskLogs {
   private static final int SEARCH_CHARACTERS = 200_000;
   private static final Pattern CURSOR = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})");
 
-  private final LiveFleet.Parts parts;
+  private final NodeContext context;
+  private final TaskBoard board;
+  private final LogSources logs;
   private final EntityClient asking;
 
-  TaskLogs(LiveFleet.Parts parts, EntityClient asking) {
-    this.parts = parts;
+  TaskLogs(NodeContext context, TaskBoard board, LogSources logs, EntityClient asking) {
+    this.context = context;
+    this.board = board;
+    this.logs = logs;
     this.asking = asking;
   }
 
@@ -107,17 +114,15 @@ final class TaskLogs {
     long firstTask = Long.parseLong(cursor.group(1));
     long sinceMs = millis(filter.since());
     List<TaskLine> tasks =
-        parts
-            .tasks()
-            .select(
-                task ->
-                    task.submission().index() >= firstTask
-                        && task.attempt() > 0
-                        && filter.sees(task.submission().components().getFirst())
-                        && (!task.hasEnded() || task.changedMs() >= sinceMs)
-                        && (filter.component().isEmpty()
-                            || task.submission().components().contains(filter.component())));
-    long end = parts.nanos().getAsLong() + SEARCH_TIME.toNanos();
+        board.select(
+            task ->
+                task.submission().index() >= firstTask
+                    && task.attempt() > 0
+                    && filter.sees(task.submission().components().getFirst())
+                    && (!task.hasEnded() || task.changedMs() >= sinceMs)
+                    && (filter.component().isEmpty()
+                        || task.submission().components().contains(filter.component())));
+    Deadline deadline = Deadline.after(SEARCH_TIME);
     AttemptLogPages pages = pages();
     List<Resource> found = new ArrayList<>();
     long characters = 0;
@@ -137,7 +142,7 @@ final class TaskLogs {
         if (page.more()
             || found.size() >= SEARCH_LINES
             || characters >= SEARCH_CHARACTERS
-            || parts.nanos().getAsLong() - end >= 0) {
+            || deadline.isOver()) {
           return new ListPage(
               found,
               index
@@ -154,7 +159,7 @@ final class TaskLogs {
   }
 
   private AttemptLogPages pages() {
-    return new AttemptLogPages(parts.logs(), this::describe, parts.names());
+    return new AttemptLogPages(logs, this::describe, context.names());
   }
 
   private TaskReply describe(TaskId task) {
@@ -162,12 +167,12 @@ final class TaskLogs {
   }
 
   private TaskAttempts attempts(TaskId id) {
-    TaskAttempts task = TaskAttempts.read(parts.journal(), id);
+    TaskAttempts task = TaskAttempts.read(context.journal(), id);
     if (task.isKnown() || !(describe(id) instanceof TaskReply.Description described)) {
       return task;
     }
     // The task is archived, or was submitted just now.
-    task = TaskAttempts.read(parts.journal(), id);
+    task = TaskAttempts.read(context.journal(), id);
     return task.isKnown() ? task : TaskAttempts.archived(described.attempt());
   }
 }

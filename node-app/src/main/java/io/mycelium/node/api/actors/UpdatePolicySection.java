@@ -17,24 +17,25 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.routes.FleetFile.UpdatePolicyEntry;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.apply.Section;
+import io.mycelium.node.wiring.NodeContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /** The update policies of a fleet file. A component with the default policy has no entry. */
-record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Principal who)
+record UpdatePolicySection(NodeContext context, FleetCommands commands, Principal who)
     implements Section<UpdatePolicyEntry> {
   private static final UpdatePolicyEntry DEFAULT = entry(UpdateRules.NONE.policy(), List.of(), "");
 
   @Override
   public Map<String, UpdatePolicyEntry> stored() {
     return Section.byName(
-        new EntityNames(parts.journal(), ReleaseActor.KEY).all(), name -> entry(state(name)));
+        new EntityNames(context.journal(), ReleaseActor.KEY).all(), name -> entry(state(name)));
   }
 
   private ReleaseState state(String component) {
-    return new EntityClient(parts.entities(), parts.journal())
+    return new EntityClient(context.entities(), context.journal())
                 .untilAnswered(ReleaseActor.KEY, component, ReleaseCommand.Describe::new)
             instanceof ReleaseReply.Description release
         ? release.state()
@@ -81,7 +82,7 @@ record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Princi
 
   @Override
   public Runnable change(String name, UpdatePolicyEntry entry, Map<String, UpdatePolicyEntry> all) {
-    LiveFleetFile.requirePublished(parts, new ComponentId(name));
+    LiveFleetFile.requirePublished(context, new ComponentId(name));
     return step(name, entry);
   }
 
@@ -94,7 +95,7 @@ record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Princi
     ComponentId component = new ComponentId(name);
     String from = entry(state(name)).isPresent() ? "" : entry.from();
     if (!from.isEmpty()
-        && parts
+        && context
             .registry()
             .resolve(component, VersionRange.exactly(Version.parse(from)))
             .isEmpty()) {

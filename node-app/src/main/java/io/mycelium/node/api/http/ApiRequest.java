@@ -71,6 +71,15 @@ public record ApiRequest(
     }
   }
 
+  /** A query parameter as {@code true} or, by default, {@code false}; refuses other text. */
+  public boolean flag(String name) {
+    String text = query(name, "false");
+    if (!text.matches("true|false")) {
+      throw new IllegalArgumentException("%s is '%s'; use true or false".formatted(name, text));
+    }
+    return text.equals("true");
+  }
+
   /** A query parameter as a time, to the millisecond; a local time is in the node's time zone. */
   public Optional<Instant> time(String name) {
     String text = query(name, "");
@@ -85,7 +94,7 @@ public record ApiRequest(
   }
 
   /** The same, by default now. */
-  Instant timeOrNow(String name) {
+  public Instant timeOrNow(String name) {
     return time(name).orElseGet(ApiRequest::now);
   }
 
@@ -93,7 +102,8 @@ public record ApiRequest(
     return Instant.ofEpochMilli(InstantSource.system().millis());
   }
 
-  ComponentId component() {
+  /** The component in the path. */
+  public ComponentId component() {
     return new ComponentId(path("component"));
   }
 
@@ -101,7 +111,8 @@ public record ApiRequest(
     return new NodeId(path("node"));
   }
 
-  TaskId task() {
+  /** The task in the path. */
+  public TaskId task() {
     return new TaskId(path("task"));
   }
 }

@@ -4,10 +4,11 @@ import io.mycelium.fleet.api.ListQuery;
 import java.util.Locale;
 
 /** Reads the query parameters of the list routes. */
-final class ListParameters {
+public final class ListParameters {
   private ListParameters() {}
 
-  static ListQuery of(ApiRequest request) {
+  /** The query; refuses an unknown order and a limit out of range. */
+  public static ListQuery of(ApiRequest request) {
     String order = request.query("order", "oldest").toLowerCase(Locale.ROOT);
     if (!order.equals("oldest") && !order.equals("newest")) {
       throw new IllegalArgumentException("order is '%s'; use oldest or newest".formatted(order));

@@ -92,17 +92,9 @@ public final class Routes {
         request.node(),
         true,
         request.query("id", ""),
-        flag(request, "move"),
+        request.flag("move"),
         Duration.ofSeconds(request.number("timeout", DrainOrder.USUAL_TIMEOUT.toSeconds())),
-        flag(request, "until-empty"));
-  }
-
-  private static boolean flag(ApiRequest request, String name) {
-    String text = request.query(name, "false");
-    if (!text.matches("true|false")) {
-      throw new IllegalArgumentException("%s is '%s'; use true or false".formatted(name, text));
-    }
-    return text.equals("true");
+        request.flag("until-empty"));
   }
 
   private static List<Route> others(FleetApi fleet) {

@@ -10,7 +10,6 @@ import io.mycelium.fleet.routes.Operation;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.ViewsApi;
 import io.mycelium.fleet.routes.ViewsApi.NodeAnswerFacts;
-import io.mycelium.node.api.FleetViews;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The routes that a dashboard polls. */
+/** The routes by which a dashboard polls every node at once. */
 public final class ViewRoutes {
   /** How long a frozen node may delay the answers of the others. */
   private static final Duration NODE_LIMIT = Duration.ofSeconds(3);
@@ -37,19 +36,8 @@ public final class ViewRoutes {
    * @param nodes the same with the workers
    */
   public static List<Route> over(
-      FleetViews views,
-      Supplier<List<String>> members,
-      Supplier<List<String>> nodes,
-      RelayRoutes.Carrier carrier) {
+      Supplier<List<String>> members, Supplier<List<String>> nodes, RelayRoutes.Carrier carrier) {
     return List.of(
-        Route.of(ViewsApi.COUNT_TASKS, _ -> Json.MAPPER.valueToTree(views.taskCounts())),
-        Route.of(ViewsApi.LIST_ATTEMPTS, request -> ListPage.of(views.attempts(request.task()))),
-        Route.responding(
-            ViewsApi.GET_TIMELINE,
-            request ->
-                ApiResponse.ok(views.at(request.timeOrNow("time"), ListParameters.of(request)))),
-        Route.of(ViewsApi.LIST_VOLUMES, _ -> ListPage.of(views.volumes(members.get()))),
-        Route.responding(ViewsApi.GET_LAST_VERIFICATION, _ -> ApiResponse.ok(views.verification())),
         Route.of(
             ViewsApi.GET_MEMORY_OF_EACH_NODE,
             request ->

@@ -14,7 +14,6 @@ import io.mycelium.distribution.extension.Table;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.node.api.FleetTables;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +110,8 @@ final class DeclaredTablesTest {
     assertThat(rows.page(query("b", "")).items()).extracting(Resource::name).containsExactly("B");
   }
 
-  private static FleetTables.Query query(String row, String cursor) {
-    return new FleetTables.Query(
+  private static DeclaredTables.Query query(String row, String cursor) {
+    return new DeclaredTables.Query(
         false, row, new ListQuery("", "", "", null, null, false, 2, cursor));
   }
 

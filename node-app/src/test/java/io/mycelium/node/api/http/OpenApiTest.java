@@ -3,10 +3,13 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.distribution.download.Swarm;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiException;
@@ -18,16 +21,25 @@ import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.ServicesApi;
+import io.mycelium.machine.settings.ViewSettings;
 import io.mycelium.node.api.FakeFleet;
-import io.mycelium.node.api.FleetTables;
-import io.mycelium.node.api.FleetViews;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.actors.DeclaredTables;
+import io.mycelium.node.api.actors.JournalViews;
+import io.mycelium.node.api.actors.TaskBoard;
+import io.mycelium.node.api.actors.Timeline;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.persistence.JournalReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -45,15 +57,32 @@ final class OpenApiTest {
                   Stream.of(JobsApi.SUBMIT_JOB, SchedulesApi.ADD_SCHEDULE, ServicesApi.ADD_SERVICE)
                       .map(adding -> Route.responding(adding, _ -> ApiResponse.ok(Map.of())))
                       .toList(),
-                  TableRoutes.over(FakeRemote.port(FleetTables.class, new FakeFleet().api())),
+                  views(),
                   ViewRoutes.over(
-                      FakeRemote.port(FleetViews.class, new FakeFleet().api()),
-                      List::of,
-                      List::of,
-                      (_, _) -> new RelayEndpoint.Answer(200, "{}")))
+                      List::of, List::of, (_, _) -> new RelayEndpoint.Answer(200, "{}")))
               .flatMap(List::stream)
               .toList());
   private final JsonNode file = FakeRemote.document(routes);
+
+  /** The routes over the views of a journal, which no test here reads. */
+  private static List<Route> views() {
+    FleetApi fleet = new FakeFleet().api();
+    JournalReader journal = FakeRemote.port(JournalReader.class, fleet);
+    Entities entities = FakeRemote.port(Entities.class, fleet);
+    InstantSource clock = InstantSource.system();
+    SavedFile file = new SavedFile(Path.of("unused"), journal, () -> "");
+    TaskBoard tasks =
+        new TaskBoard(
+            journal, new ViewSettings(1, Duration.ofDays(1)), file.path(), file.basis(), clock);
+    Timeline timeline = new Timeline(fleet.audit(), clock, Timeline.CAPACITY, file);
+    return Stream.concat(
+            new DeclaredTables(
+                    Optional.<ReleaseLog>empty()::orElseThrow, entities, journal, tasks, List::of)
+                .routes().stream(),
+            new JournalViews(journal, entities, tasks, timeline, Map::of, List::of)
+                .routes().stream())
+        .toList();
+  }
 
   @Test
   void file_comparedWithTheRoutes_saysTheSame() {
