@@ -106,6 +106,17 @@ final class TaskOptionsEndToEnd {
   }
 
   @Test
+  void timeLimit_failsTheTask_andItsEventHasTheCode() {
+    TaskSubmission slow = script("slow", "sleep 60").withOption("time-limit", "2s");
+    submit(List.of(slow));
+
+    assertThat(ended(slow).reason()).startsWith("ran longer than its time limit");
+    assertThat(done("describe task slow -o json")).containsPattern("\"code\" ?: ?\"time-limit\"");
+    assertThat(done("events --id Task|slow -o json"))
+        .containsPattern("\"code\" ?: ?\"time-limit\"");
+  }
+
+  @Test
   void after_passesOutputsOn_inAnyOrderOfABatch() {
     TaskSubmission a = script("a", "sleep 1; printf 1 >$MYCELIUM_OUTPUTS/n");
     TaskSubmission b = script("b", "tr 1 2 <$MYCELIUM_INPUTS/n >$MYCELIUM_OUTPUTS/n").after(a.id());

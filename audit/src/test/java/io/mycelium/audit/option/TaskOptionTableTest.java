@@ -28,7 +28,7 @@ class TaskOptionTableTest {
       assertThat(texts).containsOnlyKeys(option.name());
       assertThat(work(texts)).isEqualTo(work);
       if (work.scheduling() != null) {
-        assertThat(work.options().options()).isEqualTo(texts);
+        assertThat(work(work.options().options())).isEqualTo(work);
       }
       assertThat(option.help()).isNotEmpty();
       assertThat(option.since()).isLessThanOrEqualTo(ProgramVersion.CURRENT);
