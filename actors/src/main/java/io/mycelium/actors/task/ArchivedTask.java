@@ -33,7 +33,7 @@ public record ArchivedTask(
   public static final EventCodec<ArchivedTask> CODEC =
       EventCodec.of(ArchivedTask.class).withUpcast(TYPE, 1, Work.Requirements::withEmptyLists);
 
-  /** What is kept of a task that has ended. */
+  /** The stub of a task that has ended. */
   public static ArchivedTask of(TaskState.Ended ended, String file) {
     TaskState.Order order = ended.order();
     return new ArchivedTask(

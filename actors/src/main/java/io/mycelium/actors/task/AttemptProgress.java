@@ -16,7 +16,7 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of the current attempt and may be forgotten: it comes back by asking again. */
+/** The unstored facts of the current attempt; after a recovery, the task asks for them again. */
 final class AttemptProgress {
   /** The most log lines kept. */
   static final int MAX_LOG_LINES = 200;
@@ -96,7 +96,7 @@ final class AttemptProgress {
     return lost.add(lease, why, nowNanos);
   }
 
-  /** What is gone of the leases that can be had again. */
+  /** The lost leases that can be acquired again. */
   LostLeases lost() {
     return lost;
   }

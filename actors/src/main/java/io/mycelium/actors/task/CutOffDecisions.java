@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What {@code on-cut-off} means for a task: a process of its own, and a wait after a loss. */
+/** The rules of {@code on-cut-off}: a process of its own, and a wait after a loss. */
 final class CutOffDecisions {
   static final Duration MIN_CONTINUATION = Duration.ofSeconds(1);
   static final Duration MAX_CONTINUATION = Duration.ofDays(30);

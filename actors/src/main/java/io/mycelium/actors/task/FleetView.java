@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one member believes of the fleet at one moment: hints, good enough to place by. The instance
- * on the chosen node has the last word.
+ * One member's snapshot of the fleet, which may be stale but is good enough for placement. The
+ * instance on the chosen node has the last word.
  */
 public record FleetView(
     List<NodeFacts> nodes, ReleaseView releases, Load load, CapabilityBoard capabilities) {
@@ -151,7 +151,7 @@ public record FleetView(
   }
 
   /**
-   * What a node has left.
+   * The free resources of a node.
    *
    * @param cpuIdle idle part of all processors, from 0 to 1
    * @param memoryFreeBytes memory that components and tasks may still take
@@ -179,10 +179,13 @@ public record FleetView(
     /** Why none of the releases in the range is usable, for people; empty if there are none. */
     Optional<String> whyNone(ComponentId component, VersionRange range);
 
-    /** What an instance on the node takes instead of the newest, by the rules of the fleet. */
+    /**
+     * The release that an instance on the node takes instead of the newest, by the rules of the
+     * fleet.
+     */
     ReleaseFacts takenOn(NodeId node, ReleaseFacts newest, VersionRange range);
 
-    /** What a release on the node needs of other components, by the rules of the fleet. */
+    /** The dependencies of a release on the node, by the rules of the fleet. */
     Besides besides(NodeId node, ReleaseFacts release);
 
     /** The bundles of a release by platform; empty if it runs on any. */
@@ -196,7 +199,7 @@ public record FleetView(
     }
   }
 
-  /** What a release needs besides itself. */
+  /** The dependencies of a release. */
   public sealed interface Besides {
     /** The usual release, which needs nothing. */
     Besides NOTHING = new Found(List.of());
@@ -209,7 +212,7 @@ public record FleetView(
       }
     }
 
-    /** It can't be had; the text is the chain from the release to what is missing. */
+    /** A dependency is missing; the text is the chain from the release to it. */
     record Missing(String text) implements Besides {}
 
     /** By which rules to choose is still being asked; who listens to the view hears of it. */

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The port through which tasks see the fleet. */
 public interface FleetViews {
-  /** What is believed now; cheap, never blocks. */
+  /** The current view; cheap, never blocks. */
   FleetView current();
 
   /**

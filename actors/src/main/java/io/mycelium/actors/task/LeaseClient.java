@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 
-/** What a task says to the instances that it leases; they answer to the task itself. */
+/** Sends a task's requests to the instances that it leases; they answer to the task itself. */
 final class LeaseClient {
   // Declared by name: instances and tasks know each other, their classes need not.
   private static final EntityTypeKey<ComponentCommand> INSTANCES =

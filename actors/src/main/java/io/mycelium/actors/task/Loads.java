@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a task loads on one node, by the rules of the fleet for that node. */
+/** The releases that a task loads on one node, by the rules of the fleet for that node. */
 sealed interface Loads {
   /**
    * These.
@@ -26,7 +26,7 @@ sealed interface Loads {
   }
 
   /**
-   * It can't.
+   * The task can't load them.
    *
    * @param awaited whether that is only not known yet
    */

@@ -41,7 +41,7 @@ final class LostLeases {
     return losses.isEmpty();
   }
 
-  /** What is missing, and why, if something is for so long. */
+  /** The lost leases and their causes, once one has been missing for this long. */
   Optional<String> overdue(Duration limit, long nowNanos) {
     return losses.values().stream().anyMatch(loss -> nowNanos - loss.atNanos() >= limit.toNanos())
         ? Optional.of("not leased again within %s: %s".formatted(limit, this))

@@ -7,7 +7,7 @@ import io.mycelium.api.VersionRange;
 import java.util.List;
 import java.util.Map;
 
-/** What is to be done. Each kind states what it loads; the first of these runs the operation. */
+/** The body of a task. Each kind states what it loads; the first of these runs the operation. */
 public sealed interface NetworkTask {
   /** The component that runs each kind of task, except the kind that names it. */
   Map<String, String> COMPONENT_OF_KIND =

@@ -21,7 +21,7 @@ record NodeRoom(Work work, List<ReleaseFacts> releases, long inputBytes, FleetVi
         view);
   }
 
-  /** What files may take on a node. Before version 0.3.0, only its card tells. */
+  /** The disk space for files on a node. Before version 0.3.0, only its card tells. */
   long diskBytes(NodeFacts node) {
     return view.capabilities()
         .diskOf(node.node())

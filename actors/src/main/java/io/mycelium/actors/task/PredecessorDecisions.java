@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What the end of a task in the option {@code after} means for the task that waits for it. */
+/** The rules for a waiting task when a task of its option {@code after} ends. */
 public final class PredecessorDecisions {
   private static final String FAILED = "predecessor-failed";
   private static final String UNAVAILABLE = "inputs-unavailable";

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a running attempt does when something that it needs of others is lost or replaced: it goes
- * on, and leases that anew. What it leases already is let go only for what takes its place.
+ * The rules for a running attempt whose dependency is lost or replaced: it goes on, and leases the
+ * dependency anew. An old lease is released only when its replacement is granted.
  */
 final class Rebinding {
   private Rebinding() {}
@@ -49,7 +49,7 @@ final class Rebinding {
     leases.removeIf(is -> is.component().equals(lease.component()));
     leases.add(lease);
     List<NetworkTask.Need> needs = running.needs();
-    // What only a replaced version has needed stays until everything new is there.
+    // The dependencies of a replaced version stay leased until all new leases are granted.
     if (needs.stream().allMatch(need -> leases.stream().anyMatch(need::isMetBy))) {
       leases.removeIf(is -> needs.stream().noneMatch(need -> need.isMetBy(is)));
     }

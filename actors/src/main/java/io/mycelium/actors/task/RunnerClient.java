@@ -7,7 +7,7 @@ import io.mycelium.api.TaskId;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a task says to the runner of its attempt, once the lease on it is granted. */
+/** Sends a task's commands to the runner of its attempt, once the lease on it is granted. */
 final class RunnerClient {
   private final TaskId task;
   private final TaskContent content;

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
-/** What makes a task look again: its timers, and news of the fleet while it waits for a node. */
+/** The triggers of a task: its timers, and changes of the fleet while it waits for a node. */
 final class TaskAlarms {
   private static final Duration MAX_TIMER = Duration.ofDays(1);
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(1);

@@ -143,7 +143,7 @@ final class TaskDescriptions {
         : "; it is bound to node %s: %s".formatted(bound.shortForm(), reasons.getFirst());
   }
 
-  /** What the task's options make it wait for, before it looks for a node. */
+  /** The predecessor, time or backoff that the task waits for before it looks for a node. */
   private static Optional<String> obstacle(TaskState.Waiting waiting, Instant now) {
     List<TaskId> awaited = waiting.order().awaited();
     Scheduling options = waiting.order().options();

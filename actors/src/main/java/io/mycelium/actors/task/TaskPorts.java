@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What a task needs of the world.
+ * The ports of a task entity.
  *
  * @param entities how instances are reached
  * @param fleet what is believed of the nodes

@@ -21,7 +21,7 @@ public record TaskSettings(
     Duration prepareLimit,
     Duration cancelGrace,
     Duration idle) {
-  /** What a node uses. */
+  /** The settings of every node. */
   public static final TaskSettings DEFAULTS =
       new TaskSettings(
           Duration.ofSeconds(5),

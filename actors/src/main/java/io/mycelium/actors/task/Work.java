@@ -110,7 +110,7 @@ public record Work(
   }
 
   /**
-   * What a node must have.
+   * The requirements on the node.
    *
    * @param memoryBytes free memory beside that of the components
    * @param zone the only zone; null for any
@@ -168,13 +168,13 @@ public record Work(
     }
   }
 
-  /** What an attempt does when its node is cut off from the fleet. */
+  /** The behaviour of an attempt whose node is cut off from the fleet. */
   public sealed interface OnCutOff {
-    /** It stops. */
+    /** The attempt stops. */
     @EventType(name = "Stop")
     record Stop() implements OnCutOff {}
 
-    /** It goes on for this long, in a process that outlives the JVM of its node. */
+    /** The attempt goes on for this long, in a process that outlives the JVM of its node. */
     @EventType(name = "Continue")
     record Continue(Duration ttl) implements OnCutOff {}
 
