@@ -141,6 +141,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
         last = e;
       }
     }
+    // INVARIANT: SlotException finds "never answered within" in the failure of a start.
     throw new UncheckedIOException(
         "'%s' was asked %d times and never answered within %s"
             .formatted(what, MAX_READS, ANSWER_LIMIT),
@@ -152,6 +153,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
     try {
       return answer(what, command);
     } catch (IOException e) {
+      // INVARIANT: SlotException finds "not answered within" in the failure of a start.
       throw new UncheckedIOException(
           "'%s' was not answered within %s; it may have taken effect: read before you repeat it"
               .formatted(what, ANSWER_LIMIT),

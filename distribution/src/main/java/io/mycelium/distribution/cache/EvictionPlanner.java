@@ -247,6 +247,7 @@ final class EvictionPlanner {
   private Line leaving(StoredBundle bundle) {
     Holding holding = bundle.holding();
     if (isExpired(bundle)) {
+      // INVARIANT: the audit looks for the word "retention" in the stored reason.
       return new Line(
           holding, Reason.EXPIRED, "its retention ended at " + holding.cleanupAt().orElseThrow());
     }
