@@ -15,12 +15,14 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.PinnedPost;
 import io.mycelium.machine.settings.LinkSettings;
+import io.mycelium.machine.warden.KeptPort;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -52,6 +54,7 @@ public record LeaveClient(
   }
 
   private DrainWork send(String id, Duration timeout, boolean remove) {
+    requireOriginal();
     Deadline patience = Deadline.after(PATIENCE);
     for (boolean first = true; ; first = false) {
       try {
@@ -67,6 +70,20 @@ public record LeaveClient(
         }
         Deadline.pauseUnlessInterrupted(POLL);
       }
+    }
+  }
+
+  /** A copy has the original's key, so the fleet can't tell them apart while that is stopped. */
+  private void requireOriginal() {
+    Optional<FleetDirectory> original =
+        KeptPort.original(fleet.root())
+            .flatMap(FleetDirectory::open)
+            .filter(other -> other.nodeIds().equals(fleet.nodeIds()));
+    if (original.isPresent()) {
+      throw new WardenException(
+          ("%s has not left: this directory is a copy of %2$s, whose worker would be removed too."
+                  + " To be rid of the copy, stop and delete it; to remove the worker, run 'mycelium leave --data %2$s'")
+              .formatted(name, original.get().root()));
     }
   }
 

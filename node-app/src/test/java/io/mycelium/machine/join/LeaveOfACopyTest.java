@@ -1,0 +1,61 @@
+package io.mycelium.machine.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.cli.RootCommand;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
+import io.mycelium.machine.identity.FleetDirectory;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LeaveOfACopyTest {
+  private static final InstantSource CLOCK = InstantSource.system();
+
+  private static void join(Path founder, Path worker) throws IOException {
+    SecureRandom random = new SecureRandom();
+    FleetDirectory fleet = FleetDirectory.openOrFound(founder, CLOCK, random);
+    fleet.admit("node-1", CLOCK, random);
+    MemoryRecords store = new MemoryRecords();
+    AdmittingNode member = new AdmittingNode(fleet, store, new Roster(store, _ -> false), CLOCK);
+    try {
+      JoinTokenOrder order = new JoinTokenOrder(60, 1, "", false, true);
+      JoinToken token = member.admission().newToken(order);
+      var _ = member.admission().tokens().create(token.secret(), order, "admin");
+      var _ = new JoinClient(worker, token, "", CLOCK).join(member.url(), null, null, true);
+    } finally {
+      member.close();
+    }
+  }
+
+  @Test
+  void leave_inACopyOfAStoppedWorker_isRefused(@TempDir Path temp) throws IOException {
+    Path original = temp.toRealPath().resolve("original");
+    Path copy = temp.resolve("copy");
+    join(temp.resolve("founder"), original);
+    // The first start of a warden notes the place.
+    Path ports = Files.createDirectories(original.resolve("ports"));
+    Files.writeString(ports.resolve("directory.path"), original.toString());
+    try (Stream<Path> files = Files.walk(original)) {
+      for (Path file : files.toList()) {
+        Files.copy(
+            file, copy.resolve(original.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    String[] leave = {"leave", "--data", copy.toString()};
+
+    RootCommand.commandLineFor(leave).setOut(writer).setErr(writer).execute(leave);
+
+    assertThat(output.toString()).contains("is a copy of " + original, "leave --data " + original);
+  }
+}
