@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -195,6 +196,7 @@ abstract class ProgramContract {
   }
 
   @Test
+  @Tag("programs")
   void exit_waitsBeyondTheGrace_forProcessesThatGoOnWorking() throws IOException {
     ProgramFixture.Attempt piped =
         node.run(
@@ -211,6 +213,7 @@ abstract class ProgramContract {
   }
 
   @Test
+  @Tag("programs")
   void exit_failsIfAnIdleProcessMayStillWrite() throws IOException {
     String reader = "mkfifo $TMPDIR/p; echo begun; cat <>$TMPDIR/p";
     ProgramFixture.Attempt file = node.run(reader + " >\"$MYCELIUM_OUTPUTS/a b\" &");
