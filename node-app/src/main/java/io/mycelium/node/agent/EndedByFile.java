@@ -88,7 +88,7 @@ record EndedByFile(Path file) implements LastEnd {
     }
   }
 
-  /** What can't be deleted is not told: each time that it is asked for would count anew. */
+  /** A record that can't be deleted is not reported, since each report would count again. */
   private boolean delete() {
     try {
       return Files.deleteIfExists(file);

@@ -28,7 +28,7 @@ final class HeapMeasurements {
         var _ = measure.get().thenAccept(HeapMeasurements::say);
       }
     } catch (RuntimeException e) {
-      // What a timer runs must not throw: it would not be run again.
+      // A timer does not repeat an action that throws.
       LOG.warn("the heap of components was not measured this time", e);
     }
   }

@@ -8,11 +8,11 @@ import java.util.Optional;
 
 /** The disk cache of the node that is asked. Calls block; they are made on virtual threads. */
 public interface CacheControl {
-  /** What is on the disk. */
+  /** The bundles on the disk. */
   Report list();
 
   /**
-   * What would be deleted and why all else stays, if a bundle of so many bytes came now.
+   * The bundles that would be deleted, and why the others stay, if one of this size came now.
    *
    * @param component whose bundle; it may have a limit of its own
    * @param comingBytes its content; 0 when none comes, or as much as the newest of the component

@@ -6,11 +6,9 @@ import io.mycelium.audit.replay.FleetAudit;
 /**
  * All that the HTTP API needs of a fleet.
  *
- * @param queries what is
- * @param commands what shall be
- * @param story what was
- * @param cache what lies on the disk of the node that is asked
- * @param memory what components hold in its memory
+ * @param story the event feed
+ * @param cache the disk cache of the node that is asked
+ * @param memory the memory of its components
  * @param roles promotion and demotion
  * @param audit queries that replay the event log
  * @param proof verification and export of the event log

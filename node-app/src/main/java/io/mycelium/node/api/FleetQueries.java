@@ -52,6 +52,6 @@ public interface FleetQueries {
   /** Whether this node can take requests. */
   Readiness readiness();
 
-  /** What this node measures of itself now. */
+  /** This node's current metrics. */
   MetricSnapshots metrics();
 }

@@ -5,11 +5,11 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Report;
 
 /**
- * What components hold in the memory of the node that is asked. Calls block; they are made on
- * virtual threads.
+ * The memory of the components on the node that is asked. Calls block; they are made on virtual
+ * threads.
  */
 public interface MemoryControl {
-  /** What each slot holds: parts, and for each how it was found and how far it may be off. */
+  /** The memory of each slot by part, each with its method and its possible error. */
   Report slots();
 
   /**

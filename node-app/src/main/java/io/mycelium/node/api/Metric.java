@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
  * One sample of one metric.
  *
  * @param name lower-case letters, digits and underscores; the unit is its last word
- * @param help what it says, for people
+ * @param help its description, for people
  * @param type how it behaves
- * @param labels what tells this sample from others of the name
+ * @param labels distinguish this sample from others of the name
  * @param value the value
  */
 public record Metric(
@@ -18,9 +18,9 @@ public record Metric(
 
   /** How a metric behaves. */
   public enum Type {
-    /** It only grows. */
+    /** The value only grows. */
     COUNTER,
-    /** It goes up and down. */
+    /** The value goes up and down. */
     GAUGE
   }
 

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a client without a fleet directory needs beyond {@link FleetApi}.
+ * The ports beyond {@link FleetApi} for a client without a fleet directory.
  *
  * @param identity the fleet's id, root key and certificate authority
- * @param lastCopies what only one node has
+ * @param lastCopies lists the data that only one node has
  */
 public record RemoteApi(
     Resource identity,

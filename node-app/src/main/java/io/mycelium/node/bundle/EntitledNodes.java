@@ -18,7 +18,7 @@ public final class EntitledNodes implements BundleAccess {
   private final Function<NodeId, Optional<String>> zones;
 
   /**
-   * @param releases what is published under a root, as far as this node knows
+   * @param releases the release with a root, as far as this node knows
    * @param zones where a node says that it stands
    */
   EntitledNodes(

@@ -45,7 +45,7 @@ final class NodeCache implements AutoCloseable {
    * Opens the cache in a folder.
    *
    * @param releases which releases have a content
-   * @param copies who else has a bundle
+   * @param copies the other holders of a bundle
    */
   NodeCache(
       Path folder,

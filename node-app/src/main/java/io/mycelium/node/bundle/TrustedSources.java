@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The trusted sources of a node, in the order in which they are asked.
  *
  * @param all the fleet's own folder first
- * @param budgets those of the metered sources
+ * @param budgets the budgets of the metered sources
  */
 record TrustedSources(List<Source> all, List<ByteBudget> budgets) {
   /** Opens the sources, and contacts none. Content that {@code disk} has is not asked for. */

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /**
  * The stored files on the disk of a member or a worker.
  *
- * @param limits those of the start; the folder follows the live settings
+ * @param limits the limits at the start; the folder follows the live settings
  * @param fleet the files of all members, which are fetched into the folder
  */
 public record LocalFiles(

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads what witnesses outside of the fleet have signed, wherever the operator says that it lies.
- * Who they are is for the root of the fleet to say; where it lies proves nothing.
+ * The fleet's root names the witnesses; the place of a signature proves nothing.
  */
 final class OutsideWitnesses {
   private static final Logger LOG = LoggerFactory.getLogger(OutsideWitnesses.class);

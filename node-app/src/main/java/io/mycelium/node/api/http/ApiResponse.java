@@ -8,7 +8,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** What a handler answers. */
+/** A handler's answer. */
 public sealed interface ApiResponse {
   /** A value as JSON. */
   record Json(int status, Object value) implements ApiResponse {}

@@ -11,7 +11,7 @@ import io.mycelium.node.api.MemoryControl;
 import java.util.List;
 import java.util.Optional;
 
-/** What the API does with the disk cache and the memory of its own node. */
+/** The routes for the disk cache and the memory of the node that is asked. */
 public final class CacheRoutes {
   private CacheRoutes() {}
 

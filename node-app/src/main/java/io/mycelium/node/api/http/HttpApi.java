@@ -154,7 +154,7 @@ public final class HttpApi implements AutoCloseable {
     try {
       server.stop();
     } catch (TimeoutException e) {
-      // It has stopped; some request had not ended by itself.
+      // The server has stopped; some request had not ended by itself.
       LOG.info("requests were cut off after {} ms", STOP_MS, e);
     } catch (Exception e) {
       throw new IllegalStateException("the HTTP server did not stop", e);

@@ -13,7 +13,7 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** What the server refuses before any route sees it, in the form of all other errors. */
+/** Gives the server's own refusals the form of all other errors. */
 final class JsonErrors extends ErrorHandler {
   private final int maxHeaderBytes;
 

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param method the HTTP method
  * @param template the path, with placeholders in braces
- * @param access what it asks of its caller
+ * @param access the role that its caller needs
  * @param maxBodyBytes the largest body, 0 when it takes none
- * @param handler what it does
+ * @param handler answers its requests
  * @param operation its declaration; null outside the API, as for the pages of the dashboard
  */
 public record Route(
@@ -39,7 +39,7 @@ public record Route(
   /** Ends a template that matches whatever follows. The handler reads the body itself. */
   static final String ANY_REST = "/**";
 
-  /** What a route does; runs on a virtual thread and may block. */
+  /** Answers the requests of a route; runs on a virtual thread and may block. */
   @FunctionalInterface
   public interface Handler {
     /** Answers, or throws {@code ApiException}. */

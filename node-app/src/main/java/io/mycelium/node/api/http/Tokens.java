@@ -21,7 +21,7 @@ public final class Tokens {
   private final Supplier<Optional<ApiToken>> machine;
   private final Semaphore refreshing = new Semaphore(MAX_REFRESHING);
 
-  /** Those that are known at the time of a request. */
+  /** Accepts the tokens that are known at the time of a request. */
   public Tokens(Supplier<List<ApiToken>> known) {
     this(known, () -> {}, BrowserLogins.NONE, Optional::empty);
   }
