@@ -17,7 +17,7 @@ import picocli.CommandLine;
 
 /** Runs a command line on the arguments and the standard streams of this process. */
 public final class ProcessConsole {
-  /** What the JVM puts in place of bytes that it can't decode. */
+  /** The character that the JVM puts in place of bytes that it can't decode. */
   static final char UNDECODED = 0xfffd;
 
   /** Options with which a command prints until it is interrupted. */

@@ -9,9 +9,7 @@ import io.mycelium.distribution.bundle.VerifiedManifest;
 import java.io.IOException;
 import java.util.Set;
 
-/**
- * What a bundle says of its parts and of how it was made: CycloneDX and in-toto, if it has them.
- */
+/** A bundle's parts (CycloneDX) and provenance (in-toto), if it has them. */
 final class BundleAttestations {
   private static final String SBOM = "sbom.cdx.json";
   private static final String PROVENANCE = "provenance.intoto.json";

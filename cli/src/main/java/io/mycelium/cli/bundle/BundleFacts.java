@@ -63,7 +63,7 @@ final class BundleFacts {
     return resource;
   }
 
-  /** What its lint has read, and the calls that keep it in memory and were accepted. */
+  /** The classes that the lint has read, and the calls that keep it in memory and were accepted. */
   private static void pins(ObjectNode facts, Optional<JsonNode> report) {
     if (report.isEmpty()) {
       facts.put("pins", "no lint report is recorded");

@@ -24,7 +24,7 @@ public final class LocalNames {
     return new LocalNames(NodeNameFiles.read(fleet));
   }
 
-  /** What the fleet calls a thing for which a name of this machine may have been given. */
+  /** The fleet's name of a resource that may be given by a node's name on this machine. */
   public static String inTheFleet(Path fleet, ResourceKind kind, String name) {
     return NodeNameFiles.read(fleet).inResource(kind, name);
   }

@@ -1,6 +1,5 @@
 package io.mycelium.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.output.Table;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
@@ -62,10 +61,5 @@ public final class Names {
       throw new RefusedException("a name is required, but '%s' was given".formatted(name));
     }
     return Protocol.encode(name);
-  }
-
-  /** A fact of a resource as text. */
-  public static String fact(JsonNode resource, String key) {
-    return resource.path("facts").path(key).asText();
   }
 }

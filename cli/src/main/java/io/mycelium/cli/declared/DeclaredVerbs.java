@@ -33,12 +33,12 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
   /** Help and completion do not wait longer for a fleet. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  /** Those of the installation. */
+  /** The extensions of the installation. */
   public static DeclaredVerbs bundled() {
     return new DeclaredVerbs(BundledExtensions.all(), Optional.empty());
   }
 
-  /** Those of a fleet, and those of the installation for components that it has not published. */
+  /** The extensions of a fleet, and the installation's for components that it has not published. */
   public static DeclaredVerbs of(FleetOptions fleet) {
     try {
       Map<String, Extension> all = new TreeMap<>();

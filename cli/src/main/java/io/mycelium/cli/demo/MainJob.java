@@ -105,7 +105,7 @@ final class MainJob {
     return millis / 1000.0;
   }
 
-  /** What a node holds, as another node has heard it. */
+  /** A node's holdings, as another node has heard them. */
   static String holdings(Shell shell, String viewer, String name) {
     return shell
         .node(shell.node(name).id(), "--node", viewer)

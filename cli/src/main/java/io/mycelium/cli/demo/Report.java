@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What the steps came to. */
+/** The results of the demo's steps. */
 final class Report {
   private static final int FIGURES_WIDTH = 110;
 

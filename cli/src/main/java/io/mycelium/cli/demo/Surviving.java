@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the fleet survives, and what it leaves behind. */
+/** The steps of a node's death, a change of roles, retention and the event log. */
 final class Surviving {
   private static final String TASK = "survivor";
   private static final String SERVICES = "network-services";

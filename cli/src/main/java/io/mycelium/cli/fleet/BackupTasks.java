@@ -95,7 +95,7 @@ record BackupTasks(FleetOptions options, FleetDirectory fleet, Duration limit, C
               new TaskWaiting(left.isNegative() ? Duration.ZERO : left, spec)
                   .await(options.client(), task, new PrintWriter(Writer.nullWriter())));
     } catch (RefusedException e) {
-      // It must not write into the folder during a later backup.
+      // The task must not write into the folder during a later backup.
       var _ = options.client().json(TasksApi.CANCEL_TASK.at(task));
       throw e;
     }

@@ -196,7 +196,7 @@ public final class DoctorCommand extends FleetCommand {
           ? new Check("keys", true, "no single key can make nodes run code")
           : new Check("keys", Finding.HINT, String.join("; ", alone));
     } catch (RefusedException e) {
-      // What is the matter with the nodes has a check of its own.
+      // Nodes that do not answer have a check of their own.
       return new Check("keys", true, "not known: " + OperatorWords.of(e));
     } catch (WardenException | VerificationException e) {
       return new Check("keys", false, OperatorWords.of(e));
@@ -239,7 +239,7 @@ public final class DoctorCommand extends FleetCommand {
         : "; a restart renews node certificates: 'mycelium down', 'mycelium up'";
   }
 
-  /** What the running nodes say of themselves; they are not ready without their journal. */
+  /** The readiness that the running nodes report; it needs their journal. */
   private Check readiness() {
     Set<String> reasons = new LinkedHashSet<>();
     for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
@@ -289,7 +289,7 @@ public final class DoctorCommand extends FleetCommand {
           ? new Check("checkpoints", true, "no node has raised an alarm")
           : new Check("checkpoints", false, alarms.getFirst() + " -> 'mycelium audit verify'");
     } catch (RefusedException | WardenException e) {
-      // What is the matter with the nodes has a check of its own.
+      // Nodes that do not answer have a check of their own.
       return new Check("checkpoints", true, "not known: " + OperatorWords.of(e));
     }
   }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** What {@code node drain} does about the tasks that are on the node. */
+/** The options of {@code node drain} for the tasks that are on the node. */
 final class DrainOptions {
   private static final Duration POLL = Duration.ofMillis(300);
 

@@ -92,7 +92,7 @@ final class FleetReport {
     }
   }
 
-  /** What kept a node from running before all of them had run once. */
+  /** The problem that kept a node from running before all of them had run once. */
   synchronized Optional<String> refusal() {
     return Optional.ofNullable(refusal);
   }

@@ -185,7 +185,7 @@ final class FleetStatus {
                 options));
   }
 
-  /** What an operator may want to do, though the fleet is healthy without it. */
+  /** Advice for the operator that does not affect the fleet's health. */
   List<String> notes() {
     return List.copyOf(notes);
   }

@@ -41,7 +41,7 @@ public final class JoinTokenCommand extends CommandGroup {
     super("create, list or revoke");
   }
 
-  /** What a new token allows. */
+  /** The limits of a new token. */
   static final class Limits {
     @Option(
         names = "--ttl",

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What the nodes of a machine say about the capability {@code kubernetes}. */
+/** The state of the capability {@code kubernetes} on the nodes of a machine. */
 final class KubernetesReport {
   private final Map<String, List<String>> nodesByText = new LinkedHashMap<>();
   private boolean failing;

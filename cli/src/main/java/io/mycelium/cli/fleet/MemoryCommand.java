@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** What components hold in the memory of one node. */
+/** The memory that components use on one node. */
 @Command(name = "memory", description = "Shows the memory that components use on a node.")
 public final class MemoryCommand extends CommandGroup {
   private static final List<String> SLOTS =

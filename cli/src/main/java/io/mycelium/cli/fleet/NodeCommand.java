@@ -17,15 +17,15 @@ public final class NodeCommand extends BaseCommand {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 
-  /** What can be ordered. */
+  /** The warden's orders. */
   enum Order {
     /** Ends the process at once, as a power failure would; it is started again. */
     KILL,
     /** Ends the process in good order; it is not started again. */
     END,
-    /** It is not started again after its end. */
+    /** The node is not started again after its end. */
     HOLD,
-    /** It is started again. */
+    /** The node is started again. */
     RELEASE
   }
 

@@ -24,7 +24,7 @@ final class RoleCommands {
 
   private RoleCommands() {}
 
-  /** What a promotion and a demotion have in common. */
+  /** The common steps of a promotion and a demotion. */
   abstract static class Change extends FleetCommand {
 
     @Parameters(paramLabel = "NODE", description = NODE)

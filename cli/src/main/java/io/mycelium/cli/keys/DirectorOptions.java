@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who says which versions the fleet runs. */
+/** The options that name the directors, who limit the versions that the fleet runs. */
 final class DirectorOptions {
   private static final String THRESHOLD = "--director-threshold";
 

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who signs a statement: one key, here and now, or several people one after the other. */
+/** The signers of a statement: one key, here and now, or several people one after the other. */
 public final class SigningOptions {
   @Option(names = "--key", paramLabel = "KEY", description = "The private key to sign with.")
   private @Nullable Path key;
@@ -163,7 +163,7 @@ public final class SigningOptions {
           .map(advice -> new RefusedException(advice, refused))
           .orElse(refused);
     } catch (RefusedException | VerificationException e) {
-      // Who has to sign is not known without the fleet, or nobody may; the first refusal counts.
+      // The signers are not known without the fleet, or nobody may sign; the first refusal counts.
       return refused;
     }
   }

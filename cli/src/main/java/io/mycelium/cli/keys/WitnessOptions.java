@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who, outside of the fleet, must sign how far the release log goes. */
+/** The options that name the external witnesses, who sign the release log's head. */
 final class WitnessOptions {
   private static final String THRESHOLD = "--witness-threshold";
 

@@ -149,7 +149,7 @@ final class InstallBundledCommand extends FleetCommand {
     }
   }
 
-  /** What became of a component, given the log before the command. */
+  /** The outcome for a component, given the log before the command. */
   private static Resource shown(ReleaseLog before, PreparedBundle bundle) {
     String name = nameOf(bundle) + "@" + bundle.declaration().version();
     String state = published(before, bundle).isEmpty() ? "published" : "already published";

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The copies of a bundle that were ordered, and how far each of them is. */
 final class Preheat {
-  /** What a table of copies shows. */
+  /** The columns of a table of copies. */
   static final List<String> COLUMNS =
       List.of(
           "instance",

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What else a trusted source needs; the same as in {@code mycelium.sources}. */
+/** The further settings of a trusted source; the same as in {@code mycelium.sources}. */
 public final class SourceOptions {
   @Option(
       names = "--ca",

@@ -104,7 +104,7 @@ public final class MavenTarget implements BundleTarget {
 
   @Override
   public boolean put(ContentLayout layout, Path file) {
-    // What Maven keeps of a repository is of no use here: it goes with the file that is copied.
+    // Maven's local repository is of no use here, and is deleted with the copied file.
     Path local = file.resolveSibling("maven");
     RepositorySystemSupplier maven = new RepositorySystemSupplier();
     try (RepositorySystem system = maven.get();

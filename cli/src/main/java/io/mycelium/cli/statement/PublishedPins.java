@@ -44,7 +44,7 @@ public final class PublishedPins {
   /** Returns the warning about calls that end the JVM, if there are any. */
   public static Optional<String> check(Path file, BundleReader bundle, VerifiedManifest manifest)
       throws IOException {
-    // What is encrypted was looked through before.
+    // Encrypted content was checked before its encryption.
     if (manifest.manifest().isolation() != Isolation.LAYER
         || ConfidentialFiles.isIn(manifest.manifest())) {
       return Optional.empty();

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a statement says, in words for whoever is asked to sign it. */
+/** A statement in words, for a person who is asked to sign it. */
 public final class StatementWords {
   private StatementWords() {}
 
