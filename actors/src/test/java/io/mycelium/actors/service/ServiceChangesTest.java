@@ -2,11 +2,13 @@ package io.mycelium.actors.service;
 
 import static io.mycelium.actors.resident.Residents.ONE;
 import static io.mycelium.actors.resident.Residents.TWO;
+import static io.mycelium.actors.resident.Residents.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.actors.task.TaskReply.Phase;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import java.util.List;
@@ -107,6 +109,55 @@ final class ServiceChangesTest {
 
     assertThat(stored(ServiceEvent.RolledBack.class)).isEmpty();
     assertThat(web.state.stopped()).hasSize(20);
+  }
+
+  @Test
+  void failure_ofOneVersion_doesNotCountTowardsTheRollbackOfTheNext() {
+    web.set("serve", "1").pass(10).breaking("1.0.1", "1.0.2").newest = Version.parse("1.0.1");
+    web.pass(2).publish("1.0.2");
+
+    assertThat(stored(ServiceEvent.Failed.class))
+        .extracting(ServiceEvent.Failed::failures)
+        .containsExactly(1, 1, 2);
+  }
+
+  @Test
+  void earlierRevision_afterSeveralRules_runsItsOwnOperation() {
+    Revision second =
+        web.set("serve", "1").pass(10).set("other", "1").pass(30).endpoints().getFirst().revision();
+
+    assertThat(web.set("third", "1").state.template(second))
+        .hasValueSatisfying(rule -> assertThat(rule.work().operation()).isEqualTo("other"));
+  }
+
+  @Test
+  void fallback_afterAChangeOfTheComponent_takesNoVersionOfTheFormerOne() {
+    ResidentRule former = ServiceModel.rule("serve", "1").tasks();
+    ResidentRule present =
+        new ResidentRule(
+            new ComponentId("acme.other"), former.range(), former.work(), former.selector());
+    List<Revisions.Proven> worked =
+        List.of(
+            new Revisions.Proven(new Revision(1, ONE), former),
+            new Revisions.Proven(new Revision(2, TWO), present));
+    Revisions revisions = new Revisions(2, worked, null, Rejections.NONE, false);
+
+    assertThat(revisions.fallback(each -> each.revision().version().equals(ONE))).isEmpty();
+  }
+
+  @Test
+  void spread_whileReplicasAreStarting_isNotEvenedYet() {
+    web.starts = _ -> Phase.PREPARING;
+    web.mark(2, "unreachable").set("serve", "2").pass(1).mark(2, "up");
+
+    assertThat(web.pass(5).state.replicas()).hasSize(2);
+  }
+
+  @Test
+  void spread_isNotEvenedOnANodeThatHasJustHadNoRoom() {
+    web.starts = each -> each.node().equals(node(2)) ? Phase.SUBMITTED : Phase.RUNNING;
+
+    assertThat(web.set("serve", "2").pass(120).state.counters().started()).isEqualTo(3);
   }
 
   private Revision revision(String version) {

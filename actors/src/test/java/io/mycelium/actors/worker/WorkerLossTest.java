@@ -81,6 +81,15 @@ final class WorkerLossTest {
   }
 
   @Test
+  void ephemeralWorker_thatHasJustJoined_getsItsTimeToStart_whateverTheClockReads() {
+    EphemeralWorkers rules = new EphemeralWorkers();
+    Map<NodeId, Duration> limits = Map.of(WORKER, LEASE);
+
+    assertThat(rules.vanished(limits, List.of(), -START)).isEmpty();
+    assertThat(rules.vanished(limits, List.of(), -START + LEASE.toNanos())).isEmpty();
+  }
+
+  @Test
   void ephemeralWorker_thatHasJustBeenLost_isNotRemoved_whateverTheClockReads() {
     FleetReply.NodeLine lost =
         new FleetReply.NodeLine(WORKER, 1, NodeKind.RHIZOMORPH, 0, FleetState.Standing.LOST, true);
