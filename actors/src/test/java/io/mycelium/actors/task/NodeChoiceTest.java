@@ -6,15 +6,20 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.capability.NodeDisk;
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.Capacity;
 import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.actors.task.FleetView.Usage;
+import io.mycelium.actors.task.PromisedRoom.Amount;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +90,31 @@ final class NodeChoiceTest {
   void node_withTheInputs_needsNoDiskSpaceForThem() {
     assertThat(chosenForInput(100 * MIB, 0, new Capacity(0.5, GIB, 2 * GIB, MIB)))
         .containsExactly(node(1));
+  }
+
+  @Test
+  void worker_getsNoVirtualMachine() {
+    NodeFacts worker =
+        new NodeFacts(
+            node(1), 1, NodeKind.RHIZOMORPH, "north", USUAL, _ -> false, true, false, true);
+    FleetView view =
+        Tasks.fleet(
+            List.of(worker), new ComponentId("vm-manager"), new ComponentId("distributed-ram"));
+
+    assertThat(Placement.of(Tasks.TASK, Tasks.machine(), view, Set.of()))
+        .asString()
+        .contains("a worker runs no virtual machine");
+  }
+
+  @Test
+  void waitingAttempt_movesOnlyToProcessorsThatNobodyHasClaimed() {
+    TaskState.Running waiting = (TaskState.Running) TaskModel.running(Tasks.search()).state;
+    FleetView view = Tasks.fleetOf(2);
+    NodeDisk disk = new NodeDisk(GIB, 100 * GIB, 1_000);
+    view.capabilities().putOffer(node(2), new NodeOffer(List.of(), 2_000, 1_500, disk, GIB));
+
+    assertThat(RoomMoves.target(waiting, new Amount(0, 500), Map.of(), view)).isPresent();
+    assertThat(RoomMoves.target(waiting, new Amount(0, 501), Map.of(), view)).isEmpty();
   }
 
   @Test
