@@ -27,8 +27,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * Issues certificates. BouncyCastle issues, the platform's own PKIX validates. It stands alone so
- * that a node that starts, and issues nothing, loads none of BouncyCastle's classes.
+ * Issues certificates. BouncyCastle issues, the platform's own PKIX validates. This is a separate
+ * class so that a node that starts, and issues nothing, loads none of BouncyCastle's classes.
  */
 final class Certificates {
   private static final int SERIAL_BITS = 120;

@@ -25,7 +25,7 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
   /** How long a node's certificate lives. */
   public static final Duration NODE_LIFE = Duration.ofDays(825);
 
-  /** A node gets another certificate at its start when the one it has holds for less than this. */
+  /** A node renews its certificate at its start if less than this lifetime remains. */
   public static final Duration RENEWAL = NODE_LIFE.dividedBy(3);
 
   /** Certificates start this much in the past, for hosts whose clocks are behind. */

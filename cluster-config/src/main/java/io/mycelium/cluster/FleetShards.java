@@ -85,7 +85,7 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
     }
     Map<String, ActorRef> regions = regionsByNode(current.keySet());
     if (regions.size() < current.size()) {
-      // One is of a member that is gone, or of an earlier start of a node: it can't answer.
+      // A region belongs to a removed member or to an earlier start of a node, and can't answer.
       return Future$.MODULE$.successful(Set.of());
     }
     Map<String, List<String>> shards = new HashMap<>();

@@ -72,7 +72,7 @@ public final class IdentityFiles {
         fleet, readKey(directory.resolve(AUTHORITY_KEY)), loadAuthorityCertificate(directory));
   }
 
-  /** Reads who the authority of a fleet is; its key is for those alone who admit nodes. */
+  /** Reads the certificate of a fleet's authority, without the key that admits nodes. */
   public static X509Certificate loadAuthorityCertificate(Path directory) throws IOException {
     return readCertificate(directory.resolve(AUTHORITY_CERTIFICATE));
   }

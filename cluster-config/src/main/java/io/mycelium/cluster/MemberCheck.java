@@ -79,7 +79,7 @@ public final class MemberCheck {
         });
   }
 
-  /** No certificate matches a member that claims no id, or several. */
+  /** The node id that a member claims. No certificate matches if it claims none, or several. */
   private static String claimOf(Member member) {
     return member.getRoles().stream()
         .filter(role -> role.startsWith(FleetShards.NODE_ROLE_PREFIX))

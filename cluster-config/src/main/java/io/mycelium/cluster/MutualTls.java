@@ -45,7 +45,7 @@ public final class MutualTls {
   private volatile Predicate<String> departed = _ -> false;
   private final Set<String> workers = ConcurrentHashMap.newKeySet();
 
-  /** Of the connections that may be open; one that is gone is forgotten with its engine. */
+  /** The engines of connections that may be open; weak references let ended ones be collected. */
   private final Set<SSLEngine> engines =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -61,7 +61,7 @@ public final class MutualTls {
     this.admitted = admitted;
   }
 
-  /** Shows this certificate of the node's key in all later handshakes. */
+  /** Presents this certificate of the node's key in all later handshakes. */
   public void renewed(X509Certificate renewed) {
     store(renewed);
     certificate = renewed;
@@ -82,7 +82,7 @@ public final class MutualTls {
     }
   }
 
-  /** What makes an actor system use this provider. */
+  /** The setup that makes an actor system use this provider. */
   public SSLEngineProviderSetup setup() {
     return new ArteryTls(this).setup();
   }
@@ -122,8 +122,8 @@ public final class MutualTls {
   }
 
   /**
-   * Ends the connections of actors to nodes that are not admitted any more. What such a node sends
-   * from now on is not read, whatever its program does.
+   * Closes the remoting connections to nodes that are no longer admitted. Nothing that such a node
+   * sends afterwards is read, whatever its program does.
    */
   public void endRefused() {
     engines().stream().filter(this::isRefused).forEach(this::end);
@@ -171,7 +171,7 @@ public final class MutualTls {
     try {
       return refusalOf((X509Certificate) engine.getSession().getPeerCertificates()[0]) != null;
     } catch (SSLPeerUnverifiedException e) {
-      // Nobody has shown a certificate yet; it is judged when somebody does.
+      // The peer has not presented a certificate yet; the handshake will check it.
       return false;
     }
   }
@@ -228,7 +228,7 @@ public final class MutualTls {
     return member;
   }
 
-  /** Names a further check of {@link #admittedOf} for workers, which may block. */
+  /** Sets a further check that {@link #admittedOf} applies to workers; it may block. */
   public void refuseWorkers(Predicate<String> hasDeparted) {
     departed = hasDeparted;
   }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Judges the certificates of a fleet's nodes where there is no connection: on what a node has
+ * Validates the certificates of a fleet's nodes outside of a connection, for data that a node has
  * signed. The rules are those of {@link MutualTls}.
  *
  * @param fleet the fleet's id
@@ -33,7 +33,8 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
    *
    * @param encoded X.509, DER
    * @param at when it has to be valid
-   * @throws CertificateException says why it is none of a node of this fleet at that time
+   * @throws CertificateException if it is not a valid certificate of a node of this fleet at that
+   *     time
    */
   public PublicKey keyOf(byte[] encoded, Instant at) throws CertificateException {
     return keyOfMember(validated(encoded, at));

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who a node is: its key, the certificate that the fleet's authority gave it, and that authority.
+ * A node's identity: its key, its certificate, and the fleet's authority that issued it.
  *
  * @param fleet the fleet's id
  * @param key the node's private key; it never leaves the node
@@ -36,12 +36,12 @@ public record NodeIdentity(
     return NodeCertificates.isOfWorker(fleet, certificate);
   }
 
-  /** When the certificate ends: no other node talks to this one from then on. */
+  /** When the certificate expires; other nodes refuse this one from then on. */
   public Instant end() {
     return certificate.getNotAfter().toInstant();
   }
 
-  /** Whether the node is to get another certificate. */
+  /** Whether the certificate is due for renewal. */
   public boolean isDue(Instant now) {
     // A clock that was never set must not replace a good certificate by one of 1970.
     return end().isBefore(now.plus(FleetAuthority.RENEWAL))

@@ -18,16 +18,15 @@ import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * Downs a member at once whose process is proven gone, or whose node the fleet has expelled. Only a
- * proof may be told here: the warden saw the whole process tree end, or the root of the fleet has
- * signed it. Silence is left to the split-brain resolver.
+ * Downs a member at once if its process is proven dead, or if the fleet has expelled its node.
+ * Callers must have proof: the warden saw the whole process tree end, or the fleet's root has
+ * signed the expulsion. Unresponsive members are left to the split-brain resolver.
  *
  * <p>The failure detector is told first and the member is downed when it has become unreachable: a
  * member that is downed while it still counts as reachable is no longer watched, and its removal
  * would wait for the split-brain resolver after all.
  */
 public final class ProvenDeath {
-  /** What this actor can be told. */
   public sealed interface Command
       permits Command.Dead, Command.Expelled, Impostor, Unreachable, Removed, Again {
     /**
@@ -49,7 +48,7 @@ public final class ProvenDeath {
     }
 
     /**
-     * The node takes no part any more, though its process may run.
+     * The node is expelled from the fleet, though its process may still run.
      *
      * @param node its id
      */

@@ -30,7 +30,7 @@ import scala.concurrent.duration.FiniteDuration;
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** That of Pekko's own scheduler; below 30 a cluster would start a second one. */
+  /** The frequency of Pekko's own scheduler; below 30 a cluster would start a second one. */
   private static final double MAX_FREQUENCY = 100;
 
   private final long originNanos = System.nanoTime();
@@ -95,7 +95,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     return MAX_FREQUENCY;
   }
 
-  /** Drops all timers, but runs those that ask for it, such as the timeouts of questions. */
+  /** Drops all timers, but runs those that ask for it, such as the timeouts of asks. */
   @Override
   public void close() {
     thread.shutdownNow();

@@ -19,7 +19,7 @@ public record Digest(String hex) implements Comparable<Digest> {
 
   private static final int SHORT_LENGTH = 12;
 
-  /** The bit of ASCII that figures and lower-case letters have. */
+  /** The bit that is set in ASCII digits and lower-case letters, and not in upper-case ones. */
   private static final int NOT_UPPER_CASE = 0x20;
 
   /** Refuses anything but {@value #HEX_LENGTH} lower-case hexadecimal digits. */
@@ -30,7 +30,7 @@ public record Digest(String hex) implements Comparable<Digest> {
     }
   }
 
-  // A loop: each event that is written or read makes several of these.
+  // A loop for speed: writing or reading any event creates several digests.
   private static boolean isHex(String hex) {
     for (int i = 0; i < hex.length(); i++) {
       if (!isDigit(hex.charAt(i))) {
@@ -41,7 +41,7 @@ public record Digest(String hex) implements Comparable<Digest> {
   }
 
   private static boolean isDigit(int character) {
-    // By a table: whether the next one is a figure or a letter, no processor can predict.
+    // A table lookup, because a branch on digit or letter can't be predicted.
     return HexFormat.isHexDigit(character) && (character & NOT_UPPER_CASE) != 0;
   }
 
@@ -85,7 +85,7 @@ public record Digest(String hex) implements Comparable<Digest> {
     return HexFormat.of().parseHex(hex);
   }
 
-  /** The first digits, for people. */
+  /** The first digits, for display. */
   public String shortForm() {
     return hex.substring(0, SHORT_LENGTH);
   }

@@ -13,15 +13,15 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A folder with all that is in it. */
+/** Operations on a folder and all its content. */
 public final class FileTree {
   private FileTree() {}
 
   /**
-   * Deletes a folder or file. Links are deleted, not followed; what is not there is no error, also
-   * when somebody else deletes it meanwhile.
+   * Deletes a folder or file. Links are deleted, not followed. A missing file is no error, even if
+   * another process deletes it meanwhile.
    *
-   * @throws IOException when something can't be deleted; what was deleted before it stays deleted
+   * @throws IOException when a file can't be deleted; the earlier deletions are not undone
    */
   public static void delete(Path root) throws IOException {
     try {

@@ -4,19 +4,19 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Checks what a {@link MerkleTree} proves to those who have its roots only. Proofs come from
- * anybody; one that is too long, too short or wrong anywhere is worth nothing.
+ * Verifies the proofs of a {@link MerkleTree} against its roots alone. Proofs are untrusted: one
+ * that is too long, too short or wrong anywhere is refused.
  */
 public final class MerkleProof {
   private MerkleProof() {}
 
   /**
-   * Whether a list has a leaf in a place: RFC 9162 section 2.1.3.2.
+   * Verifies an inclusion proof: RFC 9162 section 2.1.3.2.
    *
    * @param leaf the leaf
    * @param index its place, from 0
    * @param size how many leaves the list has
-   * @param root what names the list
+   * @param root the Merkle root of the list
    * @param path the proof
    */
   public static boolean includes(
@@ -46,12 +46,13 @@ public final class MerkleProof {
   }
 
   /**
-   * Whether a list is the beginning of a longer one: RFC 9162 section 2.1.4.2.
+   * Verifies a consistency proof, that a list is a prefix of a longer one: RFC 9162 section
+   * 2.1.4.2.
    *
    * @param earlier how many leaves the shorter list has, at least 1
-   * @param earlierRoot what names it
+   * @param earlierRoot the Merkle root of the shorter list
    * @param size how many leaves the longer one has
-   * @param root what names that
+   * @param root the Merkle root of the longer list
    * @param proof the proof
    */
   public static boolean continues(

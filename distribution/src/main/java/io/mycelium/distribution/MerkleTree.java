@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Merkle tree of RFC 9162 section 2.1 over a list that only grows. A leaf is hashed behind the
- * byte 0, a node behind the byte 1, so that neither can be taken for the other. A tree and the one
- * that follows from it share all complete subtrees, so that adding a leaf costs little however long
- * the list is, and what was the root of a shorter list stays known.
+ * The Merkle tree of RFC 9162 section 2.1 over an append-only list. Leaves are hashed with the
+ * prefix byte 0 and nodes with 1, so that neither can pass for the other. A tree shares all
+ * complete subtrees with its successor, so adding a leaf is cheap however long the list is, and the
+ * roots of shorter lists stay available.
  */
 public final class MerkleTree {
-  /** The tree over nothing; its root is the digest of nothing. */
+  /** The empty tree; its root is the digest of no bytes. */
   public static final MerkleTree EMPTY = new MerkleTree(0, List.of());
 
   static final byte LEAF = 0;
@@ -24,7 +24,10 @@ public final class MerkleTree {
   // INVARIANT: one subtree for each 1 in the binary form of size, the largest first.
   private final List<Subtree> subtrees;
 
-  /** A complete subtree; one of a single leaf has no halves. Its digest is bytes: text is dear. */
+  /**
+   * A complete subtree; a leaf has no children. The digest is kept as bytes, which cost less than
+   * text.
+   */
   private static final class Subtree {
     private final byte[] digest;
     private final long size;
@@ -43,7 +46,7 @@ public final class MerkleTree {
           hash(NODE, left.digest, right.digest), left.size + right.size, left, right);
     }
 
-    /** The part of a size that begins at a leaf; both fit into the binary form of this one. */
+    /** The complete subtree of {@code wanted} leaves that begins at the leaf {@code from}. */
     Subtree part(long from, long wanted) {
       if (size == wanted || left == null || right == null) {
         return this;
@@ -65,8 +68,7 @@ public final class MerkleTree {
     MessageDigest sha256 = Digest.sha256();
     List<byte[]> level = new ArrayList<>(leaves.size());
     leaves.forEach(leaf -> level.add(hash(sha256, LEAF, leaf, NOTHING)));
-    // Neighbours make a pair, and one without a neighbour moves up: the tree of the RFC, from
-    // below.
+    // Builds the RFC's tree bottom-up: neighbours are paired, and an unpaired node moves up.
     while (level.size() > 1) {
       int pairs = level.size() / 2;
       for (int i = 0; i < pairs; i++) {
@@ -96,12 +98,12 @@ public final class MerkleTree {
     return new MerkleTree(size + 1, List.copyOf(next));
   }
 
-  /** The digest that names the whole list. */
+  /** The Merkle root of the whole list. */
   public Digest root() {
     return rootAt(size);
   }
 
-  /** The digest that named the list when it had so many leaves. */
+  /** The Merkle root that the list had with this many leaves. */
   public Digest rootAt(long earlier) {
     require(earlier >= 0 && earlier <= size, "%d leaves of %d", earlier, size);
     return earlier == 0 ? Digest.of(new byte[0]) : Digest.ofRaw(range(0, earlier));
@@ -151,7 +153,7 @@ public final class MerkleTree {
         from = middle;
       }
     }
-    // Who asks knows the earlier root, so it is left out where it is a subtree itself.
+    // The verifier knows the earlier root, so it is left out where it is a subtree itself.
     if (from != 0) {
       path.add(Digest.ofRaw(range(from, to)));
     }

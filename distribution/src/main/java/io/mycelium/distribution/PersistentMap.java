@@ -5,15 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map in the order of its keys that never changes: a map with one entry more shares all but a few
- * nodes with the one it was made from. That makes a value which grows step by step cheap, and lets
- * two successors of one map go on without knowing of each other.
+ * An immutable sorted map. A changed map shares all but a few nodes with the original, so a value
+ * that grows step by step is cheap, and two successors of one map are independent.
  *
- * <p>It is an AVL tree. A step copies the nodes on the way to one key, about 1.44 times the binary
- * logarithm of the size at most.
+ * <p>The map is an AVL tree. A change copies the nodes on the way to one key, about 1.44 times the
+ * binary logarithm of the size at most.
  *
- * @param <K> what is compared; never changes
- * @param <V> any value; shared between maps, so nobody writes to it
+ * @param <K> an immutable key
+ * @param <V> any value; shared between maps, so it must not be changed
  */
 public final class PersistentMap<K extends Comparable<? super K>, V> {
   private final @Nullable Node<K, V> root;
@@ -82,14 +81,14 @@ public final class PersistentMap<K extends Comparable<? super K>, V> {
     return List.copyOf(values);
   }
 
-  /** The values from a key on, in order, and no more than so many. */
+  /** The values from a key on, in order, at most {@code max}. */
   public List<V> valuesFrom(K from, int max) {
     List<V> values = new ArrayList<>();
     collect(root, from, values, max);
     return List.copyOf(values);
   }
 
-  /** The longest way from the top to an entry, in entries. */
+  /** The number of entries on the longest path from the root. */
   int height() {
     return heightOf(root);
   }

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * The clock for what can't be undone. It leaves out each long step ahead of the wall clock, which
- * may be a wrong time as well as a long stop. Its {@link #instant} has surely passed.
+ * The clock for irreversible actions. It ignores each long forward step of the wall clock, which
+ * may be a wrong time as well as a long stop, so its {@link #instant} has surely passed.
  */
 public interface SettledClock extends InstantSource {
   /** The reading of the wall clock since which this much time has surely passed. */

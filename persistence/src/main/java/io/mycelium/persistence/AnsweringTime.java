@@ -2,7 +2,7 @@ package io.mycelium.persistence;
 
 import java.util.function.LongSupplier;
 
-/** A monotonic clock that stands still while the journal does not answer. */
+/** A monotonic clock that pauses while the journal does not answer. */
 public final class AnsweringTime {
   private final LongSupplier nanos;
   private long awayNanos;
@@ -17,7 +17,7 @@ public final class AnsweringTime {
     return (stopped ? stoppedAtNanos : nanos.getAsLong()) - awayNanos;
   }
 
-  /** The journal was asked, and has answered or not. */
+  /** Records whether the journal has answered a request. */
   public synchronized void asked(boolean answered) {
     long now = nanos.getAsLong();
     if (answered && stopped) {

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** A result that comes in time or fails with the name of what was asked and of the limit. */
+/** A result with a time limit. A timeout fails it with the name of the operation and the limit. */
 public final class Deadline<T> {
   private final String what;
   private final JournalSettings settings;
@@ -39,7 +39,7 @@ public final class Deadline<T> {
     return result;
   }
 
-  /** Whether nobody waits any more. */
+  /** Whether the caller has stopped waiting. */
   public boolean isOver() {
     return work.isDone();
   }

@@ -1,7 +1,6 @@
 package io.mycelium.persistence;
 
-/** The result of work that has none. */
+/** The result of an operation that returns no value. */
 public enum Done {
-  /** It is done. */
   DONE
 }

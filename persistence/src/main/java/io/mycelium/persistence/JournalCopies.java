@@ -11,7 +11,9 @@ public final class JournalCopies {
 
   private JournalCopies() {}
 
-  /** Hands out every id of a list, given the page that follows an id. */
+  /**
+   * Passes every id of a list to the action; {@code pageAfter} reads the page that follows an id.
+   */
   public static void forEachId(Function<String, List<String>> pageAfter, Consumer<String> action) {
     for (List<String> ids = pageAfter.apply("");
         !ids.isEmpty();
@@ -20,7 +22,7 @@ public final class JournalCopies {
     }
   }
 
-  /** Hands out every stub. */
+  /** Passes every stub to the action. */
   public static void forEachStub(JournalReader journal, Consumer<Stub> action) {
     for (List<Stub> stubs = journal.stubs("", "", PAGE);
         !stubs.isEmpty();

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * How a node uses the journal.
+ * The settings of a node's journal client.
  *
  * @param connectionFile written by the server, see {@code JournalEndpoint}
  * @param timeout for one read or write, waiting included
@@ -19,7 +19,7 @@ import org.apache.pekko.actor.ActorSystem;
 public record JournalSettings(
     Path connectionFile, Duration timeout, int readers, int maxWaiting, int maxBatch) {
 
-  /** Refuses what cannot work. */
+  /** Checks the limits. */
   public JournalSettings {
     if (connectionFile.toString().isEmpty()) {
       throw new IllegalArgumentException("mycelium.journal.connection-file is not set");

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An event that is not stored yet.
  *
- * @param row what is stored, without a place in the order of all
- * @param envelope what the row is made of; null for events that are not Mycelium's own
+ * @param row the row to store, which has no index in the feed yet
+ * @param envelope the envelope that the row encodes; null for events that are not Mycelium's own
  */
 public record NewEvent(StoredRow row, @Nullable Envelope envelope) {
   public static NewEvent sealed(Envelope envelope, String manifest) {

@@ -9,12 +9,12 @@ import java.util.HexFormat;
 /**
  * One row of the journal.
  *
- * @param ordering the place in the order of all events of this journal; 0 before it is stored
+ * @param ordering the index in the feed; 0 before the row is stored
  * @param persistenceId the entity
- * @param sequenceNr the event of the entity
+ * @param sequenceNr the event's sequence number within the entity
  * @param serializer which Pekko serializer reads the bytes; {@link AuditSerializer#ID} for
  *     envelopes
- * @param manifest what that serializer needs to know
+ * @param manifest the manifest for that serializer
  * @param previous the column that repeats the digest of the envelope before; empty if no envelope
  * @param digest the column that repeats the digest of the bytes
  * @param bytes the event as it is stored
@@ -29,12 +29,12 @@ public record StoredRow(
     byte[] digest,
     byte[] bytes) {
 
-  /** Whether this is an envelope, as everything of Mycelium itself is. */
+  /** Whether the bytes are an envelope, as those of all of Mycelium's own events are. */
   public boolean isSealed() {
     return serializer == AuditSerializer.ID;
   }
 
-  /** The envelope; refuses bytes that are none. */
+  /** Decodes the envelope; refuses other bytes. */
   public Envelope envelope() {
     return Envelope.decode(bytes);
   }

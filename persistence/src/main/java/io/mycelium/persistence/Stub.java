@@ -3,7 +3,7 @@ package io.mycelium.persistence;
 import java.util.Arrays;
 
 /**
- * What stays in the store of an archived entity.
+ * The record that replaces the events of an archived entity.
  *
  * @param sequenceNr of the entity's last event
  * @param bytes opaque to the store, at most {@link #MAX_BYTES}

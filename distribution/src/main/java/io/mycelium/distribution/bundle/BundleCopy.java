@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Makes the bundle file of a release from its envelope and content of unknown origin. */
 public final class BundleCopy {
-  /** Where chunks come from. */
+  /** The supplier of the chunks. */
   @FunctionalInterface
   public interface Chunks {
     /** Fills the buffer with the chunk at an index. */
@@ -22,10 +22,10 @@ public final class BundleCopy {
   private BundleCopy() {}
 
   /**
-   * Writes the file, each chunk after it was compared with what was signed.
+   * Writes the file, and verifies each chunk against its signed digest first.
    *
    * @param target must not exist
-   * @throws VerificationException if a chunk is another one; the file is then not whole
+   * @throws VerificationException if a chunk has another digest; the file is then incomplete
    */
   public static void write(VerifiedManifest verified, Chunks chunks, Path target)
       throws IOException {

@@ -1,16 +1,17 @@
 package io.mycelium.distribution.bundle;
 
 /**
- * The limits of the bundle format, held by writer and reader alike. Whatever they allow can be
- * published: a statement of the release log carries the whole envelope and travels in one frame of
- * the control plane, so the manifest has to be small.
+ * The limits of the bundle format, enforced by writer and reader alike. Every bundle within them
+ * can be published: a statement of the release log carries the whole envelope and travels in one
+ * frame of the control plane, so the manifest has to be small.
  */
 public final class BundleLimits {
   /** The largest manifest. */
   public static final int MAX_MANIFEST_BYTES = 168 << 10;
 
   /**
-   * The largest envelope: the largest manifest with the signatures of two, smaller ones of more.
+   * The largest envelope. It fits the largest manifest with two signers, or a smaller one with
+   * more.
    */
   public static final int MAX_ENVELOPE_BYTES = MAX_MANIFEST_BYTES + (8 << 10);
 

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * An open bundle file. Opening checks only the frame around the envelope; what the envelope says is
- * believed after {@code ComponentSignatureVerifier.verify(envelope(), trust)}, and the content
+ * An open bundle file. Opening checks only the frame around the envelope; the envelope can be
+ * trusted only after {@code ComponentSignatureVerifier.verify(envelope(), trust)}, and the content
  * after {@link #verifyContent}. Reads are positional, so that one reader serves several threads.
  */
 public final class BundleReader implements AutoCloseable {
@@ -51,7 +51,7 @@ public final class BundleReader implements AutoCloseable {
     return envelope.clone();
   }
 
-  /** Where in the file the content begins. */
+  /** The offset of the content in the file. */
   public long contentOffset() {
     return (long) BundleFile.HEADER_BYTES + envelope.length;
   }
@@ -105,7 +105,7 @@ public final class BundleReader implements AutoCloseable {
     long start = 0;
     for (Entry entry : verified.manifest().entries()) {
       if (wanted.test(entry)) {
-        // The paths of a manifest can't leave the folder: no entry with such a path can be made.
+        // A manifest's paths can't leave the folder, because Entry refuses such a path.
         Path file = folder.resolve(entry.path());
         Files.createDirectories(file.resolveSibling(""));
         copy(verified, start, entry.lengthBytes(), file);

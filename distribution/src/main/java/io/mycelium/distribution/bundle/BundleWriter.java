@@ -29,7 +29,7 @@ public final class BundleWriter {
    * Writes a bundle. The files are read twice, first to cut and hash them; the target appears only
    * when it is complete.
    *
-   * @param declaration what the author says about the release
+   * @param declaration the author's declaration of the release
    * @param files the content: each path in the bundle with the file to take it from
    * @param key the publisher's key
    * @param target the bundle, replaced if it exists
@@ -48,11 +48,11 @@ public final class BundleWriter {
   }
 
   /**
-   * Adds the signature of one more publisher to a bundle, whose content is compared with its
-   * manifest on the way: nobody signs digests of what is not there.
+   * Adds one more publisher's signature to a bundle. The content is verified against the manifest
+   * meanwhile, so that no key signs the digests of content that the file lacks.
    *
    * @param bundle the file, which is replaced
-   * @throws VerificationException if the content is not what the manifest says, or a signature more
+   * @throws VerificationException if the content does not match the manifest, or another signature
    *     does not fit
    */
   public static void sign(Path bundle, SigningKey key) throws IOException {
@@ -81,7 +81,7 @@ public final class BundleWriter {
     }
   }
 
-  /** The target appears when it is complete, or stays as it was. */
+  /** Replaces the target atomically; after a failure it is unchanged. */
   private static void replace(Path target, byte[] envelope, Content content) throws IOException {
     AtomicFile.replaceShared(
         target,
@@ -154,12 +154,12 @@ public final class BundleWriter {
             .formatted(file, before, now));
   }
 
-  /** What follows the envelope. */
+  /** Writes the content, which follows the envelope. */
   private interface Content {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Where the bytes of the files go. */
+  /** Receives the bytes of the files. */
   interface Sink {
     void accept(byte[] bytes, int length) throws IOException;
   }

@@ -16,16 +16,17 @@ public final class ComponentSignatureVerifier {
   private ComponentSignatureVerifier() {}
 
   /**
-   * What an envelope says, whoever signed it. Only for a bundle that was verified before it was
-   * stored, while it is not known yet whom to believe; what is loaded is verified again.
+   * Decodes an envelope's manifest without verifying signatures. Only for a bundle that was
+   * verified before it was stored, while the trusted keys are not known yet; a load verifies it
+   * again.
    *
-   * @throws VerificationException if it says nothing
+   * @throws VerificationException if the envelope is malformed
    */
   public static Manifest claim(byte[] envelope) {
     return ManifestCodec.decode(parse(envelope).payload());
   }
 
-  /** Who claims to have signed an envelope. */
+  /** The keys that claim to have signed an envelope. */
   public static SortedSet<KeyId> claimedSigners(byte[] envelope) {
     return parse(envelope).claimedSigners();
   }
@@ -46,8 +47,8 @@ public final class ComponentSignatureVerifier {
   }
 
   /**
-   * Checks what one key has signed, whoever else has, and whatever a fleet thinks of them: for
-   * people who have a bundle and no release log.
+   * Verifies one key's signature, regardless of other signers and of a fleet's trust. For users who
+   * have a bundle but no release log.
    *
    * @throws VerificationException if the key has not signed it
    */

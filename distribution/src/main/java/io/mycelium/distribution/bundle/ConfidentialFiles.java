@@ -26,10 +26,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Content that only groups of nodes can read. It is encrypted before it is bundled, once for all of
- * them, so the bundle is one as any other: chunks, digests, cache and peers know the encrypted
- * bytes only, and no key is needed to pass them on. One more file, {@value #KEYS}, has the content
- * key, wrapped for each group. What is encrypted is authentic by the signatures of the bundle.
+ * Encrypts content so that only certain groups of nodes can read it. The files are encrypted once
+ * for all groups before they are bundled, so the result is an ordinary bundle: chunks, digests,
+ * cache and peers see only ciphertext, and no key is needed to pass it on. One more file, {@value
+ * #KEYS}, has the content key, wrapped for each group. The bundle's signatures authenticate the
+ * ciphertext.
  */
 public final class ConfidentialFiles {
   /** The path of the file with the wrapped keys; no bundle that is not encrypted has it. */
@@ -38,7 +39,7 @@ public final class ConfidentialFiles {
   /** The most groups that one bundle is for. */
   public static final int MAX_GROUPS = 64;
 
-  /** So many bytes are encrypted at a time. */
+  /** The number of bytes that are encrypted at a time. */
   static final int SEGMENT_BYTES = 1 << 20;
 
   private static final int KEY_BYTES = 32;
@@ -52,7 +53,7 @@ public final class ConfidentialFiles {
    * Encrypts files for some groups.
    *
    * @param files each path in the bundle with the file to take it from
-   * @param folder where the encrypted ones are put
+   * @param folder the folder for the encrypted files
    * @return the same paths and one more, with encrypted files
    */
   public static Map<String, Path> encrypt(
@@ -87,12 +88,11 @@ public final class ConfidentialFiles {
   }
 
   /**
-   * Puts what it says in the place of each encrypted file; changes nothing of a bundle that is not
-   * encrypted.
+   * Replaces each encrypted file by its plaintext; does nothing to a bundle that is not encrypted.
    *
    * @param folder the verified files of the bundle
    * @param keys of the groups that this node belongs to
-   * @throws VerificationException if it is for none of them
+   * @throws VerificationException if the bundle is encrypted for none of these groups
    */
   public static void decrypt(Manifest manifest, Path folder, Collection<GroupKey> keys)
       throws IOException {
@@ -106,7 +106,8 @@ public final class ConfidentialFiles {
     for (Entry entry : manifest.entries()) {
       if (!entry.path().equals(KEYS)) {
         Path file = folder.resolve(entry.path());
-        // A new file, under a name that no entry has: the encrypted one is also that of the cache.
+        // Write a new file under a name that no entry has: the encrypted one is linked to the
+        // cache.
         crypt(Cipher.DECRYPT_MODE, key, number, file, wrapped);
         AtomicFile.rename(wrapped, file);
         number++;
@@ -144,7 +145,7 @@ public final class ConfidentialFiles {
                 keys.stream().map(key -> key.publicKey().id()).toList()));
   }
 
-  /** File after file has its own nonces, so that one key is enough for a bundle. */
+  /** Each file has its own nonces, so that one key is enough for a bundle. */
   private static void crypt(int mode, byte[] key, int file, Path from, Path to) throws IOException {
     int length = mode == Cipher.ENCRYPT_MODE ? SEGMENT_BYTES : SEGMENT_BYTES + TAG_BYTES;
     try (InputStream in = Files.newInputStream(from);

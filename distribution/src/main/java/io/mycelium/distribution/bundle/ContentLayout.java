@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Where each chunk of one bundle's content lies and what it must hash to: all that a transfer needs
- * to know of a manifest.
+ * The position and digest of each chunk of a bundle's content: the part of a manifest that a
+ * transfer needs.
  *
- * @param root names the content
+ * @param root the Merkle root of the content
  * @param name the file name of the bundle without its ending, for example {@code vm-manager-1.2.0};
  *     a hint for sources that are folders or web servers, never proof of anything
  * @param spans the chunks in order, without gaps
@@ -26,8 +26,8 @@ public record ContentLayout(
    * One chunk.
    *
    * @param digest the SHA-256 of its bytes
-   * @param offset where it starts in the content
-   * @param lengthBytes how long it is
+   * @param offset its offset in the content
+   * @param lengthBytes its length
    */
   public record Span(Digest digest, long offset, int lengthBytes) {}
 
@@ -35,7 +35,7 @@ public record ContentLayout(
    * A chunk as a manifest lists it.
    *
    * @param digest the SHA-256 of its bytes
-   * @param lengthBytes how long it is
+   * @param lengthBytes its length
    */
   public record Piece(Digest digest, int lengthBytes) {}
 
@@ -111,9 +111,8 @@ public record ContentLayout(
   }
 
   /**
-   * What each file is, where its chunks are its own: the Merkle root over their digests, the same
-   * for the same file in another bundle. Nothing for a file that shares a chunk with another, and
-   * for an empty one.
+   * The Merkle root over each file's chunks, which is the same for the same file in another bundle.
+   * Empty for a file that shares a chunk with another, and for an empty file.
    */
   public List<Optional<Digest>> fileRoots() {
     return ownChunks().stream().map(ContentLayout::rootOf).toList();
@@ -147,7 +146,7 @@ public record ContentLayout(
     return List.copyOf(own);
   }
 
-  /** The chunks that lie in a file with chunks of its own. */
+  /** The indexes of a file's chunks, for a file that shares none with another. */
   public List<Integer> chunksOf(int file) {
     long start = files.stream().limit(file).mapToLong(Long::longValue).sum();
     long end = start + files.get(file);

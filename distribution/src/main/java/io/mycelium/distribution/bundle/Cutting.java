@@ -5,15 +5,15 @@ import io.mycelium.distribution.trust.VerificationException.Reason;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where content is cut into chunks. Each way belongs to a version of the manifest. */
+/** The rules for cutting content into chunks. Each belongs to a version of the manifest. */
 public enum Cutting {
   /** At every multiple of the chunk size, across the borders of entries. Read, never written. */
   ACROSS_ENTRIES(1),
 
   /**
-   * An entry of at least a chunk is cut on its own, and what lies between two of them as one. So a
-   * file has the same chunks in each release with chunks of that size, wherever in the content it
-   * lies: what two releases have in common is fetched and stored once.
+   * An entry of at least one chunk is cut on its own, and the smaller entries between two such
+   * entries are cut together. So a file has the same chunks in each release with that chunk size,
+   * at any offset, and files that two releases have in common are fetched and stored once.
    */
   AT_LARGE_ENTRIES(2),
 
@@ -34,7 +34,7 @@ public enum Cutting {
     return manifestVersion;
   }
 
-  /** How the content of a new bundle with this declaration is cut. */
+  /** The cutting for a new bundle with this declaration. */
   static Cutting of(Declaration declaration) {
     return declaration.extras().unpacked() == null ? AT_LARGE_ENTRIES : EACH_ENTRY;
   }

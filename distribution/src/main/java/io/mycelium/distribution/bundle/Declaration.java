@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What the author of a component says about a release, before its content is added.
+ * The author's declaration of a release, without its content.
  *
  * @param component the name of the component
  * @param version the version of this release
@@ -30,10 +30,10 @@ import java.util.regex.Pattern;
  * @param provides services that it offers to other components
  * @param requires services that it needs from other components
  * @param retention how long its files stay on a node after the last use
- * @param memoryBytes the memory that one instance is expected to use; 0 says nothing about it
+ * @param memoryBytes the memory that one instance is expected to use; 0 for unspecified
  * @param operations the operations that tasks can ask for, each with a line of description, which
  *     may be empty
- * @param isolation how far it must be kept from the node at least
+ * @param isolation the minimum isolation tier
  * @param restricted whether nodes give its bundle only to nodes that an operator has entitled
  * @param extras quotas, permissions, the inputs of operations, and the extension
  */
@@ -138,7 +138,7 @@ public record Declaration(
     return name;
   }
 
-  /** A declaration with nothing but what every component must say. */
+  /** A declaration with only the required fields. */
   public static Declaration of(
       ComponentId component, Version version, String mainClass, String moduleName) {
     return new Declaration(
@@ -365,7 +365,7 @@ public record Declaration(
     return isolation == Isolation.PROGRAM && !platform.equals(ANY_PLATFORM);
   }
 
-  /** The same for entitled nodes alone. */
+  /** A copy that is restricted to entitled nodes. */
   public Declaration asRestricted() {
     return new Declaration(
         component,

@@ -7,6 +7,6 @@ import io.mycelium.api.VersionRange;
  * A component that must be loaded before this one.
  *
  * @param component its name
- * @param range the versions that will do
+ * @param range the acceptable versions
  */
 public record Dependency(ComponentId component, VersionRange range) {}

@@ -10,7 +10,7 @@ import io.mycelium.distribution.trust.VerificationException.Reason;
  * @param lengthBytes from 0
  */
 public record Entry(String path, long lengthBytes) {
-  /** Refuses a path that is not allowed and a length that cannot be. */
+  /** Refuses an invalid path or length. */
   public Entry {
     EntryPaths.check(path);
     if (lengthBytes < 0 || lengthBytes > BundleLimits.MAX_CONTENT_BYTES) {

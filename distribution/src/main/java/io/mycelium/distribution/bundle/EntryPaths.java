@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Which paths the entries of a bundle may have. They must mean the same file on every file system:
+ * The rules for the paths of a bundle's entries. They must mean the same file on every file system:
  * printable ASCII, so that no two spellings of one letter exist; no two that differ only by case;
  * nothing that leaves the directory in which the bundle is unpacked.
  */

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param permissions some of {@link #PERMISSIONS}; sorted, each once
  * @param inputs for each operation that says so, its inputs as {@link OperationInput} reads them
  * @param extension the {@link Extension} as JSON; empty for none
- * @param program how its files are run; null unless the isolation is {@link Isolation#PROGRAM}
- * @param unpacked what its archives unpack to; null unless the manifest is of version 3
+ * @param program how the component's files are run; null unless the isolation is {@link
+ *     Isolation#PROGRAM}
+ * @param unpacked the unpacked size of its archives; null unless the manifest is of version 3
  */
 public record Extras(
     long dataBytes,
@@ -45,7 +46,7 @@ public record Extras(
   public static final List<String> PERMISSIONS =
       List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
 
-  /** Of a component that says none of this. */
+  /** The extras of a component that declares none. */
   public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());
 
   /** Refuses negative quotas, unknown permissions and malformed inputs. */

@@ -3,8 +3,8 @@ package io.mycelium.distribution.bundle;
 import java.util.Locale;
 
 /**
- * How far a component is kept from the node that runs it, from the least to the most. {@code
- * docs/authors/isolation.md} says what each protects against.
+ * The isolation tiers, from the weakest to the strongest. {@code docs/authors/isolation.md} says
+ * what each protects against.
  */
 public enum Isolation {
   /** In the JVM of the node, in a module layer of its own. */
@@ -12,11 +12,14 @@ public enum Isolation {
   /** In a JVM of its own, a child of the node. */
   PROCESS,
   /**
-   * In the JVM of the node, as WebAssembly. What is built for it can't be loaded in another way,
-   * and nothing else can be loaded in this one: it is declared, and never chosen.
+   * In the JVM of the node, as WebAssembly. Code built for this tier can't be loaded in another,
+   * and no other code can be loaded in this one, so the tier is always declared and never chosen.
    */
   WASM,
-  /** A {@link Program}: one child process for each attempt. It is declared, and never chosen. */
+  /**
+   * A {@link Program}: one child process for each attempt. This tier is always declared and never
+   * chosen.
+   */
   PROGRAM;
 
   /** The name in manifests, settings and listings. */
@@ -24,7 +27,7 @@ public enum Isolation {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** How the names of the files end that hold the code of such a component. */
+  /** The suffix of the files that hold the code of a component in this tier. */
   public String codeSuffix() {
     return this == WASM ? ".wasm" : ".jar";
   }

@@ -8,11 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the content of a bundle is cut: into entries for those who use it, into chunks for those who
- * move it. All of it follows from the entries and the digests of the chunks, so that one content
- * has one layout.
+ * The division of a bundle's content into entries for loading, and into chunks for transfer. The
+ * layout follows from the entries and the chunks' digests, so one content has one layout.
  *
- * @param cutting where it is cut
+ * @param cutting the rule for the chunk boundaries
  * @param entries the files, sorted by path; their bytes in this order are the content
  * @param chunkBytes the chunk size, as the cutting says
  * @param chunks the slices of the content, in order
@@ -70,7 +69,7 @@ public record Layout(
     return chunks;
   }
 
-  /** Where the chunks of these entries end, each as its length. */
+  /** The lengths of the chunks of these entries. */
   static List<Integer> cuts(Cutting cutting, List<Entry> entries) {
     return cutting.lengths(entries, cutting.chunkBytes(checkedLength(entries)));
   }

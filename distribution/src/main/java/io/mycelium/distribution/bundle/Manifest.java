@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a publisher signs: what the author declared, whose release it is, and how its content is
- * cut.
+ * The document that a publisher signs: the author's declaration, the publisher's key id, and the
+ * layout of the content.
  *
- * @param declaration what the author says
+ * @param declaration the author's declaration
  * @param publisher the key that signs
  * @param layout entries, chunks and root of the content
  */
@@ -106,7 +106,7 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
     return layout.chunks();
   }
 
-  /** The name of the content. */
+  /** The Merkle root that identifies the content. */
   public Digest root() {
     return layout.root();
   }
@@ -146,7 +146,7 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
     return declaration.retention();
   }
 
-  /** The memory that one instance is expected to use; 0 if not said. */
+  /** The memory that one instance is expected to use; 0 for unspecified. */
   public long memoryBytes() {
     return declaration.memoryBytes();
   }
@@ -156,7 +156,7 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
     return declaration.restricted();
   }
 
-  /** How far it must be kept from the node at least. */
+  /** The minimum isolation tier. */
   public Isolation isolation() {
     return declaration.isolation();
   }
@@ -166,7 +166,7 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
     return declaration.operations();
   }
 
-  /** Where a chunk begins in the content. */
+  /** The offset of a chunk in the content. */
   public long offsetOf(int chunkIndex) {
     return chunks().stream().limit(chunkIndex).mapToLong(Chunk::lengthBytes).sum();
   }

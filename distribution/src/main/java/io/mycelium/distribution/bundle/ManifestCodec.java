@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The manifest as deterministic CBOR: a map with all the keys below, always, and the last four only
- * where they say something. One manifest has one encoding, so a text that could be written in two
- * ways, such as a range, must be in its one form.
+ * if they differ from their defaults. One manifest has one encoding, so a text that could be
+ * written in two ways, such as a range, must be in its one form.
  */
 public final class ManifestCodec {
   /** The content type that keeps a manifest from being taken for another signed message. */
@@ -153,7 +153,7 @@ public final class ManifestCodec {
             .formatted(version, Cutting.EACH_ENTRY.manifestVersion()));
   }
 
-  /** The fields that are there only when they say something, in the order of their keys. */
+  /** Reads the optional fields, in the order of their keys. */
   private static Declaration readOptional(CborReader in, Declaration plain, int count) {
     Declaration declaration = plain;
     long lowest = ISOLATION_KEY;

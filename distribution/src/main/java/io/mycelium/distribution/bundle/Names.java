@@ -11,7 +11,7 @@ final class Names {
 
   private Names() {}
 
-  /** Refuses what is not a dotted name, as classes, modules, services and operations have. */
+  /** Refuses a name that is not dotted like those of classes, modules, services and operations. */
   static void check(String what, String name) {
     if (name.length() > BundleLimits.MAX_NAME_LENGTH || !DOTTED.matcher(name).matches()) {
       throw new VerificationException(

@@ -43,7 +43,7 @@ final class PackReader {
   /**
    * Replaces the entries in a folder with the tree. The caller deletes it after a failure.
    *
-   * @param keepFreeBytes what the tree must leave free on the disk
+   * @param keepFreeBytes the bytes that must stay free on the disk
    */
   static void unpack(List<Entry> listed, Unpacked size, Path folder, long keepFreeBytes)
       throws IOException {

@@ -25,12 +25,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * All that a bundle needs but the signature. It can lie in a folder, so that the build that
- * prepares it needs no key, and whoever holds the key sees what is signed: {@value #DECLARATION}
- * says what the author declares, {@value #CONTENT} holds the files. {@code
- * docs/reference/component-manifest.md} is the specification.
+ * A bundle that lacks only its signature. It can be stored as a folder, so that the build needs no
+ * key and the key's holder can inspect what is signed: {@value #DECLARATION} has the author's
+ * declaration, and {@value #CONTENT} the files. {@code docs/reference/component-manifest.md} is the
+ * specification.
  *
- * @param declaration what the author declares
+ * @param declaration the author's declaration
  * @param files the content: each path in the bundle with the file to take it from
  * @param counted the files whose lengths are part of the declared unpacked size, with those lengths
  */
@@ -86,7 +86,7 @@ public record PreparedBundle(
     return new PreparedBundle(declaration.withVersion(version), files, counted);
   }
 
-  /** Its entries and the name of its content; reads all files. */
+  /** Computes the layout of the content; reads all files. */
   public Layout layout() throws IOException {
     return BundleWriter.layout(Cutting.of(declaration), files);
   }
@@ -114,7 +114,7 @@ public record PreparedBundle(
     }
   }
 
-  /** The file name that a bundle of this release has by custom. */
+  /** The conventional file name of this release's bundle. */
   public String fileName() {
     return declaration.component() + "-" + declaration.bundleVersion() + ".bundle";
   }
@@ -140,7 +140,7 @@ public record PreparedBundle(
   }
 
   /**
-   * Reads a prepared folder. Links are refused: what they lead to is not what the build prepared.
+   * Reads a prepared folder. Refuses symbolic links, whose targets the build did not prepare.
    *
    * @throws VerificationException if the declaration or the content is not allowed
    */

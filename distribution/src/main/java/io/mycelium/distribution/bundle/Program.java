@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * How the files of a component are run as a child process. The memory of each attempt is the
  * declaration's {@link Declaration#memoryBytes}.
  *
- * @param operations what each operation of the declaration runs
+ * @param operations the command of each operation of the declaration
  * @param env variables for every operation
  * @param network whether the process may use the network
  * @param executables the entries that have the executable bit

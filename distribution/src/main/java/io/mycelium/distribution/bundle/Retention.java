@@ -5,7 +5,7 @@ import java.time.format.DateTimeParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How authors and operators write a retention. */
+/** Parses a retention as authors and operators write it. */
 public final class Retention {
   private static final Pattern SHORT = Pattern.compile("(\\d{1,9})([smhd])");
 

@@ -14,7 +14,7 @@ public record Service(String contract, VersionRange range) {
     Names.check("service contract", contract);
   }
 
-  /** Whether this, as provided, will do for one that is required. */
+  /** Whether this provided service satisfies a required one. */
   public boolean satisfies(Service required) {
     return contract.equals(required.contract) && range.overlaps(required.range);
   }

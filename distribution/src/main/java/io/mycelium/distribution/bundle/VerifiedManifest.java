@@ -24,12 +24,12 @@ public final class VerifiedManifest {
     this.manifestDigest = manifestDigest;
   }
 
-  /** What was signed. */
+  /** The signed manifest. */
   public Manifest manifest() {
     return manifest;
   }
 
-  /** Whose signatures were verified. */
+  /** The keys whose signatures were verified. */
   public SortedSet<KeyId> signers() {
     return signers;
   }

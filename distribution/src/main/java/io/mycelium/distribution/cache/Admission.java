@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Says how much room is missing for a bundle, in the limits of the cache and on the disk, and
- * refuses what does not fit.
+ * Computes how much room a bundle lacks, within the cache's limits and on the disk, and refuses a
+ * bundle that does not fit.
  *
- * @param folder where the cache is
- * @param limits how much it may hold
- * @param freeSpace how much the disk has left
+ * @param folder the cache's folder
+ * @param limits the cache's limits
+ * @param freeSpace reports the disk's free space
  */
 record Admission(Path folder, CacheLimits limits, FreeSpace freeSpace) {
   /** The bytes that the limit and the disk lack; 0 or less when there is room. */
@@ -21,20 +21,21 @@ record Admission(Path folder, CacheLimits limits, FreeSpace freeSpace) {
         shortOnDisk(comingBytes, reservedBytes));
   }
 
-  /** The bytes that the disk lacks beside those set aside already. */
+  /** The bytes that the disk lacks, in addition to those already reserved. */
   long shortOnDisk(long neededBytes, long reservedBytes) throws IOException {
     return neededBytes + reservedBytes + limits.keepFreeBytes() - freeSpace.usableBytes(folder);
   }
 
-  /** How many bundles are too many with one more. */
+  /** By how many bundles one more would exceed the limit. */
   int shortBundles(int bundles) {
     return bundles + 1 - limits.maxBundles();
   }
 
   /**
-   * Refuses a bundle beside those that are there already; {@code held} says why they are.
+   * Refuses a bundle that would exceed the cache's limits; {@code held} says why the cached bundles
+   * can't be evicted.
    *
-   * @param comingBytes what it adds to them
+   * @param comingBytes the bytes that the bundle adds to the cache
    */
   void checkLimits(
       ContentLayout layout, long comingBytes, int bundles, long usedBytes, String held) {
@@ -52,7 +53,7 @@ record Admission(Path folder, CacheLimits limits, FreeSpace freeSpace) {
     }
   }
 
-  /** Refuses bytes that the disk does not have left beside those set aside already. */
+  /** Refuses bytes for which the disk has no room in addition to those already reserved. */
   void checkSpace(ContentLayout layout, long neededBytes, long reservedBytes, String held)
       throws IOException {
     long free = freeSpace.usableBytes(folder);

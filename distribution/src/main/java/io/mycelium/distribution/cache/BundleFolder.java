@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * log is deleted, so that a crash leaves either state, never one between.
  *
  * @param path the folder, named by the root digest
- * @param step stands before each change
+ * @param step called before each change to the disk
  */
 record BundleFolder(Path path, DiskStep step) {
   private static final long MAX_INDEX_BYTES = 4L << 20;
@@ -92,7 +92,7 @@ record BundleFolder(Path path, DiskStep step) {
     try {
       return Optional.of(Instant.ofEpochMilli(Long.parseLong(Files.readString(cleanup()).strip())));
     } catch (NumberFormatException e) {
-      // Damaged: as if it had not been said, which keeps the bundle for longer, not for less.
+      // A damaged file counts as absent, which can only keep the bundle for longer.
       return Optional.empty();
     }
   }
@@ -112,14 +112,14 @@ record BundleFolder(Path path, DiskStep step) {
   }
 
   /**
-   * When a bundle came and when it was last used.
+   * When a bundle arrived and when it was last used.
    *
-   * @param since when it came
-   * @param lastUsed when it was used
+   * @param since when the bundle arrived
+   * @param lastUsed when the bundle was last used
    */
   record Times(Instant since, Instant lastUsed) {}
 
-  /** The times; of a bundle that has none, or damaged ones, those of its envelope. */
+  /** Reads the times; if they are missing or damaged, uses the time of the envelope's file. */
   Times readTimes() throws IOException {
     try {
       String[] parts = Files.readString(times()).strip().split(" ", -1);
@@ -132,7 +132,9 @@ record BundleFolder(Path path, DiskStep step) {
     }
   }
 
-  /** Notes the times. They are not forced: what a crash takes of them costs an order, no bytes. */
+  /**
+   * Writes the times without forcing them: losing them in a crash affects only the eviction order.
+   */
   void writeTimes(Times both) throws IOException {
     AtomicFile.replace(
         times(),
@@ -144,13 +146,13 @@ record BundleFolder(Path path, DiskStep step) {
         });
   }
 
-  /** The same folder before anybody sees it; a start deletes what is left of one. */
+  /** The hidden folder in which this one is prepared; a start deletes leftover drafts. */
   BundleFolder draft() {
     return new BundleFolder(path.resolveSibling(path.getFileName() + ".new"), step);
   }
 
   /**
-   * Begins a draft of this folder with files that other bundles have already; that takes no room.
+   * Starts a draft of this folder with hard links to other bundles' files, which take no room.
    *
    * @return the files that are links now
    */
@@ -161,22 +163,22 @@ record BundleFolder(Path path, DiskStep step) {
     return draft().content(layout).link(same);
   }
 
-  /** Has a file of the draft in the place of the same one here. */
+  /** Replaces a content file by the draft's version of it. */
   void replace(ContentLayout layout, int file) throws IOException {
     step.before("replace file " + file);
     AtomicFile.rename(draft().content(layout).file(file), content(layout).file(file));
   }
 
-  /** Deletes what was begun and is not wanted. */
+  /** Deletes the draft. */
   void dropDraft() throws IOException {
     step.before("drop the draft");
     FileTree.delete(draft().path());
   }
 
   /**
-   * Completes the draft with an empty log and content files of full length, and shows it.
+   * Completes the draft with an empty log and full-length content files, and renames it into place.
    *
-   * @param begun whether there is a draft with links; else it is made
+   * @param begun whether a draft with links exists; otherwise one is created
    */
   void create(ContentLayout layout, byte[] signed, Instant now, boolean begun) throws IOException {
     BundleFolder draft = draft();
@@ -209,20 +211,23 @@ record BundleFolder(Path path, DiskStep step) {
     markSuspect(all);
   }
 
-  /** The same when only these chunks can still be what they were; they too are hashed again. */
+  /**
+   * Turns a complete bundle back into a download in which only these chunks may be intact; they are
+   * hashed again.
+   */
   void markSuspect(BitSet perhapsGood) throws IOException {
     CrashLog.replace(log(), perhapsGood, step);
     forceFolder(path);
   }
 
-  /** Takes the folder out of sight by one rename, then deletes it. */
+  /** Hides the folder by one rename, then deletes it. */
   void delete() throws IOException {
     Path doomed = path.resolveSibling(path.getFileName() + ".removing");
     FileTree.delete(doomed);
     step.before("move the bundle aside for deletion");
     AtomicFile.rename(path, doomed);
-    // INVARIANT: the name is gone from the disk before a file is, else a bundle without its log
-    // and half of its files could come back and pass for a complete one.
+    // INVARIANT: the rename is durable before any file is deleted. Otherwise a bundle without its
+    // log and half of its files could reappear after a crash and pass for a complete one.
     forceFolder(parent());
     step.before("delete files");
     FileTree.delete(doomed);
@@ -296,7 +301,7 @@ record BundleFolder(Path path, DiskStep step) {
     DurableFile.force(folder);
   }
 
-  /** What the files of the folder have together. */
+  /** The total length of the folder's files. */
   long fileBytes() throws IOException {
     long bytes = 0;
     try (Stream<Path> files = Files.walk(path)) {

@@ -2,7 +2,7 @@ package io.mycelium.distribution.cache;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a cache has done since it was opened. */
+/** The counters of a cache since it was opened. */
 public final class CacheCounters {
   private final LongAdder evictions = new LongAdder();
   private final LongAdder evictedBytes = new LongAdder();
@@ -10,12 +10,12 @@ public final class CacheCounters {
   private final LongAdder rottenChunks = new LongAdder();
   private final LongAdder repairedChunks = new LongAdder();
 
-  /** Bundles that went to make room. */
+  /** The bundles that were evicted. */
   public long evictions() {
     return evictions.sum();
   }
 
-  /** The content of those. */
+  /** The content bytes of the evicted bundles. */
   public long evictedBytes() {
     return evictedBytes.sum();
   }
@@ -30,7 +30,7 @@ public final class CacheCounters {
     return rottenChunks.sum();
   }
 
-  /** Of those, the ones that were fetched again. */
+  /** The corrupt chunks that were fetched again. */
   public long repairedChunks() {
     return repairedChunks.sum();
   }

@@ -100,7 +100,7 @@ final class CacheDirectory implements AutoCloseable {
               .formatted(folder, found, LAYOUT));
     }
     if (found < LAYOUT) {
-      // All of it can be fetched again, so what an older program wrote is not read.
+      // All content can be fetched again, so an older layout is not migrated.
       LOG.warn("the cache {} has layout {}: its bundles are fetched again", folder, found);
       FileTree.delete(folder.resolve("bundles"));
       writeLayout(file);
@@ -108,11 +108,11 @@ final class CacheDirectory implements AutoCloseable {
   }
 
   private static void writeLayout(Path file) throws IOException {
-    // A file that is there says its version: it must not be seen empty after a crash.
+    // An existing file must state its version, so a crash must not leave it empty.
     DurableFile.replace(file, ("mycelium-cache " + LAYOUT + "\n").getBytes(UTF_8));
   }
 
-  /** Deletes what a crash left between two states. */
+  /** Deletes the unfinished folders that a crash has left. */
   private static void deleteLeftovers(Path bundles) throws IOException {
     try (Stream<Path> all = Files.list(bundles)) {
       for (Path each : all.toList()) {

@@ -3,15 +3,14 @@ package io.mycelium.distribution.cache;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The cache cannot do what was asked; the reason says which kind of trouble it is. */
+/** A cache operation failed or was refused; {@link #reason} says why. */
 public final class CacheException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The kinds of trouble. */
   public enum Reason {
     /** The file system has too little free space. */
     DISK_FULL,
-    /** A limit of the cache itself would be passed. */
+    /** A limit of the cache itself would be exceeded. */
     LIMIT,
     /** Another process or object uses the folder. */
     IN_USE,
@@ -19,9 +18,9 @@ public final class CacheException extends RuntimeException {
     LAYOUT,
     /** The bundle is not, or not completely, in the cache. */
     ABSENT,
-    /** The bundle is being fetched by somebody else. */
+    /** Another caller is downloading the bundle. */
     BUSY,
-    /** Bytes on disk are no longer what they were. */
+    /** Bytes on disk are corrupt. */
     ROTTEN,
     /** Reading or writing failed. */
     IO
@@ -29,18 +28,18 @@ public final class CacheException extends RuntimeException {
 
   private final Reason reason;
 
-  /** Says what happened. */
+  /** A failure without an underlying exception. */
   public CacheException(Reason reason, String message) {
     this(reason, message, null);
   }
 
-  /** Says what happened and what the system reported. */
+  /** A failure with its cause. */
   public CacheException(Reason reason, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.reason = reason;
   }
 
-  /** The kind of trouble. */
+  /** Why the operation failed. */
   public Reason reason() {
     return reason;
   }

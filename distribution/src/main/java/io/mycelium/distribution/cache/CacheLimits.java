@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param maxBundles how many bundles may be in the cache
  * @param syncEveryBytes after how many bytes the data of a download is forced to disk, unless the
  *     disk is still busy with those before
- * @param maxBacklogBytes how many may come while it is; after a crash at most twice as many are
- *     hashed again
+ * @param maxBacklogBytes how many bytes may arrive while the disk is busy forcing; after a crash at
+ *     most twice as many are hashed again
  * @param syncEvery after what time the data of a download is forced to disk
  */
 public record CacheLimits(

@@ -8,53 +8,54 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What is deleted to make room, and why all the rest stays.
+ * An eviction plan: the bundles to delete, and why each of the others stays.
  *
  * @param shortBytes how many bytes had to become free
- * @param shortBundles how many bundles had to go
- * @param fits whether that can be had; when not, nothing is deleted
- * @param lines what goes in the order in which it goes, then what stays: first what would go next
+ * @param shortBundles how many bundles had to be evicted
+ * @param fits whether enough can be freed; if not, nothing is deleted
+ * @param lines the bundles to delete, in order, then those that stay, beginning with the next
+ *     candidate
  */
 public record CachePlan(long shortBytes, int shortBundles, boolean fits, List<Line> lines) {
   private static final int MAX_NAMED = 8;
 
-  /** What becomes of one bundle. */
+  /** The decision on one bundle. */
   public record Line(Holding holding, Reason reason, String why) {
-    /** Whether it is deleted. */
+    /** Whether the bundle is deleted. */
     public boolean goes() {
       return reason.goes;
     }
 
     /**
-     * When it is deleted whether room is needed or not: its publisher's retention ends then. Use,
-     * the rules of the operator and the floor of copies hold it back.
+     * When the publisher's retention ends, so that the bundle is deleted even if no room is needed.
+     * Use, the operator's rules and the minimum number of copies can postpone that.
      */
     public Optional<Instant> leavesAt() {
       return reason == Reason.ROOM_ENOUGH ? holding.cleanupAt() : Optional.empty();
     }
   }
 
-  /** Why a bundle goes or stays. */
+  /** Why a bundle is deleted or kept. */
   public enum Reason {
-    /** Its retention is over. */
+    /** The bundle's retention has expired. */
     EXPIRED(true),
-    /** Its component has more than it may. */
+    /** The bundle's component exceeds its byte budget. */
     OVER_BUDGET(true),
-    /** It was not used for longer than others. */
+    /** The bundle is among the least recently used. */
     LEAST_RECENTLY_USED(true),
-    /** Nothing has to go, or enough went before it. */
+    /** No room is needed, or earlier deletions free enough. */
     ROOM_ENOUGH(false),
-    /** Bytes of it arrive now. */
+    /** The bundle is being downloaded. */
     FETCHING(false),
-    /** A slot in memory is made of it. */
+    /** A loaded slot uses the bundle. */
     LOADED(false),
-    /** It was pinned, or its component is by the rules. */
+    /** The bundle is pinned, or the rules pin its component. */
     PINNED(false),
-    /** It has not been here for as long as the rules say. */
+    /** The bundle is younger than the rules' minimum age. */
     TOO_YOUNG(false),
-    /** It is among the newest versions that the rules keep. */
+    /** The bundle is among the newest versions that the rules keep. */
     NEWEST_VERSIONS(false),
-    /** Too few other nodes have it, as far as is known. */
+    /** Too few other nodes are known to have the bundle. */
     LAST_COPIES(false);
 
     private final boolean goes;
@@ -69,12 +70,12 @@ public record CachePlan(long shortBytes, int shortBundles, boolean fits, List<Li
     lines = List.copyOf(lines);
   }
 
-  /** What goes, in order. */
+  /** The bundles to delete, in order. */
   public List<Line> deletions() {
     return lines.stream().filter(Line::goes).toList();
   }
 
-  /** What goes later because its publisher's retention ends, the first to go first. */
+  /** The bundles that are deleted later, when their retention ends; the earliest first. */
   public List<Line> leaving() {
     return lines.stream()
         .filter(line -> line.leavesAt().isPresent())
@@ -82,7 +83,7 @@ public record CachePlan(long shortBytes, int shortBundles, boolean fits, List<Li
         .toList();
   }
 
-  /** What became of one bundle, by its root. */
+  /** The decision on the bundle with this root. */
   public Line line(Digest root) {
     return lines.stream()
         .filter(line -> line.holding().root().equals(root))

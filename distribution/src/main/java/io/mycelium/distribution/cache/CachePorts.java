@@ -7,13 +7,13 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * What a cache asks of the world around it.
+ * The ports of a cache.
  *
- * @param freeSpace how much the disk has left
- * @param extents what the disk of a folder stores once
+ * @param freeSpace reports the disk's free space
+ * @param extents gives the storage sharing of a folder's file system
  * @param nanos a monotonic clock in nanoseconds
- * @param clock says when a bundle came and was used, also over restarts
- * @param keeping why bundles are kept
+ * @param clock times the arrival and use of bundles, also across restarts
+ * @param keeping the inputs of retention decisions
  * @param behind forces data to disk while a download goes on
  */
 public record CachePorts(

@@ -17,21 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all complete bundles of a cache again and again, slowly, and has the chunks fetched anew
- * that are no longer what the manifest states. One thread calls {@link #step()}, waits for as long
- * as it says, and calls it again.
+ * Rereads all complete bundles of a cache, slowly and continually, and has corrupt chunks fetched
+ * again. One thread calls {@link #step()}, waits for the returned time, and repeats.
  */
 public final class CacheScrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CacheScrubber.class);
 
   /**
-   * How fast it reads.
+   * The scrubber's read rate.
    *
    * @param bytesPerSecond the most bytes in a second
-   * @param every the rest between two rounds
+   * @param every the pause between two rounds
    */
   public record Pace(long bytesPerSecond, Duration every) {
-    /** Refuses what can't be meant. */
+    /** Refuses invalid values. */
     public Pace {
       if (bytesPerSecond < 1 || every.isNegative() || every.isZero()) {
         throw new IllegalArgumentException(
@@ -79,7 +78,7 @@ public final class CacheScrubber implements AutoCloseable {
   }
 
   /**
-   * Looks at one chunk, and at the end of a bundle repairs what it found.
+   * Checks one chunk; at the end of a bundle, repairs the corrupt chunks that were found.
    *
    * @return how long to wait before the next call
    */
@@ -105,7 +104,7 @@ public final class CacheScrubber implements AutoCloseable {
     return Duration.ofNanos(Math.max(0, due - (nanos.getAsLong() - begun)));
   }
 
-  /** The next bundle, of a new round when there is none left of this one. */
+  /** Opens the next bundle, and starts a new round after the last one. */
   private Duration open() {
     if (round.isEmpty()) {
       cache.holdings().forEach(holding -> round.add(holding.root()));
@@ -118,7 +117,7 @@ public final class CacheScrubber implements AutoCloseable {
     Optional<CachedBundle> bundle = cache.open(root);
     if (bundle.isEmpty()) {
       Integer chunks = unrepaired.remove(root);
-      // What was deleted meanwhile is not wanted any more.
+      // A bundle that was deleted meanwhile needs no repair.
       if (chunks != null && cache.fileBytes(root) > 0) {
         mend(root, "bundle " + root.shortForm(), chunks);
       }
@@ -165,7 +164,7 @@ public final class CacheScrubber implements AutoCloseable {
       cache.counters().repaired(chunks);
       LOG.info("{} chunks of {} were corrupt and are repaired", chunks, name);
     } catch (RuntimeException e) {
-      // A source is a port; whatever it throws, the other bundles are looked at too.
+      // A source may throw anything; the other bundles must still be checked.
       unrepaired.put(root, chunks);
       LOG.warn(
           "{} corrupt chunks of {} can't be repaired yet; retrying in {}: {}",

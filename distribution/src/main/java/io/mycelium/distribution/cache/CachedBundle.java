@@ -20,10 +20,10 @@ import java.util.concurrent.CompletionException;
 
 /** A complete bundle in the cache. */
 public final class CachedBundle {
-  /** More threads than this do not hash one bundle. */
+  /** The most threads that hash one bundle. */
   private static final int MAX_HASHERS = 4;
 
-  /** Less than this is not worth a thread. */
+  /** The fewest bytes that justify another hashing thread. */
   private static final long BYTES_FOR_A_HASHER = 8L << 20;
 
   private static final int COPIED_AT_ONCE = 1 << 20;
@@ -42,7 +42,7 @@ public final class CachedBundle {
     this.fresh = fresh;
   }
 
-  /** Its layout. */
+  /** The layout of the content. */
   public ContentLayout layout() {
     return layout;
   }
@@ -52,12 +52,12 @@ public final class CachedBundle {
     return content.files();
   }
 
-  /** Reads its chunks. */
+  /** Opens a reader of the chunks. */
   ChunkReader chunks() {
     return new ChunkReader(folder, layout);
   }
 
-  /** The signed manifest as it came. */
+  /** The signed manifest, as it was received. */
   public byte[] envelope() {
     try {
       return Files.readAllBytes(folder.envelope());
@@ -68,14 +68,14 @@ public final class CachedBundle {
   }
 
   /**
-   * Shows the entries as files in a new folder. Every chunk is hashed before, if this process has
-   * not done so just now; the folder appears by one rename, and only if all of them are what the
-   * manifest states. The files are links to those of the cache: they are there to be read. Another
-   * release may have brought the same content in other files, and then they are copies.
+   * Makes the entries available as files in a new folder. Every chunk is hashed first, unless this
+   * process has just done so; the folder appears by one rename, and only if all chunks match the
+   * manifest. The files are hard links into the cache and must not be written. They are copies if
+   * another release has stored the same content in different files.
    *
    * @return the files in the order of the manifest
-   * @throws CacheException with {@link Reason#ROTTEN} if the disk changed the bytes; the bundle is
-   *     then a download again and lacks the chunks that rotted
+   * @throws CacheException with {@link Reason#ROTTEN} if the bytes on disk are corrupt; the bundle
+   *     is then a download again that lacks the corrupt chunks
    */
   public List<Path> extract(VerifiedManifest manifest, Path target) {
     if (!manifest.manifest().root().equals(layout.root())) {
@@ -126,7 +126,7 @@ public final class CachedBundle {
     try {
       Files.createLink(file, stored);
     } catch (UnsupportedOperationException | FileSystemException e) {
-      // Not every file system links, and none over its border.
+      // Some file systems have no hard links, and none can link to another file system.
       Files.copy(stored, file);
     }
   }
@@ -193,7 +193,7 @@ public final class CachedBundle {
     }
   }
 
-  /** Those of every so many chunks that are not what the manifest states. */
+  /** The corrupt chunks among every {@code step}th one, beginning at {@code first}. */
   private List<Rot> rotten(int first, int step) {
     List<Rot> rotten = new ArrayList<>();
     try (ChunkReader reader = chunks()) {

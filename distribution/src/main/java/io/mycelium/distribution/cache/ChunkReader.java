@@ -36,10 +36,11 @@ final class ChunkReader implements Closeable {
   }
 
   /**
-   * What is on disk in place of a chunk, for people: another digest, or why it can't be read.
+   * Describes a corrupt chunk for a message: its actual digest, or why it can't be read.
    *
-   * @return nothing if it is what the manifest states
-   * @throws ClosedChannelException if whoever reads is interrupted, which says nothing of the disk
+   * @return empty if the chunk matches the manifest
+   * @throws ClosedChannelException if the reading thread is interrupted, which does not mean that
+   *     the chunk is corrupt
    */
   Optional<String> rot(ContentLayout.Span span) throws ClosedChannelException {
     try {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads single chunks again when somebody says that they came wrong. It mends nothing: that is the
- * work of {@link CacheScrubber}.
+ * Rehashes single chunks when a peer reports that they arrived corrupt. Repairs are left to {@link
+ * CacheScrubber}.
  */
 public final class ChunkRecheck {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRecheck.class);
@@ -25,7 +25,7 @@ public final class ChunkRecheck {
     this.cache = cache;
   }
 
-  /** What a chunk would be sent as now; nothing if it is not here. Blocks. */
+  /** The digest of a chunk as it would be sent now; empty if the chunk is absent. Blocks. */
   public Optional<Digest> digest(Digest root, int chunk) {
     Optional<SharedContent> shared = cache.share(root);
     if (shared.isEmpty()) {

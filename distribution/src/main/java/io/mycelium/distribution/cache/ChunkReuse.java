@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes from complete bundles what a new one has too, for example from the version before. What the
- * disk can have once for both is shared, the rest is copied. The chunk lists are read when a
- * download begins, and when it ends after others have, so that no index of all chunks is kept in
- * memory.
+ * Reuses the content that a new bundle has in common with complete ones, such as the previous
+ * version. Content is shared on disk where the file system allows it, and otherwise copied. The
+ * chunk lists are read when a download begins, and again at its end if other bundles were completed
+ * meanwhile, so that no index of all chunks is kept in memory.
  */
 final class ChunkReuse {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkReuse.class);
@@ -31,7 +31,7 @@ final class ChunkReuse {
     this.extents = extents;
   }
 
-  /** Takes from a bundle what is wanted of it, and out of the map what it has got. */
+  /** Takes the wanted chunks from one bundle, and removes those that it got from the map. */
   @FunctionalInterface
   private interface Taking {
     void from(BundleFolder folder, ContentLayout layout, Map<Digest, Integer> wanted)
@@ -39,10 +39,10 @@ final class ChunkReuse {
   }
 
   /**
-   * Begins the draft of a bundle with all that takes no room: files by links, and chunks in other
-   * files where the disk shares them.
+   * Starts the draft of a bundle with the content that takes no room: hard links for whole files,
+   * and shared extents for other chunks where the file system supports them.
    *
-   * @return what is there if it has not rotted: nothing was hashed; none if there is no draft
+   * @return the chunks that are present, not yet verified; none if there is no draft
    */
   ChunkSet begin(ContentLayout layout, BundleFolder folder) throws IOException {
     Map<Integer, Path> same = FileReuse.find(layout, directory.bundles());
@@ -60,7 +60,7 @@ final class ChunkReuse {
       folder.draft().content(layout).create();
       return share(layout, folder.draft(), linked);
     } catch (IOException e) {
-      // A disk on which no folder has room any more: what is deleted for the download makes some.
+      // The disk may be too full even for a folder; the eviction for this download frees space.
       LOG.warn("no content is deduplicated for {}: {}", layout.name(), e.toString());
       folder.dropDraft();
       return none;
@@ -68,10 +68,10 @@ final class ChunkReuse {
   }
 
   /**
-   * Lets chunks lie where complete bundles have them.
+   * Shares the storage of chunks with the complete bundles that have them.
    *
-   * @param here what need not be looked for
-   * @return the same with what is there now if it has not rotted: nothing was hashed
+   * @param here the chunks that are already present
+   * @return the chunks of {@code here} and the newly shared ones, not yet verified
    */
   ChunkSet share(ContentLayout layout, BundleFolder into, ChunkSet here) throws IOException {
     BitSet shared = new BitSet();
@@ -97,7 +97,7 @@ final class ChunkReuse {
     return ChunkSet.of(layout.chunkCount(), shared);
   }
 
-  /** Writes into the download what complete bundles have of it. */
+  /** Copies into the download the chunks that complete bundles have. */
   void fill(Partial partial) throws IOException {
     look(
         partial.layout(),
@@ -106,11 +106,11 @@ final class ChunkReuse {
   }
 
   /**
-   * Lets a download of which all is there have once with complete bundles what came while they came
-   * too. A file is put together out of sight, as at the beginning, and takes the place of its like
-   * by one rename: whenever this ends, the download has all of its chunks.
+   * Deduplicates a finished download against the bundles that were completed while it ran. Each
+   * file is assembled in the draft, as at the start, and replaces the original by one rename, so
+   * the download keeps all of its chunks wherever this is interrupted.
    *
-   * @return whether it has files now that were not hashed as they came
+   * @return whether a file was replaced, and so has bytes that were not hashed on arrival
    */
   boolean unite(ContentLayout layout, BundleFolder folder) {
     boolean united = false;
@@ -145,17 +145,17 @@ final class ChunkReuse {
     if (shared == 0) {
       return false;
     }
-    // What lies at one place already saves nothing.
+    // Content that already shares its storage saves nothing.
     ExtentCounts here = new ExtentCounts(extents.of(folder.content(layout).file(file)));
     long saved = here.add(shared, extents.of(folder.draft().content(layout).file(file)));
     return saved > layout.files().get(file) - shared;
   }
 
   /**
-   * Completes a file of the draft with what only the download has. That is written anew and not
-   * left where it lies: btrfs frees what was written in one go only when nobody has any of it.
+   * Completes a file of the draft with the chunks that only the download has. They are copied and
+   * not shared, because btrfs frees an extent only when no file uses any part of it.
    *
-   * @return false if the disk has changed what the download wrote
+   * @return false if a chunk of the download is corrupt on disk
    */
   private static boolean putTogether(
       ContentLayout layout, int file, ChunkSet common, BundleFolder folder) throws IOException {
@@ -172,7 +172,8 @@ final class ChunkReuse {
         if (!Digest.of(bytes.duplicate()).equals(span.digest())) {
           return false;
         }
-        // What has rotted in a file of another bundle is mended there, as by a download.
+        // This also repairs a corrupt chunk in a file that another bundle shares, as a download
+        // would.
         folder.step().before("write chunk %d once more".formatted(index));
         writer.write(bytes, span.offset());
       }
@@ -216,7 +217,10 @@ final class ChunkReuse {
     }
   }
 
-  /** Whether it was there as the digest says; if not, another bundle may have it. */
+  /**
+   * Copies a chunk; false if it does not match its digest, in which case another bundle may have
+   * it.
+   */
   private static boolean copy(ChunkReader reader, ContentLayout.Span span, int index, Partial to) {
     ByteBuffer bytes;
     try {

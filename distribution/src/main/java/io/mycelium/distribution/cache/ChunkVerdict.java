@@ -2,18 +2,18 @@ package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.Digest;
 
-/** What became of the bytes that were offered for a chunk. */
+/** The result of writing a received chunk. */
 public sealed interface ChunkVerdict {
   /**
-   * They have the signed digest and are written.
+   * The bytes match the signed digest and were written.
    *
-   * @param reusedBytes how many of them were on this node before
+   * @param reusedBytes how many of the bytes were already on this node
    */
   record Written(int reusedBytes) implements ChunkVerdict {}
 
-  /** The chunk was already there; they were neither hashed nor written. */
+  /** The chunk was already present; the bytes were neither hashed nor written. */
   record Duplicate() implements ChunkVerdict {}
 
-  /** They have another digest and are not written. */
+  /** The bytes have another digest and were not written. */
   record Bad(Digest expected, Digest actual) implements ChunkVerdict {}
 }

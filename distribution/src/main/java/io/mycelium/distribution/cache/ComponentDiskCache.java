@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The bundles on the disk of one node, complete or on their way. One object in one process uses a
- * folder. Safe for use by several threads.
+ * The disk cache of one node's bundles, complete or partial. Only one instance in one process may
+ * use a folder. Thread-safe.
  */
 public final class ComponentDiskCache implements AutoCloseable {
   private final CacheDirectory directory;
@@ -30,7 +30,7 @@ public final class ComponentDiskCache implements AutoCloseable {
   private final FreshlyVerified fresh;
   private final Downloads downloads;
 
-  /** Opens a cache that keeps all, asks the file system for space and uses the system's clock. */
+  /** Opens a cache that evicts nothing, with the system's free space and clock. */
   public ComponentDiskCache(Path folder, CacheLimits limits) {
     this(folder, limits, CachePorts.ofSystem(RetentionPorts.everything()));
   }
@@ -44,7 +44,7 @@ public final class ComponentDiskCache implements AutoCloseable {
     this(folder, limits, ports, DiskStep.NONE);
   }
 
-  /** The same with something that stands before each change of the disk. */
+  /** Opens a cache with a hook that is called before each change to the disk. */
   ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step) {
     this.directory = CacheDirectory.open(folder, step);
     this.limits = limits;
@@ -71,26 +71,27 @@ public final class ComponentDiskCache implements AutoCloseable {
   }
 
   /**
-   * Starts or resumes the download of a bundle. Space for what is missing is set aside first, and
-   * bundles that nothing holds are deleted for it. Files that other bundles have are linked, and
-   * chunks that they have in other files are shared if the disk can, else copied.
+   * Starts or resumes the download of a bundle. Space for the missing chunks is reserved first, by
+   * evicting bundles if necessary. Files that other bundles have are linked; chunks that they have
+   * in other files are shared if the file system supports it, and otherwise copied.
    *
-   * @throws CacheException if it does not fit even so, or somebody fetches it already
+   * @throws CacheException if the bundle does not fit even after evictions, or is already being
+   *     downloaded
    */
   public Partial begin(ContentLayout layout, byte[] envelope) {
     return downloads.begin(layout, envelope);
   }
 
   /**
-   * What would be deleted, and why the rest stays, if a bundle of so many bytes came now.
+   * The eviction plan for a bundle of this size if it arrived now.
    *
-   * @param comingBytes its content; 0 when none comes
+   * @param comingBytes the size of its content; 0 for no bundle
    */
   public CachePlan plan(long comingBytes) {
     return plan(Optional.empty(), comingBytes);
   }
 
-  /** The same for a bundle of a component, which may have a limit of its own. */
+  /** The eviction plan for a bundle of a component, which may have its own byte budget. */
   public synchronized CachePlan plan(Optional<ComponentId> component, long comingBytes) {
     return attempt("plan", () -> downloads.room().plan(component, comingBytes));
   }
@@ -98,7 +99,7 @@ public final class ComponentDiskCache implements AutoCloseable {
   /**
    * Counts the unpacked copy of a bundle towards the limit, and deletes other bundles for it.
    *
-   * @return ends that; safe to repeat
+   * @return the action that releases the space; safe to repeat
    * @throws CacheException if the copy does not fit even so
    */
   public synchronized Runnable setAside(ContentLayout layout, long copyBytes) {
@@ -129,7 +130,7 @@ public final class ComponentDiskCache implements AutoCloseable {
     return downloads.contains(root);
   }
 
-  /** What of a bundle can be given to others now, be it complete or on its way. */
+  /** Opens the available chunks of a complete or partial bundle, for serving to peers. */
   public synchronized Optional<SharedContent> share(Digest root) {
     return downloads.share(root);
   }
@@ -142,7 +143,9 @@ public final class ComponentDiskCache implements AutoCloseable {
     return inventory.like(root);
   }
 
-  /** The same without other components, of which not every peer may learn anything. */
+  /**
+   * Like {@link #contentsLike}, but without other components, which not every peer may learn about.
+   */
   public synchronized List<OlderContent> versionsLike(Digest root) {
     return inventory.versionsLike(root);
   }
@@ -153,14 +156,14 @@ public final class ComponentDiskCache implements AutoCloseable {
   }
 
   /**
-   * The releases whose content a bundle in the cache is; one of another component may have brought
-   * it.
+   * The releases that have a cached bundle's content. A release of another component may have
+   * downloaded it.
    */
   public synchronized List<ContentRelease> releases(Digest root) {
     return inventory.contains(root) ? inventory.releases(root) : List.of();
   }
 
-  /** What the cache has done since it was opened. */
+  /** The cache's counters since it was opened. */
   public CacheCounters counters() {
     return counters;
   }
@@ -170,17 +173,17 @@ public final class ComponentDiskCache implements AutoCloseable {
     return limits;
   }
 
-  /** The content of these bundles as it is on the disk: what is stored once counts once. */
+  /** The disk bytes of these bundles' content; shared content counts once. */
   synchronized long contentBytesOf(Set<Digest> roots) {
     return inventory.usedBytes(roots);
   }
 
-  /** What all other bundles take beside these. */
+  /** The disk bytes that all other bundles take in addition to these. */
   synchronized long contentBytesBeside(Set<Digest> roots) {
     return inventory.usedBytes(List.of()) - inventory.usedBytes(roots);
   }
 
-  /** The content that becomes free when a bundle goes: what no other has too. */
+  /** The bytes that deleting a bundle would free: the content that it shares with no other. */
   public synchronized long freedBytes(Digest root) {
     return inventory.bytesOnlyOf(root, List.of());
   }
@@ -193,10 +196,9 @@ public final class ComponentDiskCache implements AutoCloseable {
   }
 
   /**
-   * Chunks of a complete bundle are not what they were: it becomes a download again that lacks
-   * them.
+   * Marks chunks of a complete bundle as corrupt, which turns it into a download that lacks them.
    *
-   * @return false when it is not complete, or not here, any more
+   * @return false if the bundle is no longer complete, or no longer cached
    */
   synchronized boolean suspect(Digest root, BitSet rotten) {
     BundleFolder folder = directory.bundle(root);
@@ -224,17 +226,17 @@ public final class ComponentDiskCache implements AutoCloseable {
     changeBundle(root, folder -> folder.pin(false));
   }
 
-  /** Says from when on a bundle may be removed, because its last use ends now. */
+  /** Sets the time from which a bundle may be removed; called when its last use ends. */
   public synchronized void scheduleCleanup(Digest root, Instant from) {
     used(root, Optional.of(from));
   }
 
-  /** From when on a bundle may be removed, if that was said. */
+  /** The time from which a bundle may be removed, if one was set. */
   public synchronized Optional<Instant> cleanupAt(Digest root) {
     return attempt("read the removal time of " + root, () -> directory.bundle(root).cleanupAt());
   }
 
-  /** Takes back {@link #scheduleCleanup}, because the bundle is used again, now. */
+  /** Undoes {@link #scheduleCleanup}, and records a use of the bundle now. */
   public synchronized void cancelCleanup(Digest root) {
     used(root, Optional.empty());
   }
@@ -249,7 +251,7 @@ public final class ComponentDiskCache implements AutoCloseable {
         });
   }
 
-  /** Why the rules or the floor of copies keep a bundle although its time is over, if they do. */
+  /** Why the rules or the minimum number of copies keep an expired bundle; empty if they don't. */
   public synchronized Optional<String> keptByRules(Digest root) {
     return attempt("read the retention rules of " + root, () -> evictor.keptByRules(root));
   }
@@ -288,9 +290,9 @@ public final class ComponentDiskCache implements AutoCloseable {
   }
 
   /**
-   * The same at somebody's wish: it is told like a deletion that makes room.
+   * Like {@link #remove}, for an explicit request; the removal is reported as an eviction.
    *
-   * @param why for people
+   * @param why the reason, for display
    */
   public synchronized RemoveOutcome evict(Digest root, String why) {
     Optional<StoredBundle> known =

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a bundle on the disk: a file for each entry, which together are one row of bytes.
- * A file for each, so that a load links what is there instead of copying it.
+ * A bundle's content on disk: one file for each entry, addressed together as one byte sequence.
+ * Separate files let a load link them instead of copying.
  */
 final class ContentFiles {
   private final Path folder;
@@ -48,15 +48,15 @@ final class ContentFiles {
     this.starts = new long[] {-contentStart};
   }
 
-  /** Does something with a part of a file. */
+  /** An action on a range of one file. */
   @FunctionalInterface
   interface Part {
     /**
-     * Does it.
+     * Runs the action.
      *
-     * @param file which file
-     * @param position where in the file the part begins
-     * @param count how long it is, more than 0
+     * @param file the index of the file
+     * @param position the offset of the range in the file
+     * @param count the length of the range, more than 0
      */
     void of(int file, long position, long count) throws IOException;
   }
@@ -72,10 +72,10 @@ final class ContentFiles {
   }
 
   /**
-   * Creates the folder with what is here already under another name; that takes no room.
+   * Creates the folder with hard links to existing files, which take no room.
    *
    * @param same files of the right length, by index
-   * @return those that became links
+   * @return the indexes of the files that were linked
    */
   List<Integer> link(Map<Integer, Path> same) throws IOException {
     Files.createDirectory(folder);
@@ -89,7 +89,7 @@ final class ContentFiles {
     return linked;
   }
 
-  /** Where those files lie that are here and have chunks of their own. */
+  /** The extents of the existing files that share no chunk with another file. */
   List<Extent> extents(List<List<ContentLayout.Span>> ownChunks, Extents extents)
       throws IOException {
     List<Extent> found = new ArrayList<>();
@@ -102,10 +102,11 @@ final class ContentFiles {
   }
 
   /**
-   * Lets a chunk lie in other content files as it does here, where each has it in one file.
+   * Shares a chunk's storage with other content files, if the chunk is within one file on both
+   * sides.
    *
-   * @param chunk where it is here
-   * @param at where it begins there
+   * @param chunk the chunk's position in this content
+   * @param at its offset in the other content
    */
   boolean share(ContentLayout.Span chunk, ContentFiles to, long at, Extents extents)
       throws IOException {
@@ -120,13 +121,13 @@ final class ContentFiles {
     if (from == target && Files.isSameFile(file(file), to.file(other))) {
       return true;
     }
-    // INVARIANT: what others have too is never written before it was hashed.
+    // INVARIANT: a file that other bundles link is never written with unverified bytes.
     return extents.canShare()
         && Files.getAttribute(to.file(other), "unix:nlink").equals(1)
         && extents.share(file(file), from, to.writable(other), target, chunk.lengthBytes());
   }
 
-  /** Creates those that are not there yet, at full length. */
+  /** Creates the missing files at their full length. */
   void create() throws IOException {
     for (int i = 0; i < starts.length; i++) {
       if (!Files.exists(file(i))) {
@@ -150,14 +151,14 @@ final class ContentFiles {
       Files.createLink(to, from);
       return true;
     } catch (UnsupportedOperationException | IOException e) {
-      // Not every file system links, and each has a limit for one file: then it is a copy.
+      // Some file systems have no hard links, and all limit their number; the file is then copied.
       return false;
     }
   }
 
   /**
-   * Leaves them to be read only: a component that has a jar of its own open by mistake can't change
-   * what others have too. A node that runs as root is not stopped by it.
+   * Makes the files read-only, so that a component can't change a shared jar by mistake. This does
+   * not stop a node that runs as root.
    */
   void protect() throws IOException {
     for (Path file : files()) {
@@ -167,7 +168,7 @@ final class ContentFiles {
     }
   }
 
-  /** A file that can be written, also one that is there already and has to be mended. */
+  /** Makes a file writable, also an existing one that needs repair, and returns it. */
   private Path writable(int index) throws IOException {
     Path file = file(index);
     if (!Files.isWritable(file) && !file.toFile().setWritable(true, true)) {
@@ -195,7 +196,7 @@ final class ContentFiles {
     }
   }
 
-  /** What lies where in which file, in order. */
+  /** Passes each file range that a range of the content covers to the action, in order. */
   void each(long position, long count, Part part) throws IOException {
     int file = fileAt(position);
     long from = position - starts[file];
@@ -270,7 +271,7 @@ final class ContentFiles {
       }
     }
 
-    /** Hands on a part of the content, file by file. */
+    /** Sends a range of the content to the target, file by file. */
     void send(long position, long count, SharedContent.Target target) throws IOException {
       each(position, count, (file, from, bytes) -> target.write(channel(file), from, bytes));
     }
@@ -298,7 +299,7 @@ final class ContentFiles {
 
   /** Writes the content. Files that were written are held open until they are forced. */
   final class Writer implements Closeable {
-    /** More files than this are not held open. */
+    /** The most files that are held open. */
     private static final int MAX_OPEN = 64;
 
     private final @Nullable FileChannel[] open = new FileChannel[starts.length];
@@ -323,14 +324,15 @@ final class ContentFiles {
                   }
                 });
             bytes.limit(limit);
-            // After the write: whoever forces meanwhile vouches only for chunks noted before.
+            // After the write: a concurrent force covers only the chunks that were logged before
+            // it.
             synchronized (this) {
               unforced[file] = true;
             }
           });
     }
 
-    /** The next force is to cover this part too, which another writer may have written. */
+    /** Includes this range in the next force, since another writer may have written it. */
     void touch(long position, long count) throws IOException {
       each(
           position,
@@ -383,7 +385,7 @@ final class ContentFiles {
 
     private synchronized @Nullable FileChannel held(int file) throws IOException {
       if (closed) {
-        // Nobody would close it again, and what is complete is there to be read.
+        // A file opened now would never be closed, and complete content is read-only.
         throw new IOException(file(file) + " is not written any more");
       }
       FileChannel now = open[file];

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A release that has a content. Several may have the same one, also of several components: what is
- * on the disk belongs to each of them.
+ * A release that a cached content belongs to. Several releases, even of different components, may
+ * have the same content.
  *
- * @param component of which component it is
+ * @param component the release's component
  * @param version the version under which this node holds it
  * @param retention how long its files stay after the last use
  * @param withdrawn whether it was yanked or revoked

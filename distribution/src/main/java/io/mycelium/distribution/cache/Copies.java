@@ -4,21 +4,21 @@ import io.mycelium.distribution.Digest;
 import java.util.Optional;
 
 /**
- * Knows which other nodes of the fleet have a bundle. Answers from memory, for it is asked under a
- * lock.
+ * Tells which other nodes of the fleet have a bundle. Must answer from memory, since it is called
+ * under a lock.
  */
 @FunctionalInterface
 public interface Copies {
   /**
    * The other nodes that have all of a bundle.
    *
-   * @param elsewhere how many there are
-   * @param before how many of them come before this node in the order in which holders have to keep
-   *     it; all nodes that know the same holders know the same order, so that they don't delete the
-   *     last copies at the same moment, each trusting the other
+   * @param elsewhere their number
+   * @param before how many of them precede this node in the order of holders that must keep the
+   *     bundle. All nodes that know the same holders derive the same order, so they don't all
+   *     delete the last copies at once
    */
   record Holders(int elsewhere, int before) {
-    /** More than any floor: of what nobody may use any more, no copy has to stay. */
+    /** More than any minimum, for a bundle that may no longer be used and needs no copy. */
     public static final Holders ENOUGH = new Holders(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** Refuses counts that contradict each other. */
@@ -30,6 +30,6 @@ public interface Copies {
     }
   }
 
-  /** Who else has it; nothing when that is not known, and then it is kept. */
+  /** The other holders of a bundle; empty if they are unknown, in which case the bundle is kept. */
   Optional<Holders> of(Digest root);
 }

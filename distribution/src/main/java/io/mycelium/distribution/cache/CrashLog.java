@@ -14,17 +14,17 @@ import java.util.zip.CRC32C;
 /**
  * Remembers across a crash which chunks of a download are on disk.
  *
- * <p>The file is a row of 8-byte records, big-endian: a value and the CRC-32C of that value and the
- * checksum before it. A value is a chunk index, or below 0: then its complement says of how many
- * chunks, from the first record on, the data was forced to disk. After a crash those are trusted;
- * the others are the last window and are hashed again. A torn or foreign record ends the log, and
- * the file is cut there.
+ * <p>The file is a sequence of 8-byte records, big-endian: a value, and the CRC-32C of that value
+ * and the previous checksum. A value is a chunk index, or negative: then its complement is the
+ * number of chunks, from the first record on, whose data was forced to disk. After a crash those
+ * are trusted; the others are the last window and are hashed again. A torn or foreign record ends
+ * the log, and the file is truncated there.
  */
 final class CrashLog implements AutoCloseable {
   private static final int RECORD_BYTES = 8;
 
   /**
-   * What the log says.
+   * The chunks that a recovered log lists.
    *
    * @param trusted chunks whose data was forced to disk
    * @param window chunks written after that
@@ -49,7 +49,7 @@ final class CrashLog implements AutoCloseable {
         step);
   }
 
-  /** Reads the log up to its last good record and stands behind it. */
+  /** Reads the log up to its last valid record; later appends continue from there. */
   Recovered recover(int chunkCount) throws IOException {
     long maxBytes = (chunkCount * 2L + 1) * RECORD_BYTES * 2;
     ByteBuffer all = ByteBuffer.allocate((int) Math.min(channel.size(), maxBytes));
@@ -109,7 +109,7 @@ final class CrashLog implements AutoCloseable {
     chunks++;
   }
 
-  /** How many times a chunk was noted. */
+  /** The number of chunk records in the log. */
   int chunks() {
     return chunks;
   }
@@ -117,7 +117,7 @@ final class CrashLog implements AutoCloseable {
   /**
    * Notes that the data of chunks was forced to disk, and forces the log.
    *
-   * @param count of how many that were noted, from the first
+   * @param count the number of chunk records, from the first, whose data was forced
    */
   void appendForced(int count) throws IOException {
     appendValue(~count);

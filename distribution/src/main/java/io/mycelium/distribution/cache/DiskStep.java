@@ -3,18 +3,18 @@ package io.mycelium.distribution.cache;
 import java.io.IOException;
 
 /**
- * Stands before each change that a cache makes to its disk, so that a test can end the work there,
- * as the end of the process would.
+ * A hook that is called before each change that a cache makes to its disk, so that a test can
+ * simulate a crash at that point.
  */
 @FunctionalInterface
 interface DiskStep {
-  /** Does nothing: the disk is changed. */
+  /** A hook that does nothing. */
   DiskStep NONE = change -> {};
 
   /**
    * A change is about to be made.
    *
-   * @param change for people
+   * @param change a description of the change
    */
   void before(String change) throws IOException;
 }

@@ -1,15 +1,15 @@
 package io.mycelium.distribution.cache;
 
 /**
- * What a cache has on its disk.
+ * The disk usage of a cache.
  *
  * @param bundles how many bundles are complete
- * @param contentBytes the content of those
- * @param diskBytes the same as it is on the disk, where several can have one file or a part of it
+ * @param contentBytes the content bytes of the complete bundles
+ * @param diskBytes the disk bytes of that content, with shared files and extents counted once
  * @param fileBytes the length of all their files: content, manifest and notes, each once
  * @param distinctBytes the content with each chunk counted once, however many bundles have it
- * @param setAsideBytes the content of bundles that are not complete, which has its place already,
- *     and the unpacked copies of loaded programs
+ * @param setAsideBytes the space reserved for incomplete bundles, and the unpacked copies of loaded
+ *     programs
  * @param limitBytes the most content of all bundles together
  */
 public record DiskUsage(
@@ -20,7 +20,7 @@ public record DiskUsage(
     long distinctBytes,
     long setAsideBytes,
     long limitBytes) {
-  /** The bytes that are there once although several bundles have them. */
+  /** The bytes that sharing between bundles saves. */
   public long sharedBytes() {
     return contentBytes - diskBytes;
   }

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures what a cache has on its disk, and what of it is there twice. It reads the chunk lists
- * again only when the bundles have changed, and not under the lock of the cache.
+ * Measures a cache's disk usage and its duplicate content. The chunk lists are reread only when the
+ * bundles have changed, and outside of the cache's lock.
  */
 public final class DiskUsageTracker {
   private final ComponentDiskCache cache;
@@ -24,7 +24,7 @@ public final class DiskUsageTracker {
     this.cache = cache;
   }
 
-  /** What is there now. */
+  /** The current disk usage. */
   public synchronized DiskUsage measure() {
     List<Holding> holdings = cache.holdings();
     Set<Digest> complete =
@@ -39,7 +39,7 @@ public final class DiskUsageTracker {
     }
     long content =
         holdings.stream().filter(Holding::complete).mapToLong(Holding::contentBytes).sum();
-    // Not from before: where bundles lie can change though they are the same ones.
+    // Always measured anew: the same bundles may share more or less storage than before.
     long onDisk = cache.contentBytesOf(complete);
     return new DiskUsage(
         complete.size(),

@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The bundles of a cache that are on their way, from the reservation of their space to their
- * completion. Slow steps run without the lock of the cache.
+ * The running downloads of a cache, from the reservation of their space to their completion. Slow
+ * steps run without the lock of the cache.
  */
 final class Downloads {
-  /** The parts that it shares with the cache. */
+  /** The collaborators that are shared with the cache. */
   record Parts(
       CacheDirectory directory,
       CacheLimits limits,
@@ -39,13 +39,13 @@ final class Downloads {
   private final FreshlyVerified fresh;
   private final SpaceAllocator room;
 
-  // Concurrent, because a download that closes leaves it without the lock of the cache: it holds
-  // its own lock then, which the cache takes second.
+  // Concurrent, because a closing download removes itself without the cache's lock: it holds its
+  // own lock then, and the cache's lock must be taken first.
   private final Map<Digest, Partial> downloads = new ConcurrentHashMap<>();
 
   /**
-   * Held while a download becomes a complete bundle, one after the other, so that each finds those
-   * before it. It is taken before the lock of the cache.
+   * Serializes the completion of downloads, so that each finds the bundles completed before it.
+   * Taken before the cache's lock.
    */
   private final Object completing = new Object();
 
@@ -121,9 +121,9 @@ final class Downloads {
   }
 
   /**
-   * Hashes what is there and copies what others have. That takes as long as the disk needs for all
-   * of it, so it is done without the lock, for which every peer would wait. A bundle that is
-   * deleted while it is read has given what it has given; the rest is fetched.
+   * Hashes the chunks that are present and copies those that other bundles have. This is slow, so
+   * it runs without the lock, which would block every peer. If a bundle is deleted while it is
+   * read, its remaining chunks are downloaded instead.
    */
   private void fill(Partial partial) throws IOException {
     ContentLayout layout = partial.layout();
@@ -221,8 +221,7 @@ final class Downloads {
 
   /**
    * The chunks of a bundle that can be served now. One that was complete may be a download again,
-   * because the disk has changed it, or because it was deleted and is fetched anew, perhaps in
-   * other files.
+   * because it is corrupt, or because it was deleted and is fetched anew, perhaps in other files.
    */
   private ChunkSet present(BundleFolder folder, ContentLayout layout) {
     Partial partial = downloads.get(layout.root());

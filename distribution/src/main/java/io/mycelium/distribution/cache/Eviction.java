@@ -4,14 +4,14 @@ import io.mycelium.distribution.Digest;
 import java.util.List;
 
 /**
- * A bundle that the cache has deleted to make room, or because somebody wished it.
+ * A bundle that the cache has deleted to make room, or on request.
  *
- * @param root names the content
- * @param name component and version, for people
- * @param releases those whose content it was
- * @param complete whether all of it had been there
- * @param freedBytes how much room it made
- * @param why for people
+ * @param root the Merkle root of the content
+ * @param name component and version, for display
+ * @param releases the releases that had this content
+ * @param complete whether the bundle was complete
+ * @param freedBytes the bytes that were freed
+ * @param why the reason, for display
  */
 public record Eviction(
     Digest root,

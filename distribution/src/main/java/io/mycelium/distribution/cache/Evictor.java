@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes room in a cache by plan. Works under the lock of the cache. */
+/** Computes and carries out eviction plans. Runs under the cache's lock. */
 final class Evictor {
   private static final Logger LOG = LoggerFactory.getLogger(Evictor.class);
 
@@ -29,13 +29,16 @@ final class Evictor {
     this.counters = counters;
   }
 
-  /** What would go. */
+  /** Computes the eviction plan without deleting anything. */
   CachePlan plan(EvictionPlanner.Need need, Predicate<Digest> fetching) throws IOException {
     return EvictionPlanner.plan(
         inventory.stored(keeping, fetching), keeping.rules(), need, clock.instant());
   }
 
-  /** Whether a bundle of these components makes others go even when there is room. */
+  /**
+   * Whether one of these components has a byte budget, which can evict bundles even when there is
+   * room.
+   */
   boolean hasBudget(Set<ComponentId> components) {
     return components.stream()
         .anyMatch(id -> keeping.rules().of(id).maxBytes() != RetentionPolicy.UNLIMITED);
@@ -48,7 +51,7 @@ final class Evictor {
         .map(CachePlan.Line::why);
   }
 
-  /** Deletes what the plan says, one bundle after the other; each is there or gone. */
+  /** Deletes the plan's bundles one after the other, each atomically. */
   private void carryOut(CachePlan plan, List<StoredBundle> known, List<Extent> here)
       throws IOException {
     for (CachePlan.Line line : plan.deletions()) {
@@ -74,7 +77,7 @@ final class Evictor {
     }
   }
 
-  /** Makes the room that is needed if it can be had, and says what was decided. */
+  /** Evicts bundles if that frees enough room, and returns the plan. */
   CachePlan makeRoom(EvictionPlanner.Need need, Predicate<Digest> fetching) throws IOException {
     List<StoredBundle> known = inventory.stored(keeping, fetching);
     CachePlan plan = EvictionPlanner.plan(known, keeping.rules(), need, clock.instant());

@@ -1,11 +1,11 @@
 package io.mycelium.distribution.cache;
 
 /**
- * A row of bytes as it lies on a disk. Files that share storage have extents that overlap.
+ * A range of bytes on a disk. Files that share storage have overlapping extents.
  *
- * @param place what positions count from, the same for all that can overlap
+ * @param place the address space of the positions; only extents of the same place can overlap
  * @param from the first position
- * @param bytes how many there are
+ * @param bytes the length
  */
 public record Extent(Object place, long from, long bytes) {
   /** The position after the last. */

@@ -7,42 +7,39 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** How many bundles have what lies where, so that what is stored once is counted once. */
+/** Reference counts of disk extents, so that storage that bundles share is counted once. */
 final class ExtentCounts {
-  /** For each place the positions from which on another number of bundles has what is there. */
+  /** For each place, the reference count that holds from each position up to the next. */
   private final Map<Object, NavigableMap<Long, Integer>> places = new HashMap<>();
 
-  /** Nothing is there. */
   ExtentCounts() {
     this(List.of());
   }
 
-  /** This is there already, for a bundle that is not counted here. */
+  /** Starts with extents that are held by a bundle which is not counted here. */
   ExtentCounts(List<Extent> held) {
     held.forEach(extent -> change(extent, 1));
   }
 
-  /** A bundle comes; returns what it adds to the bytes of those before. */
+  /** Adds a bundle; returns the bytes that it does not share with those already counted. */
   long add(long contentBytes, List<Extent> extents) {
     return contentBytes - extents.stream().mapToLong(extent -> change(extent, 1)).sum();
   }
 
-  /** A bundle goes; returns what becomes free. */
+  /** Removes a bundle; returns the bytes that become free. */
   long remove(long contentBytes, List<Extent> extents) {
     return contentBytes - extents.stream().mapToLong(extent -> change(extent, -1)).sum();
   }
 
-  /** A stored bundle comes. */
   long add(StoredBundle bundle) {
     return add(bundle.holding().contentBytes(), bundle.extents());
   }
 
-  /** A stored bundle goes. */
   long remove(StoredBundle bundle) {
     return remove(bundle.holding().contentBytes(), bundle.extents());
   }
 
-  /** Counts one more or one less; returns the bytes that others have too. */
+  /** Changes an extent's reference count by one; returns the bytes that other bundles share. */
   private long change(Extent extent, int by) {
     NavigableMap<Long, Integer> counts =
         places.computeIfAbsent(extent.place(), none -> new TreeMap<>());

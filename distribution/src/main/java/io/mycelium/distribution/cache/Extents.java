@@ -6,27 +6,27 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
-/** Knows where files lie on a disk, and has the same bytes there once if the disk can. */
+/** Finds the disk extents of files, and shares storage between files if the file system can. */
 @FunctionalInterface
 public interface Extents {
-  /** Where a file lies; nothing of what has no place yet. */
+  /** The extents of a file, without the parts that have no disk blocks yet. */
   List<Extent> of(Path file) throws IOException;
 
-  /** Whether parts of files can share their storage, and not only files that are one. */
+  /** Whether parts of files can share storage, and not only whole files through hard links. */
   default boolean canShare() {
     return false;
   }
 
   /**
-   * Lets a part of a file lie where a part of another does. It takes no room.
+   * Makes a range of one file share the storage of a range of another, which takes no room.
    *
-   * @return false if that can't be; then nothing has changed
+   * @return false if that is not possible; nothing has changed then
    */
   default boolean share(Path from, long position, Path to, long target, long count) {
     return false;
   }
 
-  /** Those of a disk on which each file has its own storage, under however many names. */
+  /** The extents of a file system that shares storage only through hard links. */
   static Extents ofWholeFiles() {
     return file -> {
       var attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -35,7 +35,7 @@ public interface Extents {
     };
   }
 
-  /** Tries out what the file system of a folder can. */
+  /** Probes the file system of a folder for its support of shared extents. */
   static Extents ofFileSystem(Path folder) {
     return LinuxExtents.at(folder).orElseGet(Extents::ofWholeFiles);
   }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the files of a bundle that is to come in bundles that are here, so that each is on the disk
- * once, whichever versions and components have it.
+ * Finds the files of an incoming bundle in cached bundles, so that each file is stored once across
+ * versions and components.
  */
 final class FileReuse {
   private static final Logger LOG = LoggerFactory.getLogger(FileReuse.class);
@@ -34,8 +34,8 @@ final class FileReuse {
   }
 
   /**
-   * What complete ones of these bundles have of it, by the index of the file in the bundle that
-   * comes.
+   * The matching files in the complete ones of these bundles, by their index in the incoming
+   * bundle.
    */
   static Map<Integer, Path> find(ContentLayout layout, List<BundleFolder> others) {
     FileReuse reuse = new FileReuse(layout);
@@ -61,7 +61,7 @@ final class FileReuse {
       }
       Path file = folder.content(there).file(i);
       var attributes = Files.readAttributes(file, BasicFileAttributes.class);
-      // What has another length is spoilt, and what has no key would be counted for each.
+      // A file of another length is corrupt, and one without a key would be counted per bundle.
       if (attributes.size() == lengths.get(index) && attributes.fileKey() != null) {
         wanted.remove(roots.get(i).orElseThrow());
         found.put(index, file);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Says how much space is left. */
+/** Reports the free space of a file system. */
 @FunctionalInterface
 public interface FreeSpace {
   /** The bytes that this process can still write to the file system of a folder. */

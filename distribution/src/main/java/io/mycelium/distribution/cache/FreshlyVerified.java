@@ -15,11 +15,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which bundles this process has hashed as a whole just now, so that the load that follows a
- * download need not do it again. It holds for a short time, and only while no file was written.
+ * Remembers the bundles that this process has just hashed completely, so that the load after a
+ * download need not hash them again. An entry is valid for a short time, and only while no file is
+ * written.
  */
 public final class FreshlyVerified {
-  /** How long it holds. */
+  /** How long an entry is valid. */
   static final Duration HOLDS = Duration.ofSeconds(30);
 
   private record Stamp(@Nullable Object file, long bytes, FileTime written) {}
@@ -34,7 +35,7 @@ public final class FreshlyVerified {
     this.nanos = nanos;
   }
 
-  /** All of these files were hashed. */
+  /** Records that all of these files were hashed. */
   public void note(Digest root, List<Path> files) throws IOException {
     long now = nanos.getAsLong();
     bundles.values().removeIf(each -> now - each.atNanos() > HOLDS.toNanos());
@@ -47,7 +48,7 @@ public final class FreshlyVerified {
     bundles.computeIfPresent(root, (_, known) -> new Verified(now, known.atNanos()));
   }
 
-  /** Whether they need not be hashed now. */
+  /** Whether these files were hashed recently and have not changed since. */
   public boolean holds(Digest root, List<Path> files) throws IOException {
     Verified known = bundles.get(root);
     return known != null

@@ -7,13 +7,13 @@ import java.util.Optional;
 /**
  * One bundle in the cache.
  *
- * @param root names the content
- * @param name component and version, for people
+ * @param root the Merkle root of the content
+ * @param name component and version, for display
  * @param contentBytes the length of the whole content
  * @param complete whether all of it is here
  * @param pinned whether it must not be removed
  * @param cleanupAt when it may be removed, if that was decided
- * @param since when it came
+ * @param since when it arrived
  * @param lastUsed when its last use began or, if that is over, ended
  */
 public record Holding(

@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which bundles a cache has, complete or not. Not safe for use by several threads. */
+/** The list of a cache's bundles, complete or partial. Not thread-safe. */
 final class Inventory {
   private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
 
-  /** More bundles than this are not looked through for bytes of another. */
+  /** The most bundles that are searched for the bytes of another. */
   private static final int MAX_LIKE = 16;
 
   private record Summary(String name, long contentBytes, List<Extent> extents) {}
@@ -42,13 +42,13 @@ final class Inventory {
   /** The sizes of unpacked copies. An unload removes its entry without the lock of the cache. */
   private final Map<Object, Long> copies = new ConcurrentHashMap<>();
 
-  // Read only when somebody needs it: at a start the envelopes of a full cache are megabytes.
+  // Read on demand: the envelopes of a full cache are megabytes, too much to read at a start.
   private final Map<Digest, Optional<ContentRelease>> claims = new HashMap<>();
 
   /**
-   * What a folder has.
+   * The inventory of a cache directory.
    *
-   * @param published which releases have a content, as far as the release log is known
+   * @param published gives the releases with a content, as far as the release log is known
    */
   Inventory(
       CacheDirectory directory, Extents extents, Function<Digest, List<ContentRelease>> published) {
@@ -57,7 +57,7 @@ final class Inventory {
     this.published = published;
   }
 
-  /** Looks at the disk; a bundle whose files can't be right is deleted. */
+  /** Scans the disk, and deletes bundles whose files are invalid. */
   void scan() throws IOException {
     for (BundleFolder folder : directory.bundles()) {
       try {
@@ -71,13 +71,13 @@ final class Inventory {
     }
   }
 
-  /** A bundle is there; once more when it has got its place on the disk. */
+  /** Adds a bundle; called again once its files have their disk blocks. */
   void add(ContentLayout layout, BundleFolder folder) throws IOException {
     bundles.put(
         layout.root(), new Summary(layout.name(), layout.contentBytes(), extents(layout, folder)));
   }
 
-  /** Where the files of a bundle lie that others may have too. */
+  /** The extents of a bundle's files that other bundles may share. */
   List<Extent> extents(ContentLayout layout, BundleFolder folder) throws IOException {
     return folder.content(layout).extents(layout.ownChunks(), extents);
   }
@@ -103,9 +103,9 @@ final class Inventory {
   }
 
   /**
-   * The content of all bundles and unpacked copies; what is stored once for several counts once.
+   * The bytes of all bundles and unpacked copies; shared content counts once.
    *
-   * @param here what a bundle that comes has of them, or had: it counts too
+   * @param here the extents that an incoming bundle shares or shared with them, which count too
    */
   long usedBytes(List<Extent> here) {
     long bytes =
@@ -118,7 +118,7 @@ final class Inventory {
     return bytes;
   }
 
-  /** The same of these bundles. */
+  /** The bytes of these bundles; shared content counts once. */
   long usedBytes(Set<Digest> roots) {
     ExtentCounts counts = new ExtentCounts();
     return bundles.entrySet().stream()
@@ -128,9 +128,9 @@ final class Inventory {
   }
 
   /**
-   * What would become free without a bundle.
+   * The bytes that deleting a bundle would free.
    *
-   * @param here what a bundle that comes has of others
+   * @param here the extents that an incoming bundle shares with cached ones
    */
   long bytesOnlyOf(Digest root, List<Extent> here) {
     Summary summary = bundles.get(root);
@@ -143,13 +143,14 @@ final class Inventory {
   }
 
   /**
-   * Opens other complete bundles: first those of the same components, and of them what came last.
+   * Opens other complete bundles: those of the same components first, and among them the newest
+   * first.
    */
   List<OlderContent> like(Digest root) {
     return like(root, each -> true);
   }
 
-  /** The same without those of other components. */
+  /** Like {@link #like}, but without the bundles of other components. */
   List<OlderContent> versionsLike(Digest root) {
     return like(root, each -> isOfSameComponent(each, root));
   }
@@ -180,7 +181,7 @@ final class Inventory {
     T of(BundleFolder folder) throws IOException;
   }
 
-  /** Nothing if it can't be read: what only spares bytes of a download must not end it. */
+  /** Empty if the bundle can't be read: reuse is an optimization and must not fail a download. */
   private <T> Stream<T> read(Digest root, FolderReading<T> reading) {
     try {
       return Stream.of(reading.of(directory.bundle(root)));
@@ -216,7 +217,7 @@ final class Inventory {
     return holdings;
   }
 
-  /** The same with what others know of them. */
+  /** All bundles, with the facts that eviction depends on. */
   List<StoredBundle> stored(RetentionPorts keeping, Predicate<Digest> fetching) throws IOException {
     List<StoredBundle> stored = new ArrayList<>();
     for (Holding holding : holdings()) {
@@ -233,12 +234,12 @@ final class Inventory {
     return stored;
   }
 
-  /** The releases whose content a bundle is. */
+  /** The releases that have a bundle's content. */
   List<ContentRelease> releases(Digest root) {
     return releases(root, claims.computeIfAbsent(root, this::claim));
   }
 
-  /** The same of one that comes with an envelope. */
+  /** The releases that have the content of an incoming bundle with this envelope. */
   List<ContentRelease> releases(Digest root, byte[] envelope) {
     return releases(root, claim(envelope));
   }

@@ -21,14 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks Linux to share parts of files, and where they lie. Java has no other way to know: what
- * copies for it may share or not, and does not say so.
+ * Shares and locates file extents through Linux system calls. Java has no API for this: its file
+ * copy may or may not share storage, and does not report which.
  */
 @SuppressWarnings("restricted") // two calls of the system that Java has no method for
 final class LinuxExtents implements Extents {
   private static final Logger LOG = LoggerFactory.getLogger(LinuxExtents.class);
 
-  /** They never can, and to ask takes a tenth of a second. */
+  /** File systems that never share extents; probing one takes a tenth of a second. */
   private static final Set<String> UNABLE = Set.of("ext2", "ext3", "ext4", "tmpfs");
 
   /** A file of one block on any file system. */
@@ -53,17 +53,19 @@ final class LinuxExtents implements Extents {
   private static final int EXTENT_BYTES = 56;
   private static final int EXTENTS_AT_ONCE = 256;
 
-  /** Not written yet, or kept among the names: it has no place of its own. */
+  /**
+   * The flags of an extent without disk blocks of its own: not yet written, or inline in metadata.
+   */
   private static final int WITHOUT_PLACE = 0x2 | 0x4 | 0x100;
 
-  /** Compressed: only the place of the whole is known. */
+  /** The flag of a compressed extent, of which only the position of the whole is known. */
   private static final int ENCODED = 0x8;
 
   private final MethodHandle open = function("open", ADDRESS, JAVA_INT);
   private final MethodHandle control = function("ioctl", JAVA_INT, JAVA_LONG, ADDRESS);
   private final MethodHandle close = function("close", JAVA_INT);
 
-  /** A file as the system knows it; one that can't be opened refuses everything. */
+  /** A native file descriptor. If the file can't be opened, every call on it fails. */
   private final class Opened implements AutoCloseable {
     private final int number;
 
@@ -81,7 +83,7 @@ final class LinuxExtents implements Extents {
     }
   }
 
-  /** The file system of a folder, if it shares parts of files and says where they lie. */
+  /** The extents of a folder's file system, if it can share and report them. */
   static Optional<Extents> at(Path folder) {
     Path file = folder.resolve("probe.new");
     Path same = folder.resolve("probe-shared.new");
@@ -134,7 +136,7 @@ final class LinuxExtents implements Extents {
         map.set(JAVA_LONG, 0, next);
         map.set(JAVA_LONG, MAP_LENGTH, bytes - next);
         map.set(JAVA_INT, MAP_ROOM, EXTENTS_AT_ONCE);
-        // What the file system does not tell counts as the file's own.
+        // Ranges that the file system does not report count as unshared.
         int count = opened.control(FS_IOC_FIEMAP, map) ? map.get(JAVA_INT, MAP_FOUND) : 0;
         next = count == 0 ? bytes : next;
         for (int i = 0; i < count; i++) {
@@ -145,13 +147,13 @@ final class LinuxExtents implements Extents {
     return List.copyOf(found);
   }
 
-  /** Adds an extent if it has a place; returns where in the file it ends. */
+  /** Adds an extent if it has disk blocks; returns its end offset in the file. */
   private static long read(MemorySegment extent, long fileBytes, List<Extent> found) {
     long begin = extent.get(JAVA_LONG, 0);
     long place = extent.get(JAVA_LONG, EXTENT_PLACE);
     long end = begin + extent.get(JAVA_LONG, EXTENT_LENGTH);
     int flags = extent.get(JAVA_INT, EXTENT_FLAGS);
-    // The last block goes on behind the end of the file.
+    // The last block extends beyond the end of the file.
     long bytes = Math.min(end, fileBytes) - begin;
     if ((flags & WITHOUT_PLACE) == 0) {
       found.add(

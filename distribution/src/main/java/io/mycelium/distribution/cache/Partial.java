@@ -34,10 +34,10 @@ public final class Partial implements AutoCloseable {
 
   private final BitSet verified = new BitSet();
 
-  /** What the log names and does not vouch for, until it was hashed. */
+  /** The chunks that the crash log lists but that were not forced, until they are hashed. */
   private final BitSet window = new BitSet();
 
-  /** What lies there because others have it, until it was hashed. */
+  /** The chunks that are linked or shared from other bundles, until they are hashed. */
   private final BitSet linked = new BitSet();
 
   private boolean forcing;
@@ -69,7 +69,7 @@ public final class Partial implements AutoCloseable {
     this.forcedAtNanos = nanos.getAsLong();
   }
 
-  /** What a download takes from its cache. */
+  /** The settings and ports that a download gets from its cache. */
   record Environment(
       CacheLimits limits,
       FreeSpace freeSpace,
@@ -81,7 +81,7 @@ public final class Partial implements AutoCloseable {
    * Opens the files and reads which chunks are there. {@link #recover} is to be called before
    * anything is written.
    *
-   * @param linked what lies there because others have it
+   * @param linked the chunks that are linked or shared from other bundles
    */
   static Partial open(
       ContentLayout layout, BundleFolder folder, ChunkSet linked, Environment environment)
@@ -100,7 +100,7 @@ public final class Partial implements AutoCloseable {
     }
   }
 
-  /** Hashes what is there and not proven: that can be all of it. */
+  /** Hashes the chunks that are present but unverified, which may be the whole content. */
   void recover() throws IOException {
     BitSet good = new BitSet();
     try (ChunkReader reader = new ChunkReader(folder, layout)) {
@@ -149,7 +149,7 @@ public final class Partial implements AutoCloseable {
     return ChunkSet.of(layout.chunkCount(), verified);
   }
 
-  /** Has it called after each chunk that comes; it must be quick and must not throw. */
+  /** Adds a listener that is called after each new chunk; it must be quick and must not throw. */
   void addListener(Runnable listener) {
     listeners.add(listener);
   }
@@ -193,7 +193,7 @@ public final class Partial implements AutoCloseable {
   }
 
   /**
-   * The same for a chunk that was built of what this node has.
+   * Writes a chunk that was assembled partly from bytes that this node already had.
    *
    * @param reused how many of the bytes were on its disk before
    */
@@ -219,14 +219,14 @@ public final class Partial implements AutoCloseable {
   }
 
   /**
-   * Takes chunks that lie where another bundle has them, if they are what the manifest states. What
-   * is not has to be written, and mends that bundle too where both have one file.
+   * Accepts the chunks shared from another bundle that match the manifest. The others must be
+   * downloaded, which also repairs that bundle if both link the same file.
    */
   void adopt(ChunkSet chunks) throws IOException {
     try (ChunkReader reader = new ChunkReader(folder, layout)) {
       for (int index : chunks.stream().toArray()) {
         ContentLayout.Span span = layout.span(index);
-        // What can't be read is written anew, which is what mends a bad sector.
+        // An unreadable chunk is written again, which also repairs a bad sector.
         if (!verified().has(index) && reader.has(span)) {
           // The other bundle may have it from a download whose data is not on the disk yet.
           content.touch(span.offset(), span.lengthBytes());
@@ -237,17 +237,17 @@ public final class Partial implements AutoCloseable {
     }
   }
 
-  /** Whether a part of it was another bundle's before. */
+  /** Whether some chunks were adopted from another bundle. */
   boolean hasAdopted() {
     return adopted;
   }
 
-  /** Another bundle has become complete since the first byte of this one came. */
+  /** Records that another bundle may have chunks of this one that were not shared at its start. */
   void accompany() {
     accompanied = true;
   }
 
-  /** Whether others may have something of it that it did not find at its beginning. */
+  /** Whether other bundles may have chunks of this one that were not shared at its start. */
   boolean isAccompanied() {
     return accompanied;
   }
@@ -263,7 +263,7 @@ public final class Partial implements AutoCloseable {
 
   private synchronized ChunkVerdict note(int index, int reused) throws IOException {
     if (unforcedBytes >= limits.maxBacklogBytes()) {
-      // The disk is slower than the network: what waits for it must not grow without end.
+      // The disk is slower than the network, so the unforced backlog must be bounded.
       awaitForced();
     }
     // After the wait: another thread may have brought the same chunk meanwhile.
@@ -297,12 +297,12 @@ public final class Partial implements AutoCloseable {
       behind.execute(() -> forceBehind(count));
       given = true;
     } finally {
-      // Nobody would ever end it, and whoever closes would wait for that.
+      // A force that was not started would never end, and closing would wait for it forever.
       forcing &= given;
     }
   }
 
-  /** Forces while chunks go on coming: the disk and the network need not wait for each other. */
+  /** Forces in the background while chunks arrive, so that disk and network work in parallel. */
   private void forceBehind(int count) {
     try {
       content.force();
@@ -328,7 +328,7 @@ public final class Partial implements AutoCloseable {
     }
   }
 
-  /** A disk that has once failed to force may call the next attempt a success. */
+  /** Fails if any force has failed, since a disk may report success for the next attempt. */
   private void requireForced() throws IOException {
     IOException failure = forceFailure;
     if (failure != null) {
@@ -336,7 +336,7 @@ public final class Partial implements AutoCloseable {
     }
   }
 
-  /** Waits for what is forced behind; not to be given up, because the files are open until then. */
+  /** Waits for the background force. Uninterruptible, because the files are open until it ends. */
   private void awaitForced() {
     boolean interrupted = false;
     while (forcing) {

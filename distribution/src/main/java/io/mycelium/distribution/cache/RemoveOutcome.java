@@ -1,15 +1,15 @@
 package io.mycelium.distribution.cache;
 
-/** What became of the wish to remove a bundle. */
+/** The result of a request to remove a bundle. */
 public enum RemoveOutcome {
-  /** It is gone. */
+  /** The bundle was removed. */
   REMOVED,
-  /** It was not there. */
+  /** The bundle was not in the cache. */
   ABSENT,
-  /** A slot in memory is made of it; it stays. */
+  /** The bundle stays, because a loaded slot uses it. */
   LOADED,
-  /** It is pinned and stays. */
+  /** The bundle stays, because it is pinned. */
   PINNED,
-  /** It is being fetched and stays. */
+  /** The bundle stays, because it is being downloaded. */
   BUSY
 }

@@ -3,22 +3,23 @@ package io.mycelium.distribution.cache;
 import java.time.Duration;
 
 /**
- * What of one component a node keeps on its disk even when the space is wanted for something else.
+ * The bundles of one component that a node keeps even when it needs the space.
  *
  * @param minVersions how many versions stay, the newest first; 0 for none
  * @param minAge how long a bundle stays after it came
  * @param pin whether all of its bundles stay
- * @param maxBytes the content of its bundles beyond which the least recently used of them go first
+ * @param maxBytes the component's byte budget; above it, its least recently used bundles are
+ *     evicted first
  */
 public record RetentionPolicy(int minVersions, Duration minAge, boolean pin, long maxBytes) {
   /** No limit of bytes. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
-  /** Nothing stays for its own sake. */
+  /** A policy that protects no bundle. */
   public static final RetentionPolicy DEFAULT =
       new RetentionPolicy(0, Duration.ZERO, false, UNLIMITED);
 
-  /** Refuses what can't be meant. */
+  /** Refuses invalid values. */
   public RetentionPolicy {
     if (minVersions < 0 || minAge.isNegative() || maxBytes < 1) {
       throw new IllegalArgumentException(
@@ -27,7 +28,7 @@ public record RetentionPolicy(int minVersions, Duration minAge, boolean pin, lon
     }
   }
 
-  /** Keeps what this or another policy keeps. */
+  /** A policy that keeps every bundle that this or the other policy keeps. */
   RetentionPolicy or(RetentionPolicy other) {
     return new RetentionPolicy(
         Math.max(minVersions, other.minVersions),

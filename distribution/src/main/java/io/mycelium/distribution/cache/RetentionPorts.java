@@ -8,14 +8,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Why a cache keeps bundles, and who hears when it does not. All are asked under the lock of the
- * cache: they answer from memory.
+ * The inputs of a cache's retention decisions, and its eviction listener. All are called under the
+ * cache's lock, so they must answer from memory.
  *
- * @param rules what the operator wants to be kept
- * @param releases which releases have a content; none where the release log does not know it yet
- * @param loaded whether a slot in memory is made of a bundle, or will be
- * @param copies who else has a bundle
- * @param evicted hears of each bundle that had to go
+ * @param rules the operator's retention rules
+ * @param releases gives the releases with a content; none if the release log does not know it yet
+ * @param loaded whether a slot uses a bundle, or is about to
+ * @param copies the other holders of a bundle
+ * @param evicted is notified of each eviction
  */
 public record RetentionPorts(
     RetentionRules rules,
@@ -23,13 +23,13 @@ public record RetentionPorts(
     Predicate<Digest> loaded,
     Copies copies,
     Consumer<Eviction> evicted) {
-  /** The same without a release log: each bundle belongs to the release that it came with. */
+  /** Ports without a release log: each bundle belongs to the release in its envelope. */
   public RetentionPorts(
       RetentionRules rules, Predicate<Digest> loaded, Copies copies, Consumer<Eviction> evicted) {
     this(rules, root -> List.of(), loaded, copies, evicted);
   }
 
-  /** Keeps all: of the fleet nothing is known, so each bundle may be the last copy. */
+  /** Keeps every bundle: the other holders are unknown, so each may be the last copy. */
   public static RetentionPorts everything() {
     return new RetentionPorts(
         RetentionRules.DEFAULT, root -> false, root -> Optional.empty(), eviction -> {});

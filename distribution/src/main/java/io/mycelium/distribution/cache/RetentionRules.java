@@ -5,21 +5,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What an operator wants to be kept.
+ * The operator's retention rules.
  *
- * @param defaults for components that nothing is said of
- * @param components for those that have rules of their own
+ * @param defaults the policy for components without their own
+ * @param components the policies of individual components
  * @param minCopies how many nodes of the fleet must keep a bundle; 0 for none
  */
 public record RetentionRules(
     RetentionPolicy defaults, Map<ComponentId, RetentionPolicy> components, int minCopies) {
-  /** How many nodes must keep a bundle where nobody says otherwise. */
+  /** The default number of nodes that must keep a bundle. */
   public static final int DEFAULT_MIN_COPIES = 2;
 
   /** The most components with rules of their own. */
   public static final int MAX_COMPONENTS = 1_000;
 
-  /** Only the last copies of the fleet stay for their own sake. */
+  /** Rules that protect only the fleet's last copies. */
   public static final RetentionRules DEFAULT =
       new RetentionRules(RetentionPolicy.DEFAULT, Map.of(), DEFAULT_MIN_COPIES);
 
@@ -39,8 +39,8 @@ public record RetentionRules(
   }
 
   /**
-   * The rules for a bundle of several components: what one of them keeps stays, whatever the others
-   * say. The defaults when it is not known whose it is.
+   * The policy for a bundle of several components: the bundle stays if any of their policies keeps
+   * it. The defaults apply if its components are unknown.
    */
   RetentionPolicy of(Set<ComponentId> owners) {
     return owners.stream().map(this::of).reduce(RetentionPolicy::or).orElse(defaults);

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Content opened for reading by others while it may still be growing. For one thread. */
+/**
+ * A bundle's content, opened for serving to peers while it may still be downloading. For one
+ * thread.
+ */
 public final class SharedContent implements OlderContent {
   private final ContentLayout layout;
   private final ContentFiles.Reader content;
@@ -21,8 +24,8 @@ public final class SharedContent implements OlderContent {
   private @Nullable Runnable listener;
 
   /**
-   * @param present the chunks that are there whenever it is asked, be it complete or not by then
-   * @param growing the download of it; null if it is complete
+   * @param present gives the chunks that are present at the time of the call
+   * @param growing the running download; null if the content is complete
    */
   SharedContent(
       BundleFolder folder,
@@ -57,14 +60,14 @@ public final class SharedContent implements OlderContent {
         null);
   }
 
-  /** Takes a part of a file. */
+  /** Receives a range of a file. */
   @FunctionalInterface
   public interface Target {
-    /** Takes all of it. */
+    /** Writes the whole range. */
     void write(FileChannel file, long position, long count) throws IOException;
   }
 
-  /** Where the chunks lie in the content. */
+  /** The layout of the content. */
   public ContentLayout layout() {
     return layout;
   }
@@ -74,7 +77,9 @@ public final class SharedContent implements OlderContent {
     return present.get();
   }
 
-  /** Has the listener called after each chunk that comes, until this is closed; once at most. */
+  /**
+   * Sets the listener that is called after each new chunk until this is closed. Call at most once.
+   */
   public void onGrowth(Runnable news) {
     if (growing != null) {
       listener = news;
@@ -92,12 +97,12 @@ public final class SharedContent implements OlderContent {
     content.read(target, position);
   }
 
-  /** Hands on a chunk, which may lie in several files. */
+  /** Sends a chunk, which may span several files. */
   public void send(ContentLayout.Span span, Target target) throws IOException {
     send(span.offset(), span.lengthBytes(), target);
   }
 
-  /** Hands on any part of the content. */
+  /** Sends any range of the content. */
   public void send(long offset, int lengthBytes, Target target) throws IOException {
     content.send(offset, lengthBytes, target);
   }

@@ -10,17 +10,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the room that downloads need: deletes what may go for it, and refuses what does not fit
- * even so. Works under the lock of the cache.
+ * Makes room for downloads by evicting bundles, and refuses a download that still does not fit.
+ * Runs under the cache's lock.
  *
- * @param downloads what comes now, whose missing bytes are set aside
+ * @param downloads the running downloads, whose missing bytes are reserved
  */
 record SpaceAllocator(
     Admission admission, Inventory inventory, Evictor evictor, Map<Digest, Partial> downloads) {
   /**
-   * Room for a bundle that is to come.
+   * Makes room for an incoming bundle.
    *
-   * @param here what it has of others, which takes none
+   * @param here the extents that it shares with cached bundles, which take no room
    */
   void makeFor(ContentLayout layout, Set<ComponentId> components, List<Extent> here)
       throws IOException {
@@ -30,7 +30,7 @@ record SpaceAllocator(
     admission.checkSpace(layout, coming, reservedBytes(), held);
   }
 
-  /** Deletes what may go, if that makes room enough; says what holds the rest. */
+  /** Evicts bundles if that makes enough room; returns why the largest remaining ones stay. */
   private String make(long coming, Set<ComponentId> components, List<Extent> here)
       throws IOException {
     long bytes = admission.shortBytes(inventory.usedBytes(here), coming, reservedBytes());
@@ -45,7 +45,7 @@ record SpaceAllocator(
         .holders();
   }
 
-  /** The same for a download that is counted already, when the disk has become fuller since. */
+  /** Makes room for a download that is already counted, when the disk has filled up since. */
   void makeFor(Partial partial) throws IOException {
     long missing = partial.missingBytes();
     long others = reservedBytes() - missing;
@@ -57,7 +57,7 @@ record SpaceAllocator(
   Runnable makeForCopy(ContentLayout layout, long copyBytes) throws IOException {
     long bytes = admission.shortBytes(inventory.usedBytes(List.of()), copyBytes, reservedBytes());
     String held = free(bytes);
-    // A copy is no further bundle.
+    // An unpacked copy does not count towards the number of bundles.
     admission.checkLimits(layout, copyBytes, 0, inventory.usedBytes(List.of()), held);
     return inventory.addCopy(copyBytes);
   }
@@ -71,7 +71,7 @@ record SpaceAllocator(
             .holders();
   }
 
-  /** What would be deleted if a bundle of so many bytes came now; 0 when none comes. */
+  /** The eviction plan for a bundle of this size if it arrived now; 0 for no bundle. */
   CachePlan plan(Optional<ComponentId> component, long comingBytes) throws IOException {
     EvictionPlanner.Need need =
         comingBytes == 0

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All that is decided by when room is needed.
+ * The facts about a cached bundle that eviction depends on.
  *
- * @param holding what the disk says of the bundle
- * @param releases those whose content it is; none if its manifest can't be read
- * @param loaded whether a slot is made of it, or will be
- * @param fetching whether bytes of it arrive now
- * @param copies who else has it, if that is known
- * @param extents where those of its files lie that other bundles may have too
+ * @param holding the bundle's state on disk
+ * @param releases the releases that have its content; none if its manifest can't be read
+ * @param loaded whether a slot uses the bundle, or is about to
+ * @param fetching whether the bundle is being downloaded
+ * @param copies the other holders of the bundle, if known
+ * @param extents the extents of its files that other bundles may share
  */
 record StoredBundle(
     Holding holding,
@@ -22,7 +22,7 @@ record StoredBundle(
     boolean fetching,
     Optional<Copies.Holders> copies,
     List<Extent> extents) {
-  /** Whose it is. */
+  /** The components that the bundle belongs to. */
   Set<ComponentId> components() {
     return ContentRelease.components(releases);
   }

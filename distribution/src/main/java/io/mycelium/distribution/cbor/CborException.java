@@ -18,7 +18,7 @@ public final class CborException extends RuntimeException {
     return reason;
   }
 
-  /** Where in the bytes. */
+  /** The offset of the error in the bytes. */
   public int offset() {
     return offset;
   }

@@ -19,7 +19,7 @@ public final class CborReader {
   private final Nesting nesting = new Nesting(MAX_DEPTH);
   private int position;
 
-  /** Reads from bytes, of which there may be no more than a limit. */
+  /** Creates a reader; refuses input longer than {@code maxBytes}. */
   public CborReader(byte[] input, int maxBytes) {
     if (input.length > maxBytes) {
       throw new CborException(

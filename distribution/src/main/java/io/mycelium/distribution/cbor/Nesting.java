@@ -7,8 +7,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where in nested arrays, maps and tags a reader or a writer stands. Both tell it of each value, so
- * that both hold the same rules: the order of keys, the depth, one value and no more.
+ * Tracks the position of a reader or writer within nested arrays, maps and tags. Both report each
+ * value here, so both enforce the same rules: key order, depth, and a single top-level value.
  */
 final class Nesting {
   private final int maxDepth;

@@ -21,8 +21,8 @@ import java.util.function.Function;
 
 /**
  * A COSE_Sign message with one or several signers, each with both algorithms. The same signers give
- * the same bytes, in whatever order they signed. A parsed one is only well-formed; its payload is
- * not to be believed before {@link #verify}.
+ * the same bytes, in whatever order they signed. A parsed one is only well-formed; its payload must
+ * not be trusted before {@link #verify}.
  */
 public final class CoseSign {
   /** The most signers of one message. */
@@ -61,7 +61,7 @@ public final class CoseSign {
     return unsigned(contentType, payload).signedBy(key).toBytes();
   }
 
-  /** A message that nobody has signed yet: people hand it round, and nothing believes it. */
+  /** A message without signatures, to be passed to its signers; it never verifies. */
   public static CoseSign unsigned(String contentType, byte[] payload) {
     return new CoseSign(contentType, payload.clone(), new TreeMap<>());
   }
@@ -137,16 +137,16 @@ public final class CoseSign {
     return signatures.firstKey();
   }
 
-  /** The payload, believed only after {@link #verify}. */
+  /** The payload, to be trusted only after {@link #verify}. */
   public byte[] payload() {
     return payload.clone();
   }
 
   /**
-   * Refuses unless somebody signed and every signature is genuine.
+   * Refuses the message unless it has a signer and every signature is valid.
    *
    * @param keys gives the public key of an id, or throws if it is not known
-   * @return who signed, in the order of their ids; whether they are enough is for the caller to say
+   * @return the signers, in the order of their ids; the caller decides whether they are enough
    */
   public SortedSet<KeyId> verify(Function<KeyId, PublicKeySet> keys) {
     if (signatures.isEmpty()) {
@@ -156,7 +156,7 @@ public final class CoseSign {
     return claimedSigners();
   }
 
-  /** Refuses unless this key has signed; says nothing of others that may have, too. */
+  /** Refuses the message unless this key has signed it; other signatures are not checked. */
   public void verify(PublicKeySet key) {
     List<byte[]> own = signatures.get(key.id());
     if (own == null) {

@@ -3,9 +3,9 @@ package io.mycelium.distribution.delta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Reads a content at any place. */
+/** Random access to a content. */
 @FunctionalInterface
 public interface ContentReader {
-  /** Fills a buffer with what begins at a byte. */
+  /** Fills a buffer with the bytes from a position on. */
   void read(ByteBuffer target, long position) throws IOException;
 }

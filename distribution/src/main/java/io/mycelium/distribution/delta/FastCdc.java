@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Cuts content where a hash of the last 64 bytes has zeros, so that equal bytes are cut equally,
- * whatever stands before them. It is FastCDC with normalised chunking (Xia et al., USENIX ATC
- * 2016), level 1: before the average length a cut takes one zero more, after it one less.
+ * whatever precedes them. This is FastCDC with normalised chunking (Xia et al., USENIX ATC 2016),
+ * level 1: before the average length a cut takes one zero more, after it one less.
  *
  * @param averageBits the average length as a power of two
  */
@@ -44,7 +44,7 @@ public record FastCdc(int averageBits) {
     return gear;
   }
 
-  /** How content of a length is cut. */
+  /** The cutting for content of this length. */
   public static FastCdc forContent(long contentBytes) {
     int bits = MIN_AVERAGE_BITS;
     while (bits < MAX_AVERAGE_BITS && contentBytes >> bits > WANTED_PIECES) {
@@ -64,10 +64,10 @@ public record FastCdc(int averageBits) {
   }
 
   /**
-   * Where the piece ends that begins at a byte.
+   * Finds the end of the piece that starts at {@code begin}.
    *
-   * @param end the end of what there is; if that is less than {@link #maxBytes()} away, it must be
-   *     the end of the content
+   * @param end the end of the available bytes; if that is less than {@link #maxBytes()} away, it
+   *     must be the end of the content
    * @return the index after its last byte
    */
   public int cut(byte[] bytes, int begin, int end) {

@@ -1,8 +1,8 @@
 package io.mycelium.distribution.delta;
 
-/** Content on the disk of this node. For one thread at a time; nothing in it is believed. */
+/** Content on this node's disk, unverified. For one thread at a time. */
 public interface OlderContent extends ContentReader, AutoCloseable {
-  /** How long it is. */
+  /** The length of the content. */
   long contentBytes();
 
   @Override

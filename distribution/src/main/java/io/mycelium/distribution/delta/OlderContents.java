@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Older contents on this node, of which one thread reads at a time. Any may close them. */
+/** Older contents on this node. One thread reads them at a time; any thread may close them. */
 final class OlderContents implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OlderContents.class);
 
@@ -21,11 +21,11 @@ final class OlderContents implements AutoCloseable {
     this.contents = List.copyOf(contents);
   }
 
-  /** Looks through one of them. */
+  /** A search of one content. */
   @FunctionalInterface
   interface Look {
     /**
-     * Looks as far as it may.
+     * Searches at most {@code maxBytes} of the content.
      *
      * @param goesOn asked before each piece; false ends it
      * @return how many bytes were looked at
@@ -35,13 +35,13 @@ final class OlderContents implements AutoCloseable {
   }
 
   /**
-   * Looks through them in their order, until they are closed at the latest.
+   * Searches the contents in order; closing them ends the search.
    *
    * @param nanos a monotonic clock in nanoseconds
-   * @return is complete when that is over
+   * @return completes when the search has ended
    */
   CompletableFuture<Void> look(Look look, long maxBytes, Duration maxTime, LongSupplier nanos) {
-    // Reads of a disk hold the carrier of a virtual thread, and there is much to compute.
+    // Disk reads block a virtual thread's carrier, and the search is CPU-intensive.
     return CompletableFuture.runAsync(
         () -> lookThrough(look, maxBytes, maxTime, nanos),
         task -> Thread.ofPlatform().daemon().name("delta-search").start(task));
@@ -73,7 +73,7 @@ final class OlderContents implements AutoCloseable {
     return contents.get(number).contentBytes();
   }
 
-  /** Reads of one, up to the limit of the buffer. It may have changed since it was looked at. */
+  /** Fills the buffer from one content, which may have changed since it was searched. */
   void read(int number, ByteBuffer target, long position) throws IOException {
     synchronized (contents) {
       if (closed) {

@@ -13,23 +13,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the pieces of older contents are, for a download whose sources say chunk by chunk what it
- * is made of. It is made once, when the first of them may need it. Safe for several threads.
+ * An index of the pieces in older contents, for a download whose sources list the pieces of each
+ * chunk. The index is built once, when the first source may need it. Thread-safe.
  */
 public final class OlderIndex implements AutoCloseable {
   /**
-   * How long older contents are looked through at most. The first chunks wait for it, and have to
-   * come before trusted sources are asked because peers give nothing.
+   * The time limit for indexing. The first chunks wait for the index, and must arrive before the
+   * download falls back to trusted sources for lack of progress from peers.
    */
   static final Duration MAX_SEARCH = Duration.ofSeconds(1);
 
-  /** How much is looked through, by the length of the new content: it must not cost more. */
+  /** The most bytes to index, as a multiple of the new content's length, to bound the cost. */
   private static final int MAX_TIMES_AS_LONG = 2;
 
   /** How many pieces are remembered, in 16 MiB of memory. */
   private static final int MAX_PIECES = 1 << 19;
 
-  /** The number of a content stands above the position in it. */
+  /** The bits of a position; the number of its content is stored in the higher bits. */
   private static final int POSITION_BITS = 40;
 
   private static final long MAX_POSITION = (1L << POSITION_BITS) - 1;
@@ -41,14 +41,14 @@ public final class OlderIndex implements AutoCloseable {
   private @Nullable Found found;
   private boolean closed;
 
-  /** What there is, and the search that fills the table. */
+  /** The older contents, their table of pieces, and the search that fills it. */
   private record Found(OlderContents contents, PlaceTable places, CompletableFuture<Void> search) {}
 
   /**
    * Nothing is opened yet.
    *
    * @param contentBytes how long the new content is
-   * @param opening opens those that may have bytes of it, the most promising first
+   * @param opening opens the older contents that may have bytes of it, the most promising first
    * @param nanos a monotonic clock in nanoseconds
    */
   public OlderIndex(long contentBytes, Supplier<List<OlderContent>> opening, LongSupplier nanos) {
@@ -58,7 +58,7 @@ public final class OlderIndex implements AutoCloseable {
     this.cutting = FastCdc.forContent(contentBytes);
   }
 
-  /** Begins to look through what is there, if nobody did; false if there is nothing of use. */
+  /** Starts indexing unless it has started; false if there is no usable older content. */
   public synchronized boolean begin() {
     if (found == null && !closed && contentBytes >= PieceList.MIN_CONTENT_BYTES) {
       found = search(new OlderContents(opening.get()));
@@ -97,22 +97,22 @@ public final class OlderIndex implements AutoCloseable {
     return window.position();
   }
 
-  /** How a chunk is to be cut, so that its pieces can be found here. */
+  /** The cutting to use for a chunk, so that its pieces can be found in this index. */
   public FastCdc cutting() {
     return cutting;
   }
 
   /**
-   * Where the bytes of a chunk are, in order and without gaps; the position of those that are
-   * nowhere is that in the chunk. Waits until all was looked through.
+   * Locates the bytes of a chunk, in order and without gaps; missing bytes have their position in
+   * the chunk. Waits until indexing has ended.
    */
   public List<Run> runs(PieceList chunk) {
     Found here = begun();
     here.search().join();
     long[] places = new long[chunk.count()];
     Arrays.setAll(places, piece -> here.places().get(chunk.key(piece)));
-    // A chunk begins and ends anywhere, and is cut there. What is beside a piece that was found is
-    // mostly beside it in the older content too.
+    // Chunk boundaries cut pieces at arbitrary points. The neighbours of a piece that was found are
+    // usually its neighbours in the older content too.
     for (int i = 1; i < places.length; i++) {
       if (places[i] == PlaceTable.NOWHERE && places[i - 1] != PlaceTable.NOWHERE) {
         places[i] = beside(here, places[i - 1], chunk.lengthBytes(i - 1), chunk.key(i));
@@ -139,7 +139,7 @@ public final class OlderIndex implements AutoCloseable {
     return runs;
   }
 
-  /** The place so many bytes behind another, if the piece with that key is there. */
+  /** The place at this distance from another, if the piece with that key is there. */
   private static long beside(Found here, long place, int bytesBehind, long key) {
     int number = (int) (place >>> POSITION_BITS);
     long position = (place & MAX_POSITION) + bytesBehind;
@@ -152,12 +152,12 @@ public final class OlderIndex implements AutoCloseable {
       here.contents().read(number, ByteBuffer.wrap(bytes), position);
       return PieceList.key(bytes, 0, length) == key ? place + bytesBehind : PlaceTable.NOWHERE;
     } catch (IOException e) {
-      // Then the source has to give it.
+      // The source must then supply the piece.
       return PlaceTable.NOWHERE;
     }
   }
 
-  /** Reads what was found, up to the limit of the buffer. It may have changed since. */
+  /** Fills the buffer from a run that was found. The bytes may have changed since. */
   public void read(Run run, ByteBuffer target) throws IOException {
     begun().contents().read(run.content(), target, run.position());
   }

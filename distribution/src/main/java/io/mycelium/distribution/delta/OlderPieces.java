@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
  * close it.
  */
 public final class OlderPieces implements AutoCloseable {
-  /** How long is searched at most; what was found until then is used. */
+  /** The time limit of the search; the pieces found until then are used. */
   static final Duration MAX_SEARCH = Duration.ofSeconds(5);
 
-  /** How much is searched at most. */
+  /** The most bytes to search. */
   static final long MAX_SEARCHED_BYTES = 4L << 30;
 
   private final OlderContents contents;
@@ -31,7 +31,7 @@ public final class OlderPieces implements AutoCloseable {
   }
 
   /**
-   * Searches for them. Blocks, until it is closed at the latest.
+   * Searches for the pieces. Blocks; closing this object ends the search.
    *
    * @param nanos a monotonic clock in nanoseconds
    */
@@ -39,12 +39,12 @@ public final class OlderPieces implements AutoCloseable {
     contents.look(search::look, MAX_SEARCHED_BYTES, MAX_SEARCH, nanos).join();
   }
 
-  /** Where the bytes of a part of the new content are, in order and without gaps. */
+  /** Locates the bytes of a range of the new content, in order and without gaps. */
   public List<Run> runs(long offset, int lengthBytes) {
     return search.runs(offset, lengthBytes);
   }
 
-  /** Reads what was found, up to the limit of the buffer. It may have changed since. */
+  /** Fills the buffer from a run that was found. The bytes may have changed since. */
   public void read(Run run, ByteBuffer target) throws IOException {
     contents.read(run.content(), target, run.position());
   }

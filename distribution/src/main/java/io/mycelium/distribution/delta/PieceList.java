@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * The pieces of one content: how long each is, and its CRC-32C. It is a hint, and a sum is enough
- * for that: whatever is built of pieces is compared with a signed digest. The format is in {@code
- * docs/reference/data-plane.md#piece-lists}.
+ * The pieces of one content: how long each is, and its CRC-32C. The list is only a hint, so a
+ * checksum is enough: each chunk built from pieces is compared with a signed digest. The format is
+ * in {@code docs/reference/data-plane.md#piece-lists}.
  */
 public final class PieceList {
-  /** What the name of a list ends with; the rest is the name of its bundle. */
+  /** The suffix of a list's file name; the rest is the name of its bundle. */
   public static final String ENDING = ".pieces";
 
   /** The longest list that is read or written. */
@@ -30,10 +30,10 @@ public final class PieceList {
 
   private final FastCdc cutting;
 
-  /** Those of {@link #key}. */
+  /** The {@link #key} of each piece. */
   private final long[] keys;
 
-  /** Where each piece begins; after them the length of the content. */
+  /** The offset of each piece, followed by the length of the content. */
   private final long[] offsets;
 
   private PieceList(FastCdc cutting, long[] keys) {
@@ -45,7 +45,7 @@ public final class PieceList {
     }
   }
 
-  /** Length and sum as one number, never 0. */
+  /** A piece's length and checksum as one number, never 0. */
   static long key(byte[] bytes, int begin, int end) {
     CRC32C sum = new CRC32C();
     sum.update(bytes, begin, end - begin);
@@ -80,7 +80,7 @@ public final class PieceList {
     return of(content, contentBytes, FastCdc.forContent(contentBytes));
   }
 
-  /** Cuts content, or a part of one, in a way that was agreed on. */
+  /** Cuts content, or a part of it, with the given cutting. */
   public static PieceList of(ContentReader content, long contentBytes, FastCdc cutting)
       throws IOException {
     long[] keys = new long[1024];
@@ -97,7 +97,7 @@ public final class PieceList {
     return new PieceList(cutting, Arrays.copyOf(keys, count));
   }
 
-  /** The list as a file has it. */
+  /** The list in its file format. */
   public byte[] encoded(Digest root) {
     return ByteBuffer.allocate(HEADER_BYTES + keys.length * ENTRY_BYTES)
         .put(MAGIC)
@@ -107,7 +107,7 @@ public final class PieceList {
         .array();
   }
 
-  /** The entries of the list alone, for those who know what they are of. */
+  /** The encoded entries without the header, for a receiver that knows their content. */
   public ByteBuffer entries() {
     ByteBuffer out = ByteBuffer.allocate(keys.length * ENTRY_BYTES);
     for (long key : keys) {
@@ -124,8 +124,8 @@ public final class PieceList {
   /**
    * Reads a list.
    *
-   * @param root of the content that it must be of
-   * @param contentBytes how long that is
+   * @param root the Merkle root of the content that the list must describe
+   * @param contentBytes the length of that content
    * @throws IllegalArgumentException if it can't be used; the message says why
    */
   public static PieceList decode(byte[] file, Digest root, long contentBytes) {
@@ -153,8 +153,8 @@ public final class PieceList {
   /**
    * Reads entries.
    *
-   * @param contentBytes how long the content is that they are of
-   * @throws IllegalArgumentException if they can't be; the message says why
+   * @param contentBytes the length of the content that the entries describe
+   * @throws IllegalArgumentException if the entries are invalid; the message says why
    */
   public static PieceList ofEntries(ByteBuffer in, long contentBytes, FastCdc cutting) {
     if (in.remaining() % ENTRY_BYTES != 0) {
@@ -197,7 +197,7 @@ public final class PieceList {
     return lengthOf(keys[piece]);
   }
 
-  /** Where a piece begins; for the number of pieces, where the last one ends. */
+  /** The offset of a piece; for an index equal to the piece count, the end of the last one. */
   long offset(int piece) {
     return offsets[piece];
   }
@@ -206,7 +206,7 @@ public final class PieceList {
     return offsets[keys.length];
   }
 
-  /** The piece that has a byte. */
+  /** The index of the piece that contains this position. */
   int at(long position) {
     int found = Arrays.binarySearch(offsets, position);
     return found >= 0 ? found : -found - 2;

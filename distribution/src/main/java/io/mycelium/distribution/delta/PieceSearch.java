@@ -13,12 +13,12 @@ public final class PieceSearch {
   private static final int NO_SLOT = -1;
 
   /**
-   * How far a piece may be from the slot of its sum. Sums that are as good as random do not get
-   * there, but whoever writes a list can choose them; then pieces are not looked for.
+   * The most probes in the hash table. Random checksums never need so many, but the author of a
+   * list can choose colliding ones; such pieces are not searched for.
    */
   private static final int MAX_STEPS = 256;
 
-  /** The number of a content stands above the position in it. */
+  /** The bits of a position; the number of its content is stored in the higher bits. */
   private static final int POSITION_BITS = 40;
 
   private static final long MAX_POSITION = (1L << POSITION_BITS) - 1;
@@ -49,7 +49,7 @@ public final class PieceSearch {
   private int slot(long key) {
     int mask = pieces.length - 1;
     for (int step = 0; step < MAX_STEPS; step++) {
-      // The low half of a key is a sum.
+      // The low half of a key is a checksum.
       int slot = ((int) key + step) & mask;
       if (pieces[slot] == FREE || wanted.key(pieces[slot]) == key) {
         return slot;
@@ -71,8 +71,8 @@ public final class PieceSearch {
     int next = 0;
     while (window.hasNext() && goesOn.getAsBoolean()) {
       int begin = window.begin();
-      // Behind a piece that was found mostly lies the one that is next in the list: then its sum is
-      // all that is computed, and no cut is looked for.
+      // A piece that was found is usually followed by the next one in the list. Then only its
+      // checksum is computed, and no boundary is searched for.
       int end = next < wanted.count() ? begin + wanted.lengthBytes(next) : Integer.MAX_VALUE;
       long key = end <= window.end() ? PieceList.key(window.bytes(), begin, end) : 0;
       if (key == 0 || key != wanted.key(next)) {
@@ -93,7 +93,7 @@ public final class PieceSearch {
     return window.position();
   }
 
-  /** Where the bytes of a part of the new content are, in order and without gaps. */
+  /** Locates the bytes of a range of the new content, in order and without gaps. */
   public List<Run> runs(long offset, int lengthBytes) {
     List<Run> runs = new ArrayList<>();
     long end = offset + lengthBytes;

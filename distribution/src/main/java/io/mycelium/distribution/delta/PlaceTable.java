@@ -2,12 +2,12 @@ package io.mycelium.distribution.delta;
 
 import java.util.Arrays;
 
-/** Says where a piece lies, by its key. A hash table with open addressing. */
+/** Maps the key of a piece to its place. A hash table with open addressing. */
 final class PlaceTable {
   /** No place. */
   static final long NOWHERE = -1;
 
-  /** How far a piece may be from the slot of its sum; whoever writes a content can choose sums. */
+  /** The most probes in the table, since the author of a content can choose colliding checksums. */
   private static final int MAX_STEPS = 256;
 
   /** Keys are never 0, so that is a free slot. */
@@ -47,7 +47,7 @@ final class PlaceTable {
   /** The slot that has a key, or the free one where it would be; -1 if both are too far. */
   private int slot(long key) {
     for (int step = 0; step < MAX_STEPS; step++) {
-      // The low half of a key is a sum.
+      // The low half of a key is a checksum.
       int slot = ((int) key + step) & (keys.length - 1);
       if (keys[slot] == 0 || keys[slot] == key) {
         return slot;

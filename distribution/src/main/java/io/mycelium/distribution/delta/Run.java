@@ -3,22 +3,22 @@ package io.mycelium.distribution.delta;
 import java.util.List;
 
 /**
- * Bytes of a new content, and where they are.
+ * A range of a new content, and its location in an older one.
  *
  * @param content the number of the older content that has them; {@link #NOWHERE} if none has
  * @param position where in that content they begin; in the new one if none has them
- * @param lengthBytes how many there are
+ * @param lengthBytes the length of the range
  */
 public record Run(int content, long position, int lengthBytes) {
-  /** The number of no content. */
+  /** The content number of a range that no older content has. */
   public static final int NOWHERE = -1;
 
-  /** Whether they have to come from a source. */
+  /** Whether the bytes must be fetched from a source. */
   public boolean isMissing() {
     return content == NOWHERE;
   }
 
-  /** Adds a run to others, as one with the last of them where it goes on. */
+  /** Appends a run, and merges it with the last one if they are contiguous. */
   static void append(List<Run> runs, Run next) {
     Run last = runs.isEmpty() ? null : runs.getLast();
     if (last != null

@@ -3,7 +3,7 @@ package io.mycelium.distribution.delta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Moves over content that is longer than the memory, and always shows a whole piece of it. */
+/** A sliding window over content too large for memory. It always holds a whole piece. */
 final class Window {
   private static final int BYTES = 1 << 20;
 
@@ -34,27 +34,27 @@ final class Window {
     return begin < end;
   }
 
-  /** What is in memory. */
+  /** The window's buffer. */
   byte[] bytes() {
     return bytes;
   }
 
-  /** Where in it the next piece begins. */
+  /** The offset of the next piece in the buffer. */
   int begin() {
     return begin;
   }
 
-  /** Where in it ends what was read. */
+  /** The end of the valid bytes in the buffer. */
   int end() {
     return end;
   }
 
-  /** Where in the content the next piece begins. */
+  /** The offset of the next piece in the content. */
   long position() {
     return readBytes - (end - begin);
   }
 
-  /** Goes on behind a piece. */
+  /** Advances past a piece. */
   void skip(int count) {
     begin += count;
   }

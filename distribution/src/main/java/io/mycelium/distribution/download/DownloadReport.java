@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a download did: the evidence for events, metrics and reputation.
+ * The report of a download, for events, metrics and reputation.
  *
- * @param root names the content
+ * @param root the Merkle root of the content
  * @param elapsed from begin to end
- * @param sources what each source did, in the order they were offered
+ * @param sources each source's contribution, in the order in which they were offered
  * @param blamed the sources that sent bytes which the manifest does not state
  * @param duplicateBytes bytes that came twice because a slow source was hedged
  * @param resumedBytes bytes that an earlier download had left
@@ -29,24 +29,24 @@ public record DownloadReport(
     long resumedBytes,
     long reusedBytes) {
   /**
-   * What one source did.
+   * The contribution of one source.
    *
    * @param kind peer or trusted
    * @param verifiedBytes bytes that were written
    * @param chunks chunks that were written
    * @param busyMs milliseconds spent waiting for its bytes
-   * @param trouble why it was let go, empty if it was not
+   * @param trouble why the source was dropped; empty if it was not
    */
   public record SourceUse(
       SourceKind kind, long verifiedBytes, int chunks, long busyMs, String trouble) {}
 
   /**
-   * Proof that a source lied or was broken.
+   * Evidence that a source sent a wrong chunk.
    *
-   * @param source who sent the bytes
+   * @param source the source that sent the bytes
    * @param chunk the index of the chunk
-   * @param expected what the manifest states
-   * @param actual what the bytes hash to
+   * @param expected the digest in the manifest
+   * @param actual the digest of the received bytes
    */
   public record Blame(SourceId source, int chunk, Digest expected, Digest actual) {
     @Override
@@ -62,8 +62,8 @@ public record DownloadReport(
   }
 
   /**
-   * The fluid bound: in how many milliseconds the sources together would have given what they gave,
-   * if each had given without a pause at the rate that it had while it was asked.
+   * The fluid bound: the milliseconds that the sources together would have needed for their bytes,
+   * if each had sent without a pause at its measured rate.
    */
   public long boundMs() {
     double bytesPerMs =
@@ -73,7 +73,7 @@ public record DownloadReport(
     return bytesPerMs == 0 ? 0 : Math.round(transferredBytes() / bytesPerMs);
   }
 
-  /** How much of a time the bound would have taken, from 0 to 100 percent. */
+  /** The bound as a percentage of the elapsed time, from 0 to 100. */
   public static int efficiencyPercent(long boundMs, long elapsedMs) {
     return (int) Math.min(100, boundMs * 100 / Math.max(1, elapsedMs));
   }

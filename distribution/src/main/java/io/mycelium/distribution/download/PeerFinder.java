@@ -11,27 +11,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 @FunctionalInterface
 public interface PeerFinder {
-  /** Finds nobody. */
+  /** A finder without peers. */
   PeerFinder NOBODY = () -> Found.NOTHING;
 
-  /** Looks once. */
+  /** Runs one search. */
   Found find();
 
-  /** Always the same peers, for one session each: they are named once. */
+  /** A finder that returns these peers once, since each is good for one session. */
   static PeerFinder of(List<Source> peers) {
     AtomicBoolean named = new AtomicBoolean();
     return () -> named.getAndSet(true) ? Found.NOTHING : new Found(peers, List.of());
   }
 
   /**
-   * What was found.
+   * The result of a search.
    *
-   * @param peers who offers the bundle or a part of it, best first
+   * @param peers the peers that offer the bundle or a part of it, best first
    * @param fetching the nodes of this zone that fetch it now, this one first; empty when it is the
    *     only one
    */
   record Found(List<Source> peers, List<NodeId> fetching) {
-    /** Nobody. */
+    /** An empty result. */
     public static final Found NOTHING = new Found(List.of(), List.of());
 
     /** Copies the lists. */

@@ -1,11 +1,11 @@
 package io.mycelium.distribution.download;
 
-/** Hears how far a download is, on the thread of the caller. It must be quick. */
+/** A listener for a download's progress. It runs on the caller's thread and must be quick. */
 @FunctionalInterface
 public interface Progress {
-  /** Hears nothing. */
+  /** A listener that ignores all progress. */
   Progress NONE = (verifiedBytes, contentBytes) -> {};
 
-  /** So many of so many bytes are verified and on disk. */
+  /** Reports how many of the content's bytes are verified and on disk. */
   void verified(long verifiedBytes, long contentBytes);
 }

@@ -1,13 +1,15 @@
 package io.mycelium.distribution.download;
 
 /**
- * Tells whether a source is faster than its chunks are verified. Readers listen to it one at a time
- * and verify side by side, so it waits for them when verifying takes longer than all the others
- * listen. One more reader is worth a thread when there is a whole turn of listening left for it.
- * Safe for several threads.
+ * Detects that a source sends faster than its chunks are verified. Readers read from the source one
+ * at a time and verify in parallel, so the source waits when one verification takes longer than the
+ * reads of all other readers. Another reader is worth a thread when a whole read fits into that
+ * wait. Thread-safe.
  */
 final class ReaderPace {
-  /** So many good chunks make a measurement; a source that lies at once never has two readers. */
+  /**
+   * The valid chunks per measurement, so a source that starts with bad ones never gets two readers.
+   */
   static final int CHUNKS = 8;
 
   private int chunks;
@@ -17,9 +19,9 @@ final class ReaderPace {
   /**
    * Takes a good chunk into account.
    *
-   * @param listeningNanos from when a reader had its turn until all bytes were there
-   * @param verifyingNanos from then until they were written
-   * @param readers how many there are
+   * @param listeningNanos the time from the start of a reader's turn until the chunk was received
+   * @param verifyingNanos the time from then until the chunk was written
+   * @param readers the current number of readers
    * @return whether one more is wanted; at most once for each measurement
    */
   synchronized boolean wantsMore(long listeningNanos, long verifyingNanos, int readers) {

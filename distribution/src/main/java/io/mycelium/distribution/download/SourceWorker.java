@@ -23,9 +23,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens to one source on a thread of its own: connects, verifies and writes what comes, and
- * reports. It is ended by closing its session, never by an interrupt, which would close the content
- * file under all others.
+ * Reads from one source on its own thread: connects, verifies and writes the chunks, and reports. A
+ * worker is stopped by closing its session, never by an interrupt, which would close the content
+ * file for all other workers.
  *
  * <p>A source that is faster than one processor hashes gets further readers. They take turns at the
  * session, and each verifies what it has read itself, while the bytes are in its processor's cache
@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * came; the end of the session is reported after all of them.
  */
 final class SourceWorker implements Runnable {
-  /** What a worker has to say; the worker says who speaks, so that a late word is known as one. */
+  /**
+   * A worker's report. Each names its worker, so that a late report of a cancelled one is
+   * recognised.
+   */
   sealed interface Report {
     record Available(SourceWorker worker, ChunkSet chunks, boolean sequential) implements Report {}
 
@@ -42,7 +45,7 @@ final class SourceWorker implements Runnable {
     record Delivered(SourceWorker worker, int chunk, ChunkVerdict verdict, long busyNanos)
         implements Report {}
 
-    /** It is no use any more; without a reason it was only full. */
+    /** The source can't be used any more; without a reason, it only had no free upload slot. */
     record Lost(SourceWorker worker, String reason) implements Report {}
 
     record CacheTrouble(SourceWorker worker, CacheException cause) implements Report {}
@@ -56,20 +59,20 @@ final class SourceWorker implements Runnable {
   private final LongSupplier nanos;
   private final Consumer<Report> reports;
 
-  /** When each chunk that did not come yet was asked for. */
+  /** The request time of each outstanding chunk. */
   private final Map<Integer, Long> askedAtNanos = new ConcurrentHashMap<>();
 
   private final Semaphore spareReaders;
   private final ReaderPace pace = new ReaderPace();
   private final AtomicInteger readers = new AtomicInteger(1);
 
-  /** Who has it listens to the session. */
+  /** Held by the reader that is reading from the session. */
   private final Lock turn = new ReentrantLock();
 
-  /** What the source was and probably will be asked for, in order. */
+  /** The chunks that the source was and probably will be asked for, in order. */
   private volatile List<Integer> upcoming = List.of();
 
-  /** Why the session says no more. */
+  /** The report of the session's end, once it has ended. */
   private volatile @Nullable Report ending;
 
   /**
@@ -98,7 +101,7 @@ final class SourceWorker implements Runnable {
     return id;
   }
 
-  /** How much has come from the source, also of an unfinished chunk. */
+  /** The bytes received from the source, including those of an unfinished chunk. */
   long receivedBytes() {
     return session.receivedBytes();
   }
@@ -114,12 +117,12 @@ final class SourceWorker implements Runnable {
     session.request(chunk);
   }
 
-  /** Takes a request back; the chunk may come nevertheless. */
+  /** Withdraws a request; the chunk may still arrive. */
   void withdraw(int chunk) {
     session.cancel(chunk);
   }
 
-  /** Ends the conversation; reports may still come and are not to be used. */
+  /** Closes the session; later reports must be ignored. */
   void cancel() {
     try {
       session.close();
@@ -148,7 +151,7 @@ final class SourceWorker implements Runnable {
         verify(arrival);
       }
     } catch (RuntimeException e) {
-      // At once: another reader may listen until the session is closed.
+      // Report at once: another reader may block until the session is closed.
       reports.accept(failure(e));
     }
     if (readers.decrementAndGet() == 0 && ending != null) {
@@ -165,7 +168,7 @@ final class SourceWorker implements Runnable {
         && pace.wantsMore(arrival.listenedNanos(), took, readers.get())
         && spareReaders.tryAcquire()) {
       readers.incrementAndGet();
-      // It hardly ever waits, so a virtual thread would keep its carrier from all others.
+      // A reader rarely blocks, so a virtual thread would monopolize its carrier.
       Thread.ofPlatform().daemon().name("transfer-reader-" + id).start(this::readAsSpare);
     }
   }
@@ -183,7 +186,7 @@ final class SourceWorker implements Runnable {
       case SourceException e ->
           new Report.Lost(this, e.isWithoutPlace() ? "" : String.valueOf(e.getMessage()));
       case CacheException e -> new Report.CacheTrouble(this, e);
-      // A source is a port: what it throws must not leave the download waiting.
+      // A source may throw anything, which must not leave the download waiting.
       default -> new Report.Lost(this, "failed: " + cause);
     };
   }
@@ -212,7 +215,7 @@ final class SourceWorker implements Runnable {
       try {
         return ending == null ? listen(nanos.getAsLong()) : null;
       } catch (RuntimeException e) {
-        // Within the turn: the next reader would go on in the middle of a frame.
+        // Set while holding the turn, or the next reader would continue in the middle of a frame.
         ending = failure(e);
         return null;
       } finally {

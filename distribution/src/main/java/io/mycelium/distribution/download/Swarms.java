@@ -14,22 +14,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The downloads of a node: those that go on, the last that have ended, and what came in all. */
+/** The downloads of a node: the running ones, the last ended ones, and their totals. */
 public final class Swarms {
-  /** How many that have ended are remembered. */
+  /** The most ended downloads that are remembered. */
   public static final int MAX_ENDED = 32;
 
   /**
-   * What came since the node has started.
+   * The totals of all downloads since the node started.
    *
-   * @param bytesFrom what was verified and written, by the kind of source
-   * @param bytesFromTrusted the same of each trusted source: there are few, as an operator names
-   *     them
-   * @param reusedBytes what did not have to come, because other bundles had it
-   * @param duplicateBytes what came twice
+   * @param bytesFrom the bytes that were verified and written, by the kind of source
+   * @param bytesFromTrusted the verified bytes of each trusted source; there are few, since an
+   *     operator configures them
+   * @param reusedBytes the bytes that were not downloaded, because other bundles had them
+   * @param duplicateBytes the bytes that were received twice
    * @param wrongChunks chunks with another digest than the signed one
-   * @param elapsedMs how long the downloads took, one after the other
-   * @param boundMs how long they would have, see {@link DownloadReport#boundMs}
+   * @param elapsedMs the sum of the downloads' durations
+   * @param boundMs the sum of their {@link DownloadReport#boundMs}
    */
   public record Totals(
       Map<SourceKind, Long> bytesFrom,
@@ -86,14 +86,14 @@ public final class Swarms {
     }
   }
 
-  /** Those that go on, then those that have ended, the last one first. */
+  /** The running downloads, then the ended ones, the latest first. */
   public synchronized List<Swarm> all() {
     List<Swarm> all = new ArrayList<>(running.stream().map(Transfer::swarm).toList());
     all.addAll(ended);
     return List.copyOf(all);
   }
 
-  /** What the sources of a content have done so far, if its download goes on. */
+  /** The report so far of a content's download, if it is running. */
   public synchronized Optional<DownloadReport> fetching(Digest root) {
     return running.stream()
         .map(transfer -> transfer.swarm().report())
@@ -101,7 +101,7 @@ public final class Swarms {
         .findFirst();
   }
 
-  /** What all of them have brought. */
+  /** The totals of all downloads. */
   public synchronized Totals totals() {
     Totals totals = ofEnded;
     for (Transfer transfer : running) {

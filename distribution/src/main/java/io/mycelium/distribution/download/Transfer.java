@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  * source. All decisions are made on the thread of the caller.
  */
 final class Transfer {
-  /** How many sources are used; they are named in order of preference. */
+  /** The most sources that are used; they are offered in order of preference. */
   static final int MAX_SOURCES = 128;
 
-  /** How many processors verify what one source sends, at most. */
+  /** The most threads that verify the chunks of one source. */
   private static final int MAX_READERS = 4;
 
   private static final long TICK_MS = 100;
@@ -86,7 +86,7 @@ final class Transfer {
     this.swarm = as(Swarm.State.FETCHING);
   }
 
-  /** How far it is; any thread may ask. */
+  /** The download's current state; any thread may call this. */
   Swarm swarm() {
     return swarm;
   }
@@ -96,7 +96,7 @@ final class Transfer {
         name(), state, partial.layout().contentBytes(), tally.verifiedBytes(), report());
   }
 
-  /** Runs to the end; afterwards no worker is left that anybody listens to. */
+  /** Runs the download to its end; reports of workers are ignored afterwards. */
   DownloadReport run() {
     try {
       // Peers before trusted sources, which are asked at once when nobody else is known.
@@ -148,14 +148,14 @@ final class Transfer {
     lookAtNanos = nanos.getAsLong() + SearchPace.after(++looks).toNanos();
   }
 
-  /** It changes only how long a source is waited for, so nothing is to be done. */
+  /** Received bytes only extend the source's timeout, so the scheduler's effects are not needed. */
   private void hear(SourceId id, long bytes) {
     scheduler.on(new TransferFact.Receiving(id, bytes), nanos.getAsLong());
   }
 
   private void offer(Source source) {
     if (sources.containsKey(source.id()) || sources.size() < MAX_SOURCES) {
-      // The newer one also if it is known: a ticket is good for one session.
+      // Replace a known source too, because a ticket is good for only one session.
       sources.put(source.id(), source);
       tally.offered(source);
       feed(new TransferFact.Offered(source.id(), source.kind()));
@@ -169,7 +169,10 @@ final class Transfer {
     }
   }
 
-  /** A finder is a port: what it throws must end neither the download nor the looking. */
+  /**
+   * Searches for peers. An exception of the finder must end neither the download nor later
+   * searches.
+   */
   private PeerFinder.Found look() {
     try {
       return finder.find();
@@ -204,7 +207,7 @@ final class Transfer {
   private void take(Report report) {
     SourceId id = report.worker().id();
     if (report instanceof Report.Delivered(var worker, int chunk, var verdict, long busyNanos)) {
-      // Also when the source was let go meanwhile: verified bytes are verified bytes.
+      // Verified bytes count even if the source was dropped meanwhile.
       delivered(id, chunk, verdict, busyNanos);
     } else if (workers.get(id) == report.worker()) {
       switch (report) {
@@ -260,8 +263,8 @@ final class Transfer {
     SourceWorker worker =
         new SourceWorker(source, partial, older, spareReaders, nanos, reports::add);
     workers.put(id, worker);
-    // Trusted sources are few and may be folders: a disk that is away holds whoever reads it, and
-    // with a virtual thread its carrier, of which there are as many as processors.
+    // Trusted sources are few and may be folders. An unresponsive disk blocks its reader, and would
+    // block a virtual thread's carrier, of which there is only one per processor.
     Thread.Builder thread =
         source.kind().isPeer() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
     thread.name("transfer-" + id).start(worker);

@@ -6,9 +6,8 @@ import org.jspecify.annotations.Nullable;
 public final class TransferException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The kinds of end. */
   public enum Reason {
-    /** No source that is left has what is missing. */
+    /** No remaining source has the missing chunks. */
     NO_SOURCE,
     /** The cache refused; the cause is its exception. */
     CACHE,
@@ -26,12 +25,12 @@ public final class TransferException extends RuntimeException {
     this.report = report;
   }
 
-  /** The kind of end. */
+  /** Why the download failed. */
   public Reason reason() {
     return reason;
   }
 
-  /** What happened until then; null if nothing was begun. */
+  /** The report up to the failure; null if the download had not started. */
   public @Nullable DownloadReport report() {
     return report;
   }

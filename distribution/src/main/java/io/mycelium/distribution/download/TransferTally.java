@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Counts what each source does during one download. */
+/** Counts each source's contribution to one download. */
 final class TransferTally {
   private final Partial partial;
   private final long startNanos;

@@ -41,12 +41,12 @@ public final class BundledExtensions {
 
   private BundledExtensions() {}
 
-  /** All of them, by the name of the component. */
+  /** All bundled extensions, by the name of the component. */
   public static List<Extension> all() {
     return COMPONENTS.stream().flatMap(component -> of(component).stream()).toList();
   }
 
-  /** That of one component. */
+  /** The bundled extension of one component. */
   public static Optional<Extension> of(ComponentId component) {
     return COMPONENTS.contains(component)
         ? Optional.of(READ.computeIfAbsent(component, BundledExtensions::read))
@@ -92,7 +92,7 @@ public final class BundledExtensions {
           "the resident '%s' belongs to a first-party component; choose another name"
               .formatted(resident.name()));
     }
-    // A node must not run a stranger's regular expression.
+    // A node must not run an untrusted regular expression.
     Extension.require(
         component.equals(MACHINES)
             || extension.taskSources().allMatch(is -> is.progress().isEmpty()),

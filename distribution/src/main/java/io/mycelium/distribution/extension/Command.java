@@ -58,7 +58,7 @@ public record Command(String name, String description, List<Option> options, Lis
       String description,
       boolean required,
       String absent) {
-    /** Whether it is given by its position. */
+    /** Whether the option is a positional parameter. */
     public boolean isPositional() {
       return !name.startsWith("--");
     }

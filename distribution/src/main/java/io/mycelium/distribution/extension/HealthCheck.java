@@ -22,7 +22,7 @@ public record HealthCheck(
   private static final Duration MAX_TIME = Duration.ofHours(1);
   private static final Pattern PATH = Pattern.compile("/[!-~]{0,999}");
 
-  /** What has to succeed. */
+  /** The kind of probe that must succeed. */
   public enum Kind {
     /** A GET request to the attempt's port, with a status of 200 to 399. */
     HTTP,

@@ -2,9 +2,9 @@ package io.mycelium.distribution.extension;
 
 /** A setting that a component reads. Live values are checked against it. */
 public record Setting(String key, Type type) {
-  /** How the component reads the value. */
+  /** The type as which the component reads the value. */
   public enum Type {
-    /** As it is. */
+    /** As text. */
     TEXT,
     /** As a whole number. */
     NUMBER,

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record Table(
     String name, String title, String item, Source source, List<Column> columns, String empty) {
-  /** Where the rows come from. */
+  /** The source of the rows. */
   public sealed interface Source {}
 
   /** A row for each entry with this prefix in the component's key-value store. */
@@ -32,7 +32,7 @@ public record Table(
 
   /** How a value is shown. */
   public enum Type {
-    /** As it is. */
+    /** As plain text. */
     TEXT,
     /** Aligned to the right. */
     NUMBER,

@@ -82,8 +82,8 @@ public final class FileDownloads implements AutoCloseable {
   }
 
   /**
-   * Downloads a large file; one caller at a time for each file. The layout is a peer's word, so the
-   * whole file is hashed at the end.
+   * Downloads a large file; one caller at a time for each file. The layout comes from a peer and is
+   * untrusted, so the whole file is hashed at the end.
    */
   public void download(FileCopy copy, ContentLayout layout, PeerFinder peers, Progress progress) {
     StoredFile file = copy.file();
@@ -151,7 +151,10 @@ public final class FileDownloads implements AutoCloseable {
     return folder.find(FileChunks.root(root)).isPresent();
   }
 
-  /** What can be given to peers of the file with this root, be it complete or on its way. */
+  /**
+   * Opens the available chunks of the complete or partial file with this root, for serving to
+   * peers.
+   */
   public Optional<SharedContent> share(Digest root) {
     return folder
         .share(FileChunks.root(root))

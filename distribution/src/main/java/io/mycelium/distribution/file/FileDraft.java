@@ -75,7 +75,10 @@ final class FileDraft implements AutoCloseable {
     }
   }
 
-  /** A disk that has once failed to force may call the next attempt a success. */
+  /**
+   * Waits for the force and reports its failure, since a disk may report success for the next
+   * attempt.
+   */
   private void awaitForce() throws IOException {
     try {
       forcing.join();
@@ -102,7 +105,7 @@ final class FileDraft implements AutoCloseable {
     return file;
   }
 
-  /** Deletes what was not committed, and gives the room back. */
+  /** Deletes the draft unless it was committed, and releases its reserved room. */
   @Override
   public void close() throws IOException {
     room.close();

@@ -79,7 +79,7 @@ public final class FileFolder {
     }
   }
 
-  /** Names who deletes what is not needed, until the condition that it is given holds. */
+  /** Sets the action that deletes unneeded files until the condition that it is given holds. */
   public void whenFull(Consumer<BooleanSupplier> delete) {
     makeRoom = delete;
   }
@@ -288,7 +288,7 @@ public final class FileFolder {
       throws IOException {
     Optional<BasicFileAttributes> now = attributes(digest);
     if (now.isEmpty() || !Objects.equals(now.get().fileKey(), read.fileKey())) {
-      // Whatever has replaced it was verified.
+      // A file that has replaced this one meanwhile was verified.
       return now.isPresent();
     }
     if (read.size() <= StoredFile.MAX_BYTES) {

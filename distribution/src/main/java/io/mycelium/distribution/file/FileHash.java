@@ -78,7 +78,7 @@ final class FileHash {
     return hashedBytes;
   }
 
-  /** Ends the pass, and names what was hashed. */
+  /** Ends the pass, and returns the file's digest and size. */
   StoredFile finish() {
     return new StoredFile(Digest.ofRaw(whole.digest()), hashedBytes);
   }

@@ -34,7 +34,7 @@ final class FileQuota {
       this.bytes = bytes;
     }
 
-    /** So much of the file is on the disk now. */
+    /** Records how many bytes of the file are on disk now. */
     void written(long total) {
       writtenBytes = total;
     }

@@ -33,7 +33,7 @@ public final class FileReader {
     this.buffer = ByteBuffer.allocate(layout.longestChunkBytes());
   }
 
-  /** Where the next byte is that has not been written. */
+  /** The position of the next byte to write. */
   public long position() {
     return position;
   }

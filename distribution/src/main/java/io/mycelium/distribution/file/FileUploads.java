@@ -53,7 +53,7 @@ public final class FileUploads {
     upload.lock.lock();
     try {
       if (!upload.equals(open.get(path))) {
-        // It has ended while this part waited.
+        // The upload has ended while this part waited.
         return write(file, offset, part);
       }
       return write(upload, path, file, offset, part);

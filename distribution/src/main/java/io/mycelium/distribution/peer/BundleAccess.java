@@ -4,10 +4,10 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import java.util.Optional;
 
-/** Says who may have which bundle. Must be quick. */
+/** Decides which nodes may download which bundle. Must be quick. */
 @FunctionalInterface
 public interface BundleAccess {
-  /** Everybody may have everything. */
+  /** Allows every node every bundle. */
   BundleAccess ALL = (root, asker) -> Optional.empty();
 
   /** Why a node may not have a bundle, in words for its operator; nothing if it may. */

@@ -17,33 +17,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds chunks of what this node has and of what a peer gives besides. The peer first says what a
- * chunk is made of; then it is asked for the parts that are not here, or for all of it where little
- * is. Each chunk is compared with its signed digest; one that is not right is asked for whole, so
- * that the peer is not blamed for it.
+ * Assembles chunks from local bytes and the missing parts from a peer. The peer first sends a
+ * chunk's piece list. It is then asked for the missing parts, or for the whole chunk if little of
+ * it is local. Each assembled chunk is compared with its signed digest; a wrong one is requested
+ * whole, so that the peer is not blamed for it.
  *
- * <p>Requests come from any thread, answers from the one that listens.
+ * <p>Requests come from any thread, and answers from the reading thread.
  */
 final class ChunkBuilder {
-  /** Of a chunk that is built, at least this part is here. */
+  /** A chunk is assembled only if at least its length divided by this number is local. */
   private static final int MIN_PART_HERE = 4;
 
-  /** After so many chunks more of which little was here, for each that was built, no more. */
+  /** Assembly stops after this many mostly missing chunks, plus as many for each assembled one. */
   private static final int MAX_IN_VAIN = 4;
 
-  /** After so many chunks that were not right, none is built any more. */
+  /** Assembly stops after this many wrong chunks. */
   private static final int MAX_WRONG_CHUNKS = 3;
 
   private static final int NONE = -1;
   private static final Logger LOG = LoggerFactory.getLogger(ChunkBuilder.class);
 
-  /** How it stands with what a peer is to say of a chunk; it is asked once. */
+  /** The state of a chunk's piece list, which is requested once. */
   private enum Outline {
-    /** It is on its way. */
+    /** The list was requested and has not arrived. */
     AWAITED,
-    /** It may be on its way, and nobody wants the chunk any more. */
+    /** The list may still arrive, but the chunk's request was withdrawn. */
     WITHDRAWN,
-    /** It has come, and was compared with what is here. */
+    /** The list has arrived, and was matched against the local content. */
     HEARD
   }
 
@@ -53,7 +53,7 @@ final class ChunkBuilder {
   private final IntConsumer askWhole;
   private final Map<Integer, Outline> outlines = new ConcurrentHashMap<>();
 
-  /** Where the bytes of the chunks are of which parts were asked for. */
+  /** The runs of each chunk whose missing parts were requested. */
   private final Map<Integer, List<Run>> picked = new HashMap<>();
 
   private volatile boolean givenUp;
@@ -65,7 +65,7 @@ final class ChunkBuilder {
   private int reusedBytes;
 
   /**
-   * @param older has begun
+   * @param older an index whose search has begun
    * @param ask sends a frame to the peer; must not block
    * @param askWhole asks it for a whole chunk
    */
@@ -85,12 +85,12 @@ final class ChunkBuilder {
     }
   }
 
-  /** What the peer says of the chunk may be on its way, and leads to nothing then. */
+  /** Withdraws a request. The chunk's piece list may still arrive, and is then ignored. */
   void withdraw(int chunk) {
     outlines.replace(chunk, Outline.AWAITED, Outline.WITHDRAWN);
   }
 
-  /** Reads what a chunk is made of; true if all of it was here. */
+  /** Reads a chunk's piece list; true if all of its pieces were local. */
   boolean hear(Wire open, int chunk, int bodyBytes) throws IOException {
     Outline before = outlines.get(chunk);
     if (before == null || before == Outline.HEARD) {
@@ -111,7 +111,7 @@ final class ChunkBuilder {
       throw new ProtocolException("of chunk %d it says: %s".formatted(chunk, e.getMessage()));
     }
     List<Run> runs = before == Outline.AWAITED ? older.runs(pieces) : List.of();
-    // Only now: that can take long, and nobody may want the chunk any more.
+    // Checked only now: the lookup can be slow, and the request may have been withdrawn meanwhile.
     return outlines.put(chunk, Outline.HEARD) == Outline.AWAITED && isHere(open, chunk, runs);
   }
 
@@ -177,7 +177,7 @@ final class ChunkBuilder {
     return false;
   }
 
-  /** Puts what is here between what has come. */
+  /** Fills the gaps between the received parts with local bytes. */
   private boolean isFilled(List<Run> runs) {
     int at = 0;
     try {
@@ -198,7 +198,7 @@ final class ChunkBuilder {
     return runs.stream().mapToInt(Run::lengthBytes).sum();
   }
 
-  /** Hands on the chunk that was built last; false if it is another, which comes whole. */
+  /** Copies the chunk that was assembled last; false for another chunk, which arrives whole. */
   boolean give(int chunk, ByteBuffer target) {
     if (built != chunk) {
       reusedBytes = 0;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Sends one client what it asks for of a content.
+ * Sends one client the chunks, parts and piece lists that it requests.
  *
  * @param allow is told how long the next step may take, before it begins
  */
@@ -41,7 +41,7 @@ record ChunkSender(
   }
 
   private void describe(int chunk, ContentLayout.Span span) throws IOException {
-    // That others are served before is not the client's fault.
+    // The wait behind other clients must not count against this one.
     allow.accept(environment.settings().limits().idleTimeout());
     ByteBuffer frame = Frame.outline(chunk, environment.outlines().of(content, span));
     if (!environment.rate().isUnlimited()) {
@@ -61,7 +61,9 @@ record ChunkSender(
     }
   }
 
-  /** How long parts are together: not longer than the chunk, for they must be in order. */
+  /**
+   * The total length of the parts. They must be in order, so it can't exceed the chunk's length.
+   */
   private static int checkedBytes(int chunk, ContentLayout.Span span, ByteBuffer parts)
       throws ProtocolException {
     int end = 0;
@@ -93,7 +95,7 @@ record ChunkSender(
   private void sendSlices(FileChannel file, long position, long count) throws IOException {
     for (long done = 0; done < count; done += SendingRate.SLICE_BYTES) {
       long slice = Math.min(SendingRate.SLICE_BYTES, count - done);
-      // That there is no room yet is not the client's fault.
+      // The wait for the rate limit must not count against the client.
       allow.accept(environment.settings().limits().idleTimeout());
       environment.rate().await(rateClass, slice);
       allow.accept(sendTime(slice));

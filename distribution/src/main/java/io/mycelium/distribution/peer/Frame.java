@@ -23,7 +23,7 @@ final class Frame {
   /** The most parts of a chunk that one {@link #PICK} names. */
   static final int MAX_PARTS = 256;
 
-  /** Where a part begins in its chunk, and how long it is. */
+  /** The size of an encoded part: its offset in the chunk and its length. */
   static final int PART_BYTES = 8;
 
   static final byte MAP = 1;
@@ -48,7 +48,7 @@ final class Frame {
     return head(GET, 4, 4).putInt(chunk).flip();
   }
 
-  /** Asks what a chunk is made of. */
+  /** Requests the piece list of a chunk. */
   static ByteBuffer describe(int chunk) {
     return head(DESCRIBE, 4, 4).putInt(chunk).flip();
   }
@@ -95,7 +95,7 @@ final class Frame {
     return of(ERROR, ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, MAX_TEXT_BYTES)));
   }
 
-  /** There is no place for another client now. */
+  /** Tells the client that no upload slot is free. */
   static ByteBuffer busy() {
     return head(BUSY, 0, 0).flip();
   }
@@ -119,7 +119,7 @@ final class Frame {
     return target.flip();
   }
 
-  /** Cleans the text of an error that somebody else wrote. */
+  /** Sanitizes the text of an error that the peer has sent. */
   static String text(ByteBuffer body) {
     return UTF_8.decode(body).toString().replaceAll("\\p{Cntrl}", "?");
   }

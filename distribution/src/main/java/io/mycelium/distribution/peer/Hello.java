@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 
-/** What a client says first. */
+/** The first message of a client. */
 record Hello(Ticket ticket, NodeId asker, Digest root, RateClass rateClass) {
   /** The version that this program speaks. */
   static final int VERSION = 2;

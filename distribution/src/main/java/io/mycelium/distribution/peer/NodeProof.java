@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 
-/** Says whose certificate it is that the fleet's authority issued. */
+/** Identifies the node of a certificate that the fleet's authority has issued. */
 @FunctionalInterface
 public interface NodeProof {
   /**

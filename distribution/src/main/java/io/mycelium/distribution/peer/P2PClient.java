@@ -16,14 +16,14 @@ public final class P2PClient implements Source {
    * A peer that was found and has given a ticket.
    *
    * @param node the peer
-   * @param kind whether it is in the zone of who asks
+   * @param kind whether the peer is in this node's zone
    * @param address its data port
-   * @param ticket what it gave on the control session
-   * @param describes whether it says what chunks are made of, and gives parts of them
+   * @param ticket the ticket that the peer issued on the control session
+   * @param describes whether the peer serves piece lists and parts of chunks
    */
   public record Offer(
       NodeId node, SourceKind kind, InetSocketAddress address, Ticket ticket, boolean describes) {
-    /** Of a peer of the same zone, with this program. */
+    /** The offer of a peer in the same zone that runs this version. */
     public Offer(NodeId node, InetSocketAddress address, Ticket ticket) {
       this(node, SourceKind.PEER, address, ticket, true);
     }

@@ -13,25 +13,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another transport, over which the server sends blocks that are compressed where that is shorter.
- * The client says first whether it can read them. What the protocol says does not change by it, and
- * neither does what is signed.
+ * Wraps a transport so that the server compresses the blocks that become shorter. The client first
+ * announces whether it can decompress them. Neither the protocol nor the signed bytes change.
  *
  * <p>Only the library in C is used: it has been fuzzed for years, while the one in Java reads and
- * writes memory without checks of the JVM, and what comes from a peer is not verified yet.
+ * writes memory without checks of the JVM, and a peer's bytes are not verified yet.
  */
 final class PackingTransport implements Transport {
   static final int BLOCK_BYTES = 256 << 10;
   static final byte PLAIN = 0;
   static final byte PACKED = 1;
 
-  /** The length of a block, and as how many bytes it comes. */
+  /** The header of a block: its plain length and its length on the wire. */
   static final int HEAD_BYTES = 2 * Integer.BYTES;
 
   /** Fast enough for a link of a gigabit on one processor. */
   private static final int LEVEL = 3;
 
-  /** Most jars can't be made shorter: after a block that was not, so many are not tried. */
+  /**
+   * Most jars don't compress, so after an incompressible block this many are sent without trying.
+   */
   private static final int NOT_TRIED = 15;
 
   private final Transport transport;
@@ -62,7 +63,7 @@ final class PackingTransport implements Transport {
     };
   }
 
-  /** What both ends have in common. */
+  /** The base class of both ends. */
   abstract static class Wrapped implements Wire {
     final Wire wire;
 

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a peer answers and refuses what it may not say; one thread at a time reads. */
+/** Reads a peer's answers and refuses protocol violations. One thread reads at a time. */
 final class PeerAnswers {
   private static final byte[] WHOLE = {Frame.CHUNK, Frame.HAVE};
   private static final byte[] IN_PARTS = {Frame.CHUNK, Frame.HAVE, Frame.OUTLINE, Frame.PARTS};
@@ -20,7 +20,7 @@ final class PeerAnswers {
   private final ByteBuffer index = ByteBuffer.allocate(4);
   private final BitSet present = new BitSet();
 
-  /** How often each chunk was asked for and did not come; those taken back may come or not. */
+  /** The unanswered requests for each chunk; withdrawn ones may or may not be answered. */
   private final AtomicIntegerArray asked;
 
   PeerAnswers(ContentLayout layout) {
@@ -34,9 +34,9 @@ final class PeerAnswers {
   }
 
   /**
-   * The first answer: what the peer has.
+   * Reads the first answer: the chunks that the peer has.
    *
-   * @throws SourceException if it has no place now
+   * @throws SourceException if the peer has no free upload slot
    */
   ChunkSet map(Wire open) throws IOException {
     int expected = 4 + ChunkSet.bitmapBytes(layout.chunkCount());
@@ -62,11 +62,11 @@ final class PeerAnswers {
   }
 
   /**
-   * Waits for the next word; the bytes of a chunk that is coming are to be read then.
+   * Waits for the next message; if it announces a chunk, the caller must read its bytes.
    *
-   * @param builder takes what is less than a chunk, and may have one afterwards; null if the peer
+   * @param builder gets piece lists and parts, from which it may complete a chunk; null if the peer
    *     was asked for whole chunks only
-   * @throws SourceException if the peer gave the place to another
+   * @throws SourceException if the peer gave the upload slot to another client
    */
   Word next(Wire open, @Nullable ChunkBuilder builder) throws IOException {
     while (true) {
@@ -95,7 +95,8 @@ final class PeerAnswers {
     BitSet news = new BitSet();
     while (body.hasRemaining()) {
       int chunk = checked(body.getInt());
-      // So there are no more news than chunks, however little the rest of this node keeps up.
+      // This bounds the announcements by the number of chunks, however slowly this node handles
+      // them.
       if (present.get(chunk)) {
         throw new ProtocolException("it announces chunk %d again".formatted(chunk));
       }
@@ -136,7 +137,7 @@ final class PeerAnswers {
   /**
    * Reads the head of a frame that must be one of these and returns the length of its body.
    *
-   * @throws SourceException if it says that there is no place
+   * @throws SourceException if the peer reports that it has no free upload slot
    */
   private int readHead(Wire open, byte... types) throws IOException {
     ByteBuffer frame = Frame.readFully(open, head.clear());

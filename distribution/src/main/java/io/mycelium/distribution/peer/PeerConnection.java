@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
 final class PeerConnection implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
-  /** What all connections of a server share. */
+  /** The state and ports that all connections of a server share. */
   record Environment(
       TicketBook tickets,
       Function<Digest, Optional<SharedContent>> content,
@@ -48,10 +48,10 @@ final class PeerConnection implements Runnable {
   private volatile boolean stranger = true;
   private volatile boolean handedOver;
 
-  /** Whether the server has ended it, which is no news. */
+  /** Whether the server has closed the connection, so that its end is expected. */
   private volatile boolean ended;
 
-  /** Whether its place is another's now. */
+  /** Whether the connection's upload slot was given to another client. */
   private volatile boolean givesWay;
 
   private volatile @Nullable PeerRequests requests;
@@ -68,12 +68,12 @@ final class PeerConnection implements Runnable {
     return remote;
   }
 
-  /** Whether it has not been let in yet: it may never say a word. */
+  /** Whether the client has not been admitted yet; it may never send anything. */
   boolean isStranger() {
     return stranger;
   }
 
-  /** Whether it has become a channel of an authenticated node. */
+  /** Whether the connection has become a channel of an authenticated node. */
   boolean isHandedOver() {
     return handedOver;
   }
@@ -82,7 +82,7 @@ final class PeerConnection implements Runnable {
     return now - deadlineNanos > 0;
   }
 
-  /** Who gives way gets no more time. */
+  /** Sets the deadline, unless the connection is giving up its upload slot. */
   private synchronized void allow(Duration time) {
     if (!givesWay) {
       deadlineNanos = environment.nanos().getAsLong() + time.toNanos();
@@ -90,15 +90,15 @@ final class PeerConnection implements Runnable {
   }
 
   /**
-   * Ends the connection from any thread when the client has what is being sent, and tells it that
-   * there is no place any more. For all of that it has the time of one answer.
+   * Ends the connection after the current answer, and tells the client that its upload slot is
+   * gone. Both must finish within the timeout of one answer. Any thread may call this.
    */
   synchronized void giveWay() {
     allow(limits.sendTimeout());
     givesWay = true;
     PeerRequests open = requests;
     if (open != null) {
-      // Whoever waits for orders looks up.
+      // Wakes the sending thread if it waits for an order.
       open.announce();
     }
   }
@@ -178,7 +178,7 @@ final class PeerConnection implements Runnable {
     allow(limits.helloTimeout());
     wire.write(frame);
     wire.endOutput();
-    // Closing over what was not read would reset the connection, and the reason would be lost.
+    // Closing with unread input would reset the connection, and the client would miss the reason.
     ByteBuffer unread = ByteBuffer.allocate(Hello.BYTES);
     while (wire.read(unread.clear()) >= 0) {
       LOG.trace("{} is not heard any more", remote);
@@ -204,12 +204,12 @@ final class PeerConnection implements Runnable {
     if (!refusal.isEmpty()) {
       throw new ProtocolException(refusal);
     }
-    // Again, for here the transport may have proved who asks.
+    // Checked again, because the transport may now have proved the client's identity.
     requireAccess(hello);
   }
 
   /**
-   * Asked before each answer: what is allowed may have changed, and a node may have been revoked.
+   * Checked before each answer, since access may have changed or the node may have been revoked.
    */
   private void requireAccess(Hello hello) throws ProtocolException {
     Optional<String> barred = environment.settings().access().refusal(hello.root(), hello.asker());
@@ -255,7 +255,7 @@ final class PeerConnection implements Runnable {
   private static void sayGivenAway(Wire wire, PeerRequests requests) throws IOException {
     wire.write(Frame.busy());
     wire.endOutput();
-    // Closing over what was not read would reset the connection, and the word would be lost.
+    // Closing with unread input would reset the connection, and the client would miss the message.
     Order unheard = nextOf(requests);
     while (unheard instanceof Order.Ask || unheard instanceof Order.Announce) {
       unheard = nextOf(requests);

@@ -9,18 +9,17 @@ import java.time.Duration;
  * @param maxConnections how many connections with a ticket are served at once
  * @param maxStrangers how many more have shown no ticket yet; the next one takes the place of the
  *     oldest from the network address that has the most, of which a few are spared if they are many
- * @param maxGuests how many nodes are served of one bundle that is still coming; others are sent
- *     away
- * @param maxGuestsOfWhole how many are served of one that is complete: as many as bring its first
- *     chunks, for whose turn it is has to reach it
+ * @param maxGuests the most clients of one bundle that is still downloading; others are refused
+ * @param maxGuestsOfWhole the most clients of one complete bundle; as many as share its first
+ *     chunks, since each of them must reach this node in its turn
  * @param maxOfOneAsker how many bundles one node gets at once
  * @param maxAsksPerChunk how many requests, on average per chunk of the bundle, one connection has
  * @param maxAhead how many requests of one connection may wait
  * @param helloTimeout how long the first frame may take
- * @param idleTimeout how long a connection may be without a word from either end
+ * @param idleTimeout how long a connection may be idle in both directions
  * @param sendTimeout how long one answer may take, besides the next limit
  * @param minBytesPerSecond the rate below which a reader is cut; all guests may share a slow link
- * @param maxBytesPerSecond what is sent to all clients together; 0 for no limit
+ * @param maxBytesPerSecond the rate limit for all clients together; 0 for no limit
  */
 public record PeerLimits(
     int maxConnections,

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * What is to be sent to one client. Its frames are read on a thread of their own, so that it can
- * take a request back while others are served.
+ * The queue of one client's requests. Its frames are read on a separate thread, so that the client
+ * can withdraw a request while others are served.
  */
 final class PeerRequests implements Runnable {
-  /** What the sending thread does next. */
+  /** The next action of the sending thread. */
   sealed interface Order {
-    /** What the client has asked for, and can take back. */
+    /** A request of the client, which it can withdraw. */
     sealed interface Ask extends Order {
       int chunk();
     }
@@ -24,7 +24,7 @@ final class PeerRequests implements Runnable {
     /** Send a chunk. */
     record Send(int chunk) implements Ask {}
 
-    /** Say what a chunk is made of. */
+    /** Send the piece list of a chunk. */
     record Describe(int chunk) implements Ask {}
 
     /** Send parts of a chunk, which are as the client wrote them. */
@@ -33,7 +33,7 @@ final class PeerRequests implements Runnable {
     /** There may be more chunks than the client knows. */
     record Announce() implements Order {}
 
-    /** Say why it ends, and end. */
+    /** Send the reason, and close the connection. */
     record Refuse(String reason) implements Order {}
 
     /** The client is gone. */
@@ -41,8 +41,8 @@ final class PeerRequests implements Runnable {
   }
 
   /**
-   * News go together for so long, or until there are so many: each frame costs all who hear it, and
-   * a moment later it is worth as much. On a fast network there are many in no time.
+   * New chunks are announced in batches, after this time or once there are enough. Each frame costs
+   * all its receivers, a short delay costs little, and on a fast network a batch fills quickly.
    */
   private static final long NEWS_EVERY_NANOS = Duration.ofMillis(25).toNanos();
 
@@ -55,14 +55,14 @@ final class PeerRequests implements Runnable {
   private final AtomicInteger news = new AtomicInteger();
   private long framesLeft;
 
-  /** For the thread that asks for orders: whether there are news, and until when they wait. */
+  /** Whether announcements are pending, and until when; only for the thread that takes orders. */
   private boolean hasNews;
 
   private long newsDueAt;
 
   /**
    * @param maxAhead how many requests may wait
-   * @param maxFrames how many frames the client has in all
+   * @param maxFrames the most frames that the client may send in all
    */
   PeerRequests(Wire wire, LongSupplier nanos, int maxAhead, long maxFrames) {
     this.wire = wire;
@@ -96,7 +96,10 @@ final class PeerRequests implements Runnable {
     return orders.size();
   }
 
-  /** There is one more chunk. News go before the chunks that wait, because others wait for them. */
+  /**
+   * Queues the announcement of a new chunk, ahead of waiting requests, since other nodes wait for
+   * it.
+   */
   void announce() {
     int count = news.incrementAndGet();
     if (count == 1 || count == MANY_NEWS) {
@@ -156,7 +159,7 @@ final class PeerRequests implements Runnable {
     };
   }
 
-  /** The first request for a chunk that still waits. */
+  /** Removes the first queued request for a chunk. */
   private void takeBack(int chunk) {
     for (Order order : orders) {
       if (order instanceof Order.Ask ask && ask.chunk() == chunk) {

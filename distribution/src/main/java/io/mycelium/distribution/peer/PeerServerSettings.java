@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * How a {@link PeerServer} speaks and what it allows.
+ * The transport, limits and access rules of a {@link PeerServer}.
  *
- * @param access who may have which bundle
- * @param threads makes those that serve
+ * @param access decides which nodes may download which bundle
+ * @param threads creates the threads that serve connections
  */
 public record PeerServerSettings(
     Transport transport, PeerLimits limits, BundleAccess access, ThreadFactory threads) {
-  /** With threads of the platform, which {@link PeerServer} gives a reason for. */
+  /** Settings with platform threads; {@link PeerServer} explains why. */
   public PeerServerSettings(Transport transport, PeerLimits limits, BundleAccess access) {
     this(transport, limits, access, Thread.ofPlatform().daemon().factory());
   }
@@ -21,7 +21,7 @@ public record PeerServerSettings(
     return new PeerServerSettings(Transport.plain(), PeerLimits.defaults(), BundleAccess.ALL);
   }
 
-  /** Starts a thread; that the system has none left ends one connection and not the server. */
+  /** Starts a thread. If the system has none left, only this connection fails, not the server. */
   void start(String name, Runnable work) throws IOException {
     Thread thread = threads.newThread(work);
     thread.setName(name);

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The asking end of a connection. Requests are written by a thread of their own, so that a peer
+ * The client's end of a connection. Requests are written by a thread of their own, so that a peer
  * which does not read them holds up nobody.
  */
 final class PeerSession implements SourceSession {
@@ -39,7 +39,7 @@ final class PeerSession implements SourceSession {
   private @Nullable Wire wire;
   private @Nullable OlderIndex older;
 
-  /** Where whole chunks are asked for, there is none. */
+  /** Null if only whole chunks are requested. */
   private volatile @Nullable ChunkBuilder builder;
 
   PeerSession(
@@ -65,7 +65,7 @@ final class PeerSession implements SourceSession {
 
   @Override
   public ChunkSet available() {
-    // First, so that older content is looked through while this connects.
+    // Started first, so that older content is indexed while the session connects.
     if (older != null && older.begin()) {
       builder = new ChunkBuilder(layout, older, outgoing::add, this::requestWhole);
     }
@@ -105,7 +105,7 @@ final class PeerSession implements SourceSession {
         open.write(frame);
       }
     } catch (IOException e) {
-      // Why it ended, the peer may still say; whoever listens hears that.
+      // The peer may still send the reason, which the reading thread reports.
       LOG.debug("cannot write to {}: {}", offer.address(), e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

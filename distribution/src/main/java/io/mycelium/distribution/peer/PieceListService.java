@@ -10,15 +10,15 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
 /**
- * Says what chunks are made of. To cut a chunk costs more than to send it, and the answer is short:
- * so that nobody can keep a node busy with it, all clients together have a quarter of its
- * processors, but at least one, and are served in turn.
+ * Computes the piece lists of chunks. Cutting a chunk costs more than sending it, and the answer is
+ * short. To keep clients from overloading a node this way, they share a quarter of its processors,
+ * but at least one, and are served in turn.
  */
 final class PieceListService {
   private final Semaphore processors =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 4), true);
 
-  /** The pieces of a chunk that is there. */
+  /** The piece list of a chunk that is present. */
   ByteBuffer of(SharedContent content, ContentLayout.Span span) throws IOException {
     try {
       processors.acquire();

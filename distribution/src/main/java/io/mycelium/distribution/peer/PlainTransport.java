@@ -22,7 +22,7 @@ final class PlainTransport implements Transport {
     return wire(channel);
   }
 
-  /** From a file to a node of the same machine they go as fast as the memory is. */
+  /** A transfer from a file to a node on the same machine runs at memory speed. */
   @Override
   public boolean isFree(InetAddress host) {
     return host.isLoopbackAddress();

@@ -2,7 +2,7 @@ package io.mycelium.distribution.peer;
 
 import java.io.IOException;
 
-/** The other end does not keep to the protocol; the text may be sent to it. */
+/** The other end has violated the protocol; the message may be sent to it. */
 final class ProtocolException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -1,15 +1,15 @@
 package io.mycelium.distribution.peer;
 
 /**
- * How much of a serving node's rate a download gets when there is not enough for all, and who gives
- * his place to whom. The most urgent comes first.
+ * The priority of a download. It decides the share of a serving node's rate under contention, and
+ * which download yields its upload slot. The most urgent comes first.
  */
 public enum RateClass {
-  /** Nodes run something that they must not; this replaces it. */
+  /** The download replaces a release that nodes must stop running. */
   URGENT(0.6),
-  /** Somebody waits for it. */
+  /** A task or user waits for the download. */
   NORMAL(0.3),
-  /** Nobody waits for it: repairs and copies made in advance. */
+  /** Nothing waits for the download: repairs and copies made in advance. */
   BACKGROUND(0.1);
 
   private final double share;
@@ -18,12 +18,12 @@ public enum RateClass {
     this.share = share;
   }
 
-  /** Whether it gives its place to a download of another class. */
+  /** Whether a download of this class yields its upload slot to one of the other class. */
   boolean yieldsTo(RateClass other) {
     return compareTo(other) > 0;
   }
 
-  /** The part of the rate that it has while all others want theirs. */
+  /** The class's share of the rate while all classes are sending. */
   double share() {
     return share;
   }

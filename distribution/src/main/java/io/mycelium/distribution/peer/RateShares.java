@@ -7,19 +7,19 @@ import java.util.Optional;
 
 /**
  * Decides which rate class may send next, and when: a token bucket for the whole, and start-time
- * fair queueing (Goyal, Vin and Cheng, 1996) between the classes that want to send. What a class
- * does not use, the others have. It has no clock and is used by one thread at a time.
+ * fair queueing (Goyal, Vin and Cheng, 1996) between the classes that want to send. A class's
+ * unused share goes to the others. This has no clock and is used by one thread at a time.
  */
 final class RateShares {
-  /** What may be sent at once after a pause, as a part of a second. */
+  /** The burst that may be sent after a pause, in seconds at the full rate. */
   private static final double BURST_SECONDS = 0.05;
 
   private final double bytesPerNano;
   private final Map<RateClass, Turn> turns = new EnumMap<>(RateClass.class);
 
-  /** How a class stands. */
+  /** The queueing state of one class. */
   private static final class Turn {
-    /** How many want to send. */
+    /** The number of waiting senders. */
     int waiting;
 
     /** How much the class has sent, divided by its share. */
@@ -37,7 +37,7 @@ final class RateShares {
   void wants(RateClass rateClass) {
     Turn turn = turn(rateClass);
     if (turn.waiting++ == 0) {
-      // Who did not want anything for long has saved nothing up.
+      // A class that was idle gets no credit for that time.
       turn.served = Math.max(turn.served, servedLast);
     }
   }
@@ -50,12 +50,12 @@ final class RateShares {
     return turns.computeIfAbsent(rateClass, each -> new Turn());
   }
 
-  /** How long nobody may send. */
+  /** The time until anything may be sent again. */
   long pauseNanos(long now) {
     return Math.max(0, freeAtNanos - now);
   }
 
-  /** Whose turn it is when the pause is over. */
+  /** The class that sends next when the pause is over. */
   Optional<RateClass> next() {
     return turns.entrySet().stream()
         .filter(each -> each.getValue().waiting > 0)

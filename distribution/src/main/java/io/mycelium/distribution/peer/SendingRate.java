@@ -4,9 +4,11 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Holds all connections of a server together to one rate. */
+/** Limits the combined sending rate of a server's connections. */
 final class SendingRate {
-  /** What is sent in one go, so that nobody waits long for a large chunk of another. */
+  /**
+   * The most bytes sent in one turn, so that a large chunk does not delay other clients for long.
+   */
   static final int SLICE_BYTES = 256 << 10;
 
   private final boolean unlimited;
@@ -26,13 +28,13 @@ final class SendingRate {
     return unlimited;
   }
 
-  /** Waits until a download of that class may be sent so much. */
+  /** Waits until this many bytes may be sent to a download of the class. */
   synchronized void await(RateClass rateClass, long bytes) throws InterruptedIOException {
     shares.wants(rateClass);
     try {
       long pause = shares.pauseNanos(nanos.getAsLong());
       while (pause > 0 || shares.next().orElseThrow() != rateClass) {
-        // Rounded up: a wait of 0 has no end. Whose turn it is not is woken by who sends.
+        // Rounded up, since a wait of 0 never ends. A sender wakes those that wait for their turn.
         wait(TimeUnit.NANOSECONDS.toMillis(pause) + 1);
         pause = shares.pauseNanos(nanos.getAsLong());
       }

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * The right to open one connection for one bundle. It is a secret: whoever has it is let in.
+ * The right to open one connection for one bundle. A ticket is a secret: its holder is admitted.
  *
  * @param hex 32 lower-case hexadecimal digits, 128 random bits
  */
@@ -31,7 +31,7 @@ public record Ticket(String hex) {
     return HexFormat.of().parseHex(hex);
   }
 
-  /** Not the secret. */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "Ticket[...]";

@@ -12,34 +12,34 @@ import java.util.random.RandomGenerator;
 
 /**
  * The tickets that a node has given out. A ticket is good for one connection, for one bundle, from
- * one node, for a short while; showing it uses it up, also when it is refused. Safe for several
+ * one node, for a short while; presenting it uses it up, even if it is refused. Safe for several
  * threads.
  */
 public final class TicketBook {
   /** The largest number of tickets that are out at a time: neither shown yet nor expired. */
   public static final int MAX_OUTSTANDING = 4_096;
 
-  /** How many of them one node has; a further one takes the place of its oldest. */
+  /** The most outstanding tickets of one node; a further one replaces its oldest. */
   public static final int MAX_OF_ONE_ASKER = 64;
 
-  /** What the book says to a ticket. */
+  /** The result of redeeming a ticket. */
   public enum Answer {
-    /** It is good, and now used. */
+    /** The ticket is valid, and is now used up. */
     ADMITTED,
-    /** It was never given out, or long ago. */
+    /** The ticket was never issued, or was issued long ago. */
     UNKNOWN,
-    /** It was shown before. */
+    /** The ticket was presented before. */
     USED,
-    /** Its time is over. */
+    /** The ticket has expired. */
     EXPIRED,
-    /** It is for another bundle. */
+    /** The ticket is for another bundle. */
     OTHER_ROOT,
-    /** It was given to another node. */
+    /** The ticket was issued to another node. */
     OTHER_ASKER
   }
 
   private record Entry(Digest root, NodeId asker, long mintedAtNanos, boolean used) {
-    /** Whether it can still be shown with success. */
+    /** Whether the ticket can still be redeemed. */
     boolean isOut(long now, long lifetimeNanos) {
       return !used && now - mintedAtNanos <= lifetimeNanos;
     }
@@ -64,14 +64,14 @@ public final class TicketBook {
   }
 
   /**
-   * Gives a ticket to a node that may have a bundle. Whether it may is decided before.
+   * Issues a ticket for a bundle to a node. The caller has already checked the node's access.
    *
    * @throws IllegalStateException if too many tickets are out
    */
   public synchronized Ticket mint(Digest root, NodeId asker) {
     long now = nanos.getAsLong();
-    // What is not good any more is remembered as long again, so that who comes with it gets a true
-    // answer. Without that he is refused, too.
+    // Invalid tickets are remembered for another lifetime, so that their holders get the exact
+    // reason. A forgotten ticket is refused too.
     entries.values().removeIf(entry -> now - entry.mintedAtNanos() > 2 * lifetimeNanos);
     List<Ticket> earlier =
         ticketsWhere(entry -> entry.isOut(now, lifetimeNanos) && entry.asker().equals(asker));
@@ -95,7 +95,7 @@ public final class TicketBook {
     return ticket;
   }
 
-  /** In the order in which they were given out. */
+  /** The matching tickets, in the order in which they were issued. */
   private List<Ticket> ticketsWhere(Predicate<Entry> which) {
     return entries.entrySet().stream()
         .filter(entry -> which.test(entry.getValue()))

@@ -43,7 +43,7 @@ final class TlsTransport implements Transport {
   private Wire wire(SocketChannel channel, boolean client) throws IOException {
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     BatchingSocket below = new BatchingSocket(channel.socket());
-    // No host name: the key in the certificate is the identity, wherever the node stands.
+    // No host name: the certificate's key is the identity, whatever the node's address.
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(below, null, 0, true);
     SSLParameters parameters = new SSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3"});
@@ -146,7 +146,7 @@ final class TlsTransport implements Transport {
       return Optional.of(peer);
     }
 
-    /** Without a farewell, which could wait for a peer that does not read. */
+    /** Sends no TLS close_notify, which could block on a peer that does not read. */
     @Override
     public void close() throws IOException {
       channel.close();

@@ -7,18 +7,15 @@ import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/** Puts a {@link Wire} on a connected TCP channel: what goes around the protocol. */
+/** Wraps a connected TCP channel in a {@link Wire}, which may add encryption or compression. */
 public interface Transport {
-  /** The end that connected. Owns the channel from now on. */
+  /** Opens the client's end. Owns the channel from now on. */
   Wire client(SocketChannel channel) throws IOException;
 
-  /** The end that was connected to. Owns the channel from now on. */
+  /** Opens the server's end. Owns the channel from now on. */
   Wire server(SocketChannel channel) throws IOException;
 
-  /**
-   * Whether bytes to a host cost so little that it is cheaper to send them than to find out which
-   * of them it has.
-   */
+  /** Whether sending bytes to a host is cheaper than finding out which of them it already has. */
   default boolean isFree(InetAddress host) {
     return false;
   }
@@ -36,14 +33,14 @@ public interface Transport {
   /**
    * TLS 1.3 with certificates on both ends.
    *
-   * @param context this node's key and whom it trusts
-   * @param proof whose certificate the other end has
+   * @param context this node's key and trusted certificates
+   * @param proof identifies the node of the other end's certificate
    */
   static Transport tls(SSLContext context, NodeProof proof) {
     return new TlsTransport(context, proof);
   }
 
-  /** The same, but what can be made shorter goes out compressed. */
+  /** Wraps a transport so that compressible blocks are sent compressed. */
   static Transport packing(Transport transport) {
     return new PackingTransport(transport);
   }

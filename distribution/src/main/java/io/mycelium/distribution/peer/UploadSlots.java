@@ -11,23 +11,23 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Who is served, in all and of each bundle. Chance alone would give some nodes three times as many
- * askers as others, and the slowest decide when all are done: who finds no place goes to another
- * node. A node has one place for each bundle, so that none can take those of all others. Who is
- * less urgent gives his place to who is more.
+ * Limits the clients that are served, in total and per bundle. By chance alone, some nodes would
+ * get three times as many clients as others, and the slowest would delay the whole swarm; a client
+ * that finds no slot goes to another node. A node gets one slot per bundle, so it can't take the
+ * slots of all others. A less urgent download yields its slot to a more urgent one.
  */
 final class UploadSlots {
-  /** A node and what it gets. */
+  /** A client node and the bundle that it downloads. */
   record Guest(NodeId asker, Digest root) {}
 
   private record Place(PeerConnection connection, RateClass rateClass) {}
 
   private final PeerLimits limits;
 
-  /** In the order in which they came. */
+  /** The occupied slots, in order of arrival. */
   private final Map<Guest, Place> served = new LinkedHashMap<>();
 
-  /** Who has given his place away and is being told. */
+  /** The connections that have yielded their slot and are being notified. */
   private final Set<PeerConnection> leaving = new HashSet<>();
 
   UploadSlots(PeerLimits limits) {
@@ -35,8 +35,8 @@ final class UploadSlots {
   }
 
   /**
-   * Takes a place; false if there is none. Who comes again for the same bundle has the place that
-   * he had: the connection before, which may be dead, ends.
+   * Takes a slot; false if none is free. A client that reconnects for the same bundle keeps its
+   * slot, and its previous connection, which may be dead, is closed.
    *
    * @param whole whether all of the bundle is here
    */
@@ -56,7 +56,7 @@ final class UploadSlots {
     return true;
   }
 
-  /** Of those who are less urgent than the guest, and whose place is of use to him, the least. */
+  /** The least urgent client that must yield to the guest, and whose slot the guest could use. */
   private Optional<Guest> whoYields(Guest guest, RateClass rateClass, boolean whole) {
     return served.entrySet().stream()
         .filter(each -> each.getValue().rateClass().yieldsTo(rateClass))
@@ -67,7 +67,10 @@ final class UploadSlots {
         .findFirst();
   }
 
-  /** Who is told does not blame this node; but those who are being told take threads, too. */
+  /**
+   * A notified client does not blame this node, but each notification holds a thread, so their
+   * number is limited.
+   */
   private void dismiss(PeerConnection connection) {
     if (leaving.size() < limits.maxConnections()) {
       leaving.add(connection);
@@ -77,7 +80,7 @@ final class UploadSlots {
     }
   }
 
-  /** Whether there is one without somebody who is served now. */
+  /** Whether the guest would get a slot if the client {@code without} were not served. */
   private boolean hasPlace(Guest guest, boolean whole, Guest without) {
     int places = whole ? limits.maxGuestsOfWhole() : limits.maxGuests();
     return count(without, each -> true) < limits.maxConnections()
@@ -89,7 +92,7 @@ final class UploadSlots {
     return served.keySet().stream().filter(each -> !each.equals(without)).filter(which).count();
   }
 
-  /** Gives a place back, unless another connection has it now. */
+  /** Releases a slot, unless another connection holds it now. */
   synchronized void leave(Guest guest, PeerConnection connection) {
     leaving.remove(connection);
     served.computeIfPresent(

@@ -8,7 +8,7 @@ import java.nio.channels.FileChannel;
 import java.util.Optional;
 
 /**
- * A connection as a row of bytes. All methods block; one thread may read while another writes, and
+ * A connection as a byte stream. All methods block; one thread may read while another writes, and
  * {@link #close()} from a third ends both.
  */
 public interface Wire extends Closeable {
@@ -21,7 +21,7 @@ public interface Wire extends Closeable {
   /** Writes a part of a file. */
   void write(FileChannel file, long position, long count) throws IOException;
 
-  /** Says that no more is written; what comes can still be read. */
+  /** Ends the output; the input can still be read. */
   void endOutput() throws IOException;
 
   /** The node at the other end, if the transport proves it. */

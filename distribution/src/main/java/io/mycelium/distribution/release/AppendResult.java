@@ -1,12 +1,12 @@
 package io.mycelium.distribution.release;
 
-/** What became of a statement. */
+/** The result of appending a statement. */
 public sealed interface AppendResult {
   /**
    * The statement is in the log, now or already.
    *
    * @param log the log that holds it
-   * @param index its index: where it was first said
+   * @param index the index at which the statement was first appended
    * @param head the tree head of the log
    * @param fresh false if the log already held the same, and did not change
    */
@@ -17,7 +17,7 @@ public sealed interface AppendResult {
    * The statement was refused and the log did not change.
    *
    * @param reason why
-   * @param message the same for people, with the values
+   * @param message the reason as text, with the values
    */
   record Refused(Reason reason, String message) implements AppendResult {}
 
@@ -33,29 +33,29 @@ public sealed interface AppendResult {
     WRONG_FLEET,
     /** The key was revoked: it signs nothing any more, and is not delegated to again. */
     KEY_REVOKED,
-    /** None of the keys that decide for the fleet signed what only they may say. */
+    /** The statement needs the root or the directors, and none of their keys signed it. */
     NOT_ROOT,
     /** Some of these keys signed, but not as many as must sign together. */
     TOO_FEW_SIGNERS,
-    /** A new root that does not follow on the one of now. */
+    /** A new root whose version does not follow the current one. */
     WRONG_ROOT_VERSION,
-    /** A bound that was signed before the one that holds now. */
+    /** A bound that was signed before the current one. */
     OUTDATED,
-    /** A bound that was signed after more statements than there are. */
+    /** A bound that refers to an index beyond the end of the log. */
     FROM_THE_FUTURE,
-    /** The root publishes nothing: it delegates. */
+    /** The root can't publish; it only delegates. */
     ROOT_CANNOT_PUBLISH,
     /** The key may not sign for a component of this name. */
     NAME_NOT_DELEGATED,
     /** The manifest inside a publication is not genuine. */
     BAD_MANIFEST,
-    /** A publication says something else than the manifest that it carries. */
+    /** A publication contradicts the manifest that it carries. */
     MANIFEST_MISMATCH,
     /** The version was published before, with another manifest, or it was yanked or revoked. */
     VERSION_TAKEN,
     /** The release to withdraw was never published. */
     UNKNOWN_RELEASE,
-    /** The log has no room left for what its signers say. */
+    /** The log, or its signers' quota, has no room for the statement. */
     LOG_FULL
   }
 }

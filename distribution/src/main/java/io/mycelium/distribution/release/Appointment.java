@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The nodes that the root has named as the witnesses of the log.
  *
- * @param index where it was said
+ * @param index the log index of the appointment
  * @param nodes in the order of their ids
  */
 public record Appointment(long index, List<NodeId> nodes) {

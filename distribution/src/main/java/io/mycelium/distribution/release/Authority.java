@@ -9,14 +9,14 @@ import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.TrustView;
 
 /**
- * Who may say what. Immutable.
+ * The keys and nodes that a log authorizes or revokes. Immutable.
  *
  * @param firstKey the first root key, whose id names the fleet
- * @param root who decides now
- * @param rotatedAt where the root of now was said; 0 for the first
- * @param delegations where each delegation was first said
+ * @param root the current root of trust
+ * @param rotatedAt the log index of the current root; 0 for the first
+ * @param delegations the log index and threshold of each delegation
  * @param trust which key may sign which names
- * @param revokedNodes who takes no part any more
+ * @param revokedNodes the nodes that were revoked
  * @param appointment the last witnesses that the root has named
  */
 record Authority(
@@ -38,12 +38,12 @@ record Authority(
         Appointment.NONE);
   }
 
-  /** What names the fleet. */
+  /** The id of the fleet, which is that of its first root key. */
   KeyId fleet() {
     return firstKey.id();
   }
 
-  /** The key of an id that may say anything; refuses one that may not. */
+  /** The public key with this id; refuses a key that has no authority to sign statements. */
   PublicKeySet requireKey(KeyId id) {
     return root.key(id).orElseGet(() -> trust.requireKey(id));
   }
@@ -89,10 +89,10 @@ record Authority(
     return new Authority(firstKey, root, rotatedAt, delegations, trust, revokedNodes, next);
   }
 
-  /** Where a delegation was said, and how many must sign together. */
+  /** The log index of a delegation, and how many keys must sign together. */
   record Said(long index, int threshold) {}
 
-  /** Who may sign what, as a key of a map. */
+  /** A key and the names that it may sign, as a map key. */
   record Delegation(KeyId key, NamePattern pattern) implements Comparable<Delegation> {
     static Delegation of(ReleaseStatement.Delegate said) {
       return new Delegation(said.key().id(), said.pattern());

@@ -15,10 +15,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was published, and within which bounds the fleet runs it. Immutable.
+ * The published releases, and the version bounds that apply to them. Immutable.
  *
  * @param releases by component and version
- * @param bounds what the directors said last of each pattern
+ * @param bounds the directors' latest bound for each pattern
  */
 record Catalogue(
     PersistentMap<ComponentId, PersistentMap<Version, Release>> releases,
@@ -58,7 +58,7 @@ record Catalogue(
     return versions == null ? PersistentMap.empty() : versions;
   }
 
-  /** With a release, new or changed; whether it is in bounds is found out here. */
+  /** A copy with a new or changed release, which is checked against the bounds here. */
   Catalogue with(Release release) {
     Manifest manifest = release.verified().manifest();
     Release placed = release.within(barrier(manifest));
@@ -89,7 +89,7 @@ record Catalogue(
     return next;
   }
 
-  /** With the releases withdrawn that a later catalogue has so. */
+  /** A copy that also has the withdrawals of a later catalogue. */
   Catalogue withdrawnAs(Catalogue later) {
     return changed(
         release -> !later.same(release).withdrawn().equals(release.withdrawn()),

@@ -5,11 +5,11 @@ import io.mycelium.distribution.PersistentMap;
 import io.mycelium.distribution.trust.PublicKeySet;
 
 /**
- * What was said, in order. Immutable.
+ * The statements of a log, in order. Immutable.
  *
  * @param entries the statements, by index
  * @param tree the tree over the first root key and the statements
- * @param taken how much room they take
+ * @param taken the bytes that the statements take
  */
 record History(PersistentMap<Long, LogEntry> entries, MerkleTree tree, LogUsage taken) {
   static History beginningWith(PublicKeySet firstKey) {

@@ -6,9 +6,9 @@ import java.util.SortedSet;
 /**
  * A statement in the log.
  *
- * @param index its place, from 1
+ * @param index its index in the log, from 1
  * @param signers the keys that signed it
- * @param statement what it says
+ * @param statement the decoded statement
  * @param signed the bytes that were signed
  */
 public record LogEntry(

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param since the index of the statement with which the use passed the threshold
  */
 public record LogQuota(Kind kind, Optional<KeyId> key, long usedBytes, long maxBytes, long since) {
-  /** What a quota limits. */
+  /** The subject of a quota. */
   public enum Kind {
     /** The size up to which the log takes publications. */
     LOG,

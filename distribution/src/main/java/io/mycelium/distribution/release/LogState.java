@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * What a log has come to. Immutable; a state and the next one share all but a few nodes of their
- * maps, so that a statement costs about the same however long the log is.
+ * The state of a release log after its statements. Immutable; a state and the next one share all
+ * but a few nodes of their maps, so that a statement costs about the same however long the log is.
  *
- * @param history what was said
- * @param authority who may say what
- * @param catalogue what was published
+ * @param history the statements
+ * @param authority the authorized keys
+ * @param catalogue the published releases
  */
 record LogState(History history, Authority authority, Catalogue catalogue) {
 
@@ -30,7 +30,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
     return new LogState(History.beginningWith(firstKey), Authority.of(firstKey), Catalogue.EMPTY);
   }
 
-  /** What becomes of a statement of unknown origin. */
+  /** Verifies an untrusted statement, and decides whether the log accepts it. */
   Verdict judge(SignedStatement signed, long maxBytes) {
     try {
       CoseSign message =
@@ -50,8 +50,8 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   }
 
   /**
-   * The keys of the next root sign it too, and stand nowhere but in it. A key that was revoked
-   * signs nothing, also where the root still names it.
+   * The public key of a signer. The next root's keys also sign a rotation, and are found only in
+   * that statement. A revoked key is refused, even if the root still names it.
    */
   private PublicKeySet keyOf(KeyId id, CoseSign message) {
     authority.trust().requireNotRevoked(id);
@@ -68,7 +68,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
         .orElseGet(() -> authority.requireKey(id));
   }
 
-  /** What becomes of a statement whose signatures were verified. */
+  /** Decides whether the log accepts a statement whose signatures were verified. */
   Verdict judge(Told told, long maxBytes) {
     Verdict verdict = judgeSaid(told);
     return verdict instanceof Verdict.Added(LogState next)
@@ -176,7 +176,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
     if (!earlier.verified().manifestDigest().equals(verified.manifestDigest())) {
       return refused(Reason.VERSION_TAKEN, taken(earlier, verified));
     }
-    // Who publishes wants it to be used, and what was taken back never is again.
+    // The publisher expects the release to be used, but a withdrawal is permanent.
     return earlier
         .withdrawn()
         .map(
@@ -228,8 +228,8 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   }
 
   /**
-   * The refusal of a withdrawal that neither enough of those who publish the component have signed,
-   * nor enough of the root: who steals one key of several could else end all that runs.
+   * Refuses a withdrawal unless enough of the component's publishers, or of the root's keys, have
+   * signed it. Otherwise one stolen key of several could stop everything that runs.
    */
   private Optional<Verdict> lacking(Told told, ComponentId component) {
     TrustView trust = authority.trust();
@@ -272,7 +272,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   private record Withdrawal(
       ComponentId component, Version version, boolean revoked, String reason) {}
 
-  /** What became of a statement, without the log. */
+  /** The decision on a statement. */
   sealed interface Verdict {
     record Added(LogState next) implements Verdict {}
 

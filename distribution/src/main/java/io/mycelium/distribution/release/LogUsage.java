@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How much of a log is taken, and what is kept free: a log is never shortened, so whoever fills it
- * would have the last word. Publications leave room for withdrawals and bounds, and all of these
- * for the root; no key takes more than its share of either. Immutable.
+ * The space used in a log, and its quotas. A log is never shortened, so a key that filled it could
+ * block all later statements. Publications leave room for withdrawals and bounds, and all of these
+ * leave room for the root; no key takes more than its share of either. Immutable.
  *
  * @param bytes of all statements
  * @param published of the publications that each key has signed
@@ -34,7 +34,7 @@ record LogUsage(
           new LogUsage(bytes + length, plus(published, told.signers(), length), other);
       case ReleaseStatement.Yank _, ReleaseStatement.Revoke _, ReleaseStatement.Bound _ ->
           new LogUsage(bytes + length, published, plus(other, told.signers(), length));
-      // Only the root says these, which has no share.
+      // Only the root signs these statements, and it has no quota.
       case ReleaseStatement.Delegate _,
           ReleaseStatement.AppointWitnesses _,
           ReleaseStatement.Rotate _,
@@ -58,9 +58,9 @@ record LogUsage(
   }
 
   /**
-   * Why the last statement should not have been taken; nothing if there was room for it.
+   * The quota that the last statement exceeds; empty if there was room for it.
    *
-   * @param root who may fill the log to its end
+   * @param root the keys that may fill the log completely
    * @param maxBytes the size of a full log
    */
   Optional<String> excess(Told last, KeyGroup root, long maxBytes) {

@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Shows to somebody who has neither the fleet nor its log that a release is in it, and who said so:
- * the statements from the first root key to the release, each with its way to one tree head.
+ * Proves to a verifier without the fleet or its log that a release is in the log, and who signed
+ * it: the statements from the first root key to the release, each with its inclusion proof for one
+ * tree head.
  *
- * <p>It shows that something was said, and can't show that something else was not. Whether a
- * release was yanked since, only the whole log says.
+ * <p>The proof can't show that a statement is absent. Only the whole log tells whether the release
+ * was yanked since.
  *
  * @param firstKey the first root key, whose id names the fleet
- * @param head the log that they are in
+ * @param head the tree head of the log that has the statements
  * @param parts in the order of the log
  */
 public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> parts) {
@@ -30,8 +31,8 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
   /**
    * One statement.
    *
-   * @param index its place
-   * @param path leads from there to the head
+   * @param index its index in the log
+   * @param path its inclusion proof for the tree head
    */
   public record Part(long index, SignedStatement signed, List<Digest> path) {
     /** Copies the path. */
@@ -65,7 +66,7 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
             .toList());
   }
 
-  /** Who the root was, who may sign for the component, and what was said of the release. */
+  /** Whether a statement concerns the root, the component's publishers, or the release. */
   private static boolean concerns(
       ReleaseStatement statement, ComponentId component, Version version, Set<KeyId> publishers) {
     return switch (statement) {
@@ -88,10 +89,10 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
   /**
    * Checks everything, from the first root key on.
    *
-   * @param fleet the id of that key, from somebody who is trusted
+   * @param fleet the id of that key, from a trusted source
    * @return the log of these statements alone: the release, its publishers, and the root with its
    *     witnesses; its indexes are not those of the whole log
-   * @throws VerificationException if it proves nothing
+   * @throws VerificationException if the proof is invalid
    */
   public ReleaseLog verify(KeyId fleet) {
     long before = 0;
@@ -110,10 +111,10 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
   }
 
   /**
-   * Whether what a witness has signed covers all of this: its log is the beginning of the one here,
-   * and the statements are in it.
+   * Whether a witness's tree head covers this proof: the witnessed log is a prefix of the proof's
+   * log, and contains all its statements.
    *
-   * @param path the proof that the log goes on from there
+   * @param path the consistency proof from the witnessed head
    */
   public boolean isCoveredBy(TreeHead witnessed, List<Digest> path) {
     return !parts.isEmpty()

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** What the release log is told. */
+/** A statement in the release log. */
 public sealed interface ReleaseStatement {
   /**
    * A publisher key may sign for the names that match a pattern. Signed by the root.
@@ -42,31 +42,31 @@ public sealed interface ReleaseStatement {
   }
 
   /**
-   * Other keys decide for the fleet. Signed by the root before and by the next one, each by as many
-   * keys as it asks for.
+   * Replaces the fleet's root of trust. Signed by both the current and the next root, each with its
+   * threshold of keys.
    *
    * @param next the next root
    */
   record Rotate(RootOfTrust next) implements ReleaseStatement {}
 
   /**
-   * The fleet runs only these versions of some components, whoever published others. It takes the
-   * place of what was said of the same pattern before. Signed by the directors.
+   * Limits the fleet to these versions of some components, regardless of their publishers. Replaces
+   * the earlier bound for the same pattern. Signed by the directors.
    *
    * @param pattern the components
    * @param range the versions; every one for no bound
    * @param after the last index of the log that the directors knew, so that an old statement can't
-   *     come back
+   *     be replayed
    */
   record Bound(NamePattern pattern, VersionRange range, long after) implements ReleaseStatement {}
 
   /**
-   * A release exists. Signed by the publisher that signed its manifest. It carries the envelope, so
-   * that whoever has the log can verify the content without another fetch.
+   * Publishes a release. Signed by the publisher that signed its manifest. The statement carries
+   * the envelope, so that any holder of the log can verify the content without another fetch.
    *
    * @param component the name
    * @param version the version
-   * @param root the name of the content
+   * @param root the Merkle root of the content
    * @param envelopeDigest the digest of the envelope
    * @param envelope the signed manifest
    */
@@ -120,7 +120,7 @@ public sealed interface ReleaseStatement {
   }
 
   /**
-   * No new use of a release may begin; what runs has some time to end. Signed by as many keys that
+   * Prevents new uses of a release; running ones get some time to end. Signed by as many keys that
    * may sign for the name as a release of it needs, or by the root.
    *
    * @param component the name
@@ -135,7 +135,7 @@ public sealed interface ReleaseStatement {
   }
 
   /**
-   * A release is dangerous: what runs of it ends at once. Signed as a yank is.
+   * Revokes a dangerous release: its running uses end at once. Signed as a yank is.
    *
    * @param component the name
    * @param version the version
@@ -149,8 +149,8 @@ public sealed interface ReleaseStatement {
   }
 
   /**
-   * A publisher key is in the wrong hands: it signs nothing any more, for ever, and the releases
-   * that it signed are revoked. Signed by the root.
+   * Revokes a compromised publisher key permanently, together with the releases that it signed.
+   * Signed by the root.
    *
    * @param key the publisher key
    * @param reason one line for people
@@ -163,8 +163,8 @@ public sealed interface ReleaseStatement {
   }
 
   /**
-   * The key of a node is in the wrong hands: the node takes no part in the fleet any more, for
-   * ever, though its certificate has not ended. Signed by the root.
+   * Revokes a node with a compromised key: it is permanently excluded from the fleet, though its
+   * certificate has not expired. Signed by the root.
    *
    * @param node the id of the node, which is that of its key
    * @param reason one line for people
@@ -177,11 +177,11 @@ public sealed interface ReleaseStatement {
   }
 
   /**
-   * These nodes witness the log from now on, whichever did before. Signed by the root.
+   * Appoints these nodes as the log's witnesses, in place of the earlier ones. Signed by the root.
    *
    * @param nodes in the order of their ids, each once
-   * @param after the last index of the log that the root knew, so that an old statement can't come
-   *     back
+   * @param after the last index of the log that the root knew, so that an old statement can't be
+   *     replayed
    */
   record AppointWitnesses(List<NodeId> nodes, long after) implements ReleaseStatement {
     /** The most witnesses. */
@@ -200,7 +200,7 @@ public sealed interface ReleaseStatement {
     }
   }
 
-  /** Whether it takes releases back. */
+  /** Whether the statement withdraws releases. */
   default boolean withdrawsReleases() {
     return this instanceof Yank || this instanceof Revoke || this instanceof RevokeKey;
   }

@@ -12,7 +12,7 @@ import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.TrustView;
 import java.util.Optional;
 
-/** What becomes of the statements that decide for the whole fleet. */
+/** Decides on the statements of the root and the directors, which affect the whole fleet. */
 final class RootJudge {
   private RootJudge() {}
 
@@ -36,7 +36,10 @@ final class RootJudge {
             });
   }
 
-  /** A release falls with its last key: one that another key signed, too, is that one's word. */
+  /**
+   * Revokes a key. A release is revoked with its last key, and stays if another signer is still
+   * valid.
+   */
   static Verdict revokeKey(LogState log, Told told, ReleaseStatement.RevokeKey revoke) {
     Authority authority = log.authority();
     Optional<Verdict> lacking = lacking("the revocation of a key", authority.root().root(), told);
@@ -65,7 +68,10 @@ final class RootJudge {
                     release -> release.with(withdrawn))));
   }
 
-  /** The refusal to revoke what is no publisher's key, or without which nobody decides any more. */
+  /**
+   * Refuses to revoke a key that is not a publisher's, or that the root needs to reach its
+   * threshold.
+   */
   private static Optional<Verdict> needed(Authority authority, KeyId key) {
     TrustView trust = authority.trust();
     if (trust.key(key).isEmpty()) {
@@ -103,7 +109,9 @@ final class RootJudge {
                     .allMatch(signer -> trust.revokedAt(signer).isPresent()));
   }
 
-  /** A node that this log has never heard of can be revoked, too: nodes are admitted elsewhere. */
+  /**
+   * A node that the log does not mention can be revoked too, since nodes are admitted elsewhere.
+   */
   static Verdict revokeNode(LogState log, Told told, ReleaseStatement.RevokeNode revoke) {
     Authority authority = log.authority();
     return lacking("the revocation of a node", authority.root().root(), told)
@@ -179,8 +187,8 @@ final class RootJudge {
       return lacking.get();
     }
     Release.Bound earlier = log.catalogue().bounds().get(bound.pattern());
-    // One that is said again later is added, though it changes nothing: it voids what was signed in
-    // between and never sent.
+    // A bound that is signed again later is appended although it changes nothing: it voids the
+    // bounds that were signed in between and never submitted.
     if (earlier != null && bound.after() < earlier.index()) {
       return earlier.range().equals(bound.range())
           ? new Verdict.Known(earlier.index())
@@ -208,7 +216,7 @@ final class RootJudge {
                 .with(new Release.Bound(next.lastIndex(), bound.pattern(), bound.range()))));
   }
 
-  /** The refusal of what too few of a group have signed. */
+  /** Refuses a statement that too few keys of a group have signed. */
   static Optional<Verdict> lacking(String what, KeyGroup group, Told told) {
     long signed = group.count(told.signers());
     if (signed >= group.threshold()) {

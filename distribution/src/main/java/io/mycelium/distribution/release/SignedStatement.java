@@ -29,11 +29,11 @@ public record SignedStatement(byte[] cose) {
   }
 
   /**
-   * Signs a statement for one fleet, so that it cannot be played to another.
+   * Signs a statement for one fleet, so that it cannot be replayed to another.
    *
-   * @param statement what is said
+   * @param statement the statement to sign
    * @param fleet the id of the root key of the fleet
-   * @param keys who says it, together
+   * @param keys the keys that sign it together
    */
   public static SignedStatement sign(ReleaseStatement statement, KeyId fleet, SigningKey... keys) {
     CoseSign message =
@@ -45,7 +45,7 @@ public record SignedStatement(byte[] cose) {
   }
 
   /**
-   * What it claims to say; no signature is checked.
+   * Decodes the statement without checking any signature.
    *
    * @throws VerificationException if it is malformed
    */

@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A statement that several people sign one after the other, each on a machine of their own. It
- * carries the groups of keys that have to sign, so that nobody needs the fleet for that. That is
- * what its author says: whether it is enough is for the log to decide.
+ * A statement that several people sign in turn, each on their own machine. The draft carries the
+ * key groups that must sign, so signing needs no access to the fleet. Those groups are only the
+ * author's claim: the log decides whether the signatures are enough.
  */
 public final class StatementDraft {
   /** The largest draft. */
@@ -42,7 +42,7 @@ public final class StatementDraft {
   /**
    * A draft that nobody has signed.
    *
-   * @param log says who may sign it now
+   * @param log the log that names the current key groups
    */
   public static StatementDraft of(ReleaseStatement statement, ReleaseLog log) {
     RootOfTrust root = log.root();
@@ -94,28 +94,32 @@ public final class StatementDraft {
     return out.toBytes();
   }
 
-  /** What is said. */
+  /** The statement to sign. */
   public ReleaseStatement statement() {
     return said.statement();
   }
 
-  /** The fleet that it is said to. */
+  /** The id of the fleet that the statement is for. */
   public KeyId fleet() {
     return said.fleet();
   }
 
-  /** Who has to sign: enough of each group, or of one. */
+  /**
+   * The key groups that must sign: each up to its threshold, or any one if {@link #isForAnyGroup}.
+   */
   public List<KeyGroup> groups() {
     return groups;
   }
 
-  /** Whether one group is enough: its publishers take a release back, or the root does. */
+  /**
+   * Whether one group is enough, as for a withdrawal, which the publishers or the root may sign.
+   */
   public boolean isForAnyGroup() {
     return statement() instanceof ReleaseStatement.Yank
         || statement() instanceof ReleaseStatement.Revoke;
   }
 
-  /** Who has signed. */
+  /** The keys that have signed. */
   public SortedSet<KeyId> signers() {
     return message.claimedSigners();
   }
@@ -144,7 +148,7 @@ public final class StatementDraft {
                         .formatted(id, groups)));
   }
 
-  /** What the log is told. */
+  /** The signed statement to append to the log. */
   public SignedStatement signed() {
     return new SignedStatement(message.toBytes());
   }

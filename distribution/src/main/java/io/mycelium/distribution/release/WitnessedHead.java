@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.function.Function;
 
 /**
- * What a witness outside of the fleet has signed: how far the release log went, and when.
+ * A tree head and a time, signed by a witness outside of the fleet.
  *
  * @param witness the key that signed
  * @param head the log that it has verified
@@ -30,7 +30,7 @@ public record WitnessedHead(KeyId witness, TreeHead head, Instant at) {
   private static final int MAX_PAYLOAD_BYTES = 256;
 
   /**
-   * Signs how far a log goes.
+   * Signs a tree head.
    *
    * @param fleet the id of the first root key of the fleet
    */
@@ -44,7 +44,7 @@ public record WitnessedHead(KeyId witness, TreeHead head, Instant at) {
   }
 
   /**
-   * Reads what a witness of a fleet has signed.
+   * Verifies and decodes a tree head that a witness of the fleet has signed.
    *
    * @param fleet the id of the first root key of the fleet
    * @param keys gives the key of a witness, or refuses one that is none

@@ -10,12 +10,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's signed word that a peer has sent it a wrong chunk.
+ * A node's signed report that a peer has sent it a wrong chunk.
  *
- * @param reporter who complains
+ * @param reporter the node that complains
  * @param about the peer
  * @param at when, by the clock of the reporter; in milliseconds
- * @param note the peer's own word for it; null if it gave none
+ * @param note the peer's own signed note of the delivery; null if it gave none
  * @param signed the signed bytes
  */
 public record Complaint(

@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.function.UnaryOperator;
 
 /**
- * A node's signed word for what it sends as one chunk. Where the manifest states another digest, it
- * proves to everybody that the node gives away wrong bytes.
+ * A node's signed statement of the digest of a chunk that it serves. If the manifest states another
+ * digest, the note proves to any node that the signer serves wrong bytes.
  *
- * @param node who signed it
- * @param delivery what it sends
+ * @param node the signer
+ * @param delivery the chunk that it serves
  * @param signed the signed bytes
  */
 public record DeliveryNote(NodeId node, Delivery delivery, byte[] signed) {
@@ -23,9 +23,9 @@ public record DeliveryNote(NodeId node, Delivery delivery, byte[] signed) {
   private static final int FIELDS = 4;
 
   /**
-   * What is sent.
+   * The chunk that is served, and its digest.
    *
-   * @param root names the content
+   * @param root the Merkle root of the content
    * @param chunk the index of the chunk in it
    * @param digest the SHA-256 of the bytes that are sent, read again when the note was signed
    * @param at when, by the clock of the node; in milliseconds

@@ -12,8 +12,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * What others say against a peer without proof. All of it together can weigh no more than 30 % of
- * what is known, so it can lower what a node expects of a peer by 30 % and no further.
+ * Other nodes' complaints about a peer that carry no proof. Together they weigh at most 30 % of all
+ * evidence, so they can lower a node's expectation of the peer by at most 30 %.
  *
  * @param complaints the last one of each reporter, oldest first
  */
@@ -26,7 +26,7 @@ record Hearsay(List<Heard> complaints) {
   /** The most reporters of one network that count. */
   static final int MAX_REPORTERS_PER_PLACE = 2;
 
-  /** The most that hearsay may weigh beside what was seen: 30 % of the sum. */
+  /** The largest share of hearsay in the sum of hearsay and observed evidence. */
   private static final double MAX_SHARE = 0.3;
 
   /**
@@ -50,7 +50,7 @@ record Hearsay(List<Heard> complaints) {
   }
 
   /**
-   * What was seen, and what was heard of it.
+   * The observed evidence with the complaints added.
    *
    * @param trust how far a reporter is believed, from 0 to 1
    */

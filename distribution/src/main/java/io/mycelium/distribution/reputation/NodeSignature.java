@@ -12,11 +12,10 @@ import java.util.function.UnaryOperator;
 
 /**
  * Bytes that a node has signed: a CBOR array of the payload, the public key and its Ed25519
- * signature. The node's id is the digest of the key, so the bytes prove by themselves whose they
- * are.
+ * signature. The node's id is the digest of the key, so the bytes prove their signer by themselves.
  *
- * @param node who signed
- * @param payload what was signed
+ * @param node the signer
+ * @param payload the signed bytes
  */
 public record NodeSignature(NodeId node, byte[] payload) {
   private static final int MAX_KEY_BYTES = 64;
@@ -26,7 +25,7 @@ public record NodeSignature(NodeId node, byte[] payload) {
   /**
    * Signs.
    *
-   * @param domain what the payload is, so that it is taken for nothing else
+   * @param domain the type of the payload, so that it can't pass for another type
    */
   public static byte[] sign(
       String domain, byte[] payload, byte[] publicKey, UnaryOperator<byte[]> signer) {

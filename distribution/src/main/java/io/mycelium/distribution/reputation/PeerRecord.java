@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What a node has itself seen of a peer.
+ * A node's own observations of a peer.
  *
  * @param integrity whether its bytes were those that the manifest states
  * @param service whether it delivered what it had offered
- * @param at up to when both were forgotten
- * @param quarantinedUntil until when it is not asked
+ * @param at the time up to which both have been decayed
+ * @param quarantinedUntil the end of the peer's quarantine
  */
 record PeerRecord(Evidence integrity, Evidence service, Instant at, Instant quarantinedUntil) {
   static final PeerRecord UNKNOWN =
@@ -18,16 +18,18 @@ record PeerRecord(Evidence integrity, Evidence service, Instant at, Instant quar
   static final Duration INTEGRITY_HALF_LIFE = Duration.ofDays(30);
   static final Duration SERVICE_HALF_LIFE = Duration.ofHours(6);
 
-  /** What one wrong chunk weighs, in good MiB. */
+  /** The weight of one wrong chunk, in MiB of valid bytes. */
   static final double LIE_WEIGHT = 50;
 
   static final Duration FIRST_QUARANTINE = Duration.ofMinutes(10);
   static final Duration LONGEST_QUARANTINE = Duration.ofHours(24);
 
-  /** Each further lie that is not forgotten makes the quarantine that many times longer. */
+  /**
+   * The factor by which each further wrong chunk lengthens the quarantine, until it has decayed.
+   */
   private static final double QUARANTINE_GROWTH = 4;
 
-  /** The same with what is forgotten by now. */
+  /** The record with its evidence decayed up to now. */
   PeerRecord asOf(Instant now) {
     Duration elapsed = Duration.between(at, now);
     return new PeerRecord(
@@ -37,22 +39,22 @@ record PeerRecord(Evidence integrity, Evidence service, Instant at, Instant quar
         quarantinedUntil);
   }
 
-  /** It delivered good bytes. */
+  /** Records that the peer delivered valid bytes. */
   PeerRecord delivered(double credit, Instant now) {
     PeerRecord known = asOf(now);
     return new PeerRecord(
         known.integrity.plus(credit, 0), known.service.plus(credit, 0), known.at, quarantinedUntil);
   }
 
-  /** It did not deliver what it had offered. */
+  /** Records that the peer did not deliver what it had offered. */
   PeerRecord failed(Instant now) {
     PeerRecord known = asOf(now);
     return new PeerRecord(known.integrity, known.service.plus(0, 1), known.at, quarantinedUntil);
   }
 
   /**
-   * It sent a wrong chunk. Several at once are one lie: who is in quarantine is not asked, so what
-   * comes then was asked for before.
+   * Records that the peer sent a wrong chunk. Several at once count as one: a quarantined peer gets
+   * no requests, so chunks that arrive then were requested earlier.
    */
   PeerRecord lied(Instant now) {
     PeerRecord known = asOf(now);
@@ -67,7 +69,7 @@ record PeerRecord(Evidence integrity, Evidence service, Instant at, Instant quar
         known.integrity.plus(0, LIE_WEIGHT), known.service, known.at, now.plus(quarantine));
   }
 
-  /** A clock that was set back must not keep it away for longer than any quarantine is. */
+  /** A clock that was set back must not extend a quarantine beyond the longest possible one. */
   boolean isQuarantined(Instant now) {
     return now.isBefore(quarantinedUntil)
         && !quarantinedUntil.isAfter(now.plus(LONGEST_QUARANTINE));

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/** What one node thinks of its peers as sources. Safe for several threads. */
+/** One node's ratings of its peers as download sources. Thread-safe. */
 public final class Reputation {
   /** The most peers that are remembered; the one of which least is known is forgotten first. */
   public static final int MAX_PEERS = 1_024;
@@ -35,10 +35,10 @@ public final class Reputation {
 
   static final Duration MAX_CLOCK_AHEAD = Duration.ofMinutes(5);
 
-  /** From where on a peer is proven: the lower bound of honest bytes. */
+  /** The lower bound of integrity that a proven peer must reach. */
   static final double PROVEN_INTEGRITY = 0.3;
 
-  /** From where on a peer is proven: the service that is expected of it. */
+  /** The expected service that a proven peer must reach. */
   private static final double PROVEN_SERVICE = 0.4;
 
   /** How often an unproven peer is asked before a proven one, so that it can prove itself. */
@@ -53,10 +53,10 @@ public final class Reputation {
   private final SequencedMap<NodeId, Hearsay> heard = new LinkedHashMap<>();
 
   /**
-   * Opinions without anything seen yet.
+   * A reputation without any evidence yet.
    *
-   * @param self whose opinions they are
-   * @param random chooses who is tried out; need not be strong
+   * @param self the node that keeps these ratings
+   * @param random chooses when an unproven peer is tried; need not be strong
    */
   public Reputation(NodeId self, InstantSource clock, RandomGenerator random) {
     this.self = self;
@@ -64,7 +64,7 @@ public final class Reputation {
     this.random = random;
   }
 
-  /** What the manifests say of a chunk. */
+  /** Looks up the digests of chunks in the manifests. */
   @FunctionalInterface
   public interface StatedDigests {
     /** The signed digest of a chunk; nothing if this node knows no such content. */
@@ -72,9 +72,9 @@ public final class Reputation {
   }
 
   /**
-   * What is thought of a peer.
+   * The rating of a peer.
    *
-   * @param standing what follows from it
+   * @param standing the standing that follows from the rating
    * @param honesty how likely its next bytes are good, from 0 to 1; 0.5 for a stranger
    * @param service how likely it delivers what it offers, from 0 to 1
    * @param reporters how many others complain about it without proof
@@ -87,7 +87,7 @@ public final class Reputation {
       int reporters,
       Instant quarantinedUntil) {}
 
-  /** What is thought of a peer now. */
+  /** The current rating of a peer. */
   public synchronized Opinion of(NodeId peer) {
     Instant now = clock.instant();
     PeerRecord record = record(peer, now);
@@ -110,7 +110,7 @@ public final class Reputation {
         record.quarantinedUntil());
   }
 
-  /** The peers of which something was seen or heard. */
+  /** The peers with observations or complaints. */
   public synchronized Set<NodeId> known() {
     Set<NodeId> known = new TreeSet<>(seen.keySet());
     known.addAll(heard.keySet());
@@ -118,8 +118,8 @@ public final class Reputation {
   }
 
   /**
-   * Whom to ask: the proven ones first, then the others, each in the order given, without those in
-   * quarantine. Now and then an unproven one comes before its turn.
+   * Orders the peers to ask: proven ones first, then the others, each in the given order, without
+   * those in quarantine. Occasionally an unproven one is moved ahead.
    */
   public synchronized List<NodeId> order(List<NodeId> candidates) {
     Map<SourceStanding, Deque<NodeId>> groups =
@@ -159,17 +159,17 @@ public final class Reputation {
 
   private static PeerRecord served(
       PeerRecord record, SourceUse use, Duration elapsed, Instant now) {
-    // No trust can be bought by one burst: a second earns as much as a MiB at most.
+    // A single burst can't earn trust: the credit is at most one MiB per second.
     double credit = Math.min(use.verifiedBytes() / MIB, Math.max(1, elapsed.toMillis() / 1e3));
     PeerRecord after = credit > 0 ? record.delivered(credit, now) : record;
     return use.trouble().isEmpty() ? after : after.failed(now);
   }
 
   /**
-   * Hears a complaint.
+   * Records a complaint.
    *
-   * @param from the address of who handed it on
-   * @return whether it proves that the accused gives away wrong bytes, and is news
+   * @param from the address of the node that delivered it
+   * @return whether it is new proof that the accused peer serves wrong bytes
    */
   public synchronized boolean hear(Complaint complaint, InetAddress from, StatedDigests stated) {
     NodeId about = complaint.about();

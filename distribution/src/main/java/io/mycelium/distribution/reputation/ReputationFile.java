@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node has seen of its peers, kept over restarts. The file is written beside and moved into
- * place, and ends with the digest of what comes before. It is not forced to the disk: after a power
- * failure an older one will do, and one that is damaged costs nothing but what was learned.
+ * Stores a node's observations of its peers across restarts. The file is replaced atomically, and
+ * ends with the digest of its content. It is not forced to disk: after a power failure an older
+ * version will do, and a damaged one only loses the observations.
  */
 public final class ReputationFile {
   private static final Logger LOG = LoggerFactory.getLogger(ReputationFile.class);
@@ -34,7 +34,7 @@ public final class ReputationFile {
   private final Path file;
   private final Reputation reputation;
 
-  /** Reads the file into opinions that know nothing yet; without one nothing is known. */
+  /** Loads the file into an empty reputation, which stays empty if there is no file. */
   public ReputationFile(Path file, Reputation reputation) {
     this.file = file;
     this.reputation = reputation;
@@ -47,7 +47,7 @@ public final class ReputationFile {
     }
   }
 
-  /** Writes what is known now; when that fails, the file stays as it was. */
+  /** Writes the current observations; after a failure the file is unchanged. */
   public synchronized void keep() {
     try {
       AtomicFile.replace(file, draft -> Files.write(draft, encode(reputation.records())));

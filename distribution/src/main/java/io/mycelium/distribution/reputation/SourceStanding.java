@@ -1,11 +1,11 @@
 package io.mycelium.distribution.reputation;
 
-/** What a node thinks of a peer as a source. It never decides whether bytes are believed. */
+/** A peer's standing as a source. It never affects the verification of the peer's bytes. */
 public enum SourceStanding {
-  /** It has delivered enough that was good; asked first, for as much as it can give. */
+  /** The peer has delivered enough valid bytes; it is asked first, for as much as it can send. */
   PROVEN,
-  /** Little is known of it, or something bad: no more is on its way than it has delivered. */
+  /** The peer has little or bad evidence; no more is in flight from it than it has delivered. */
   UNPROVEN,
-  /** It sent wrong bytes lately; not asked. */
+  /** The peer sent wrong bytes recently, and is not asked. */
   QUARANTINED
 }

@@ -11,9 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A source that has not proven itself. It is asked for one chunk at first, and later for as many at
- * once as it has delivered; what it is to be asked for beyond that waits here. So whoever begins
- * with wrong bytes wastes no more than a chunk or two.
+ * Limits the requests to an unproven source. It is asked for one chunk at first, and later for as
+ * many at once as it has delivered; further requests wait here. So a source that starts with wrong
+ * bytes wastes only a chunk or two.
  *
  * @param source the source itself
  */
@@ -66,7 +66,7 @@ public record UnprovenSource(Source source) implements Source {
     }
 
     private void answered() {
-      // One that was taken back may come nevertheless, and is answered twice then.
+      // A withdrawn chunk may still arrive, and is then counted twice.
       onTheWay = Math.max(0, onTheWay - 1);
       ask();
     }

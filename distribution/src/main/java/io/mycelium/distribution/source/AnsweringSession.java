@@ -3,13 +3,13 @@ package io.mycelium.distribution.source;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A session with a source that only answers, one request after the other, and has no news. */
+/** A session with a source that answers one request at a time and never announces new chunks. */
 public abstract class AnsweringSession implements SourceSession {
   private static final int CLOSED = -1;
 
   private final BlockingQueue<Integer> requests = new LinkedBlockingQueue<>();
 
-  /** Ends what is going on; called by any thread. */
+  /** Aborts the current request; called by any thread. */
   protected abstract void end();
 
   @Override

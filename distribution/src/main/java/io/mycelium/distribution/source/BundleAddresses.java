@@ -5,13 +5,13 @@ import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where on a site a bundle file may be. */
+/** Finds the possible addresses of a bundle file on a site. */
 @FunctionalInterface
 interface BundleAddresses {
   /**
-   * One place where it may be.
+   * One possible address of the bundle file.
    *
-   * @param pieces where the list of its pieces may be; null if it has none
+   * @param pieces the possible address of its piece list; null if it has none
    */
   record Place(URI bundle, @Nullable URI pieces) {}
 
@@ -23,7 +23,7 @@ interface BundleAddresses {
    */
   List<Place> of(ContentLayout layout, WebSite site, HttpExchange exchange);
 
-  /** Those of a folder: by component and version, then by root digest. */
+  /** The addresses in a folder: by component and version, then by root digest. */
   static List<Place> inFolder(ContentLayout layout, WebSite site, HttpExchange exchange) {
     return files(BundleFiles.names(layout), site);
   }

@@ -4,12 +4,12 @@ import io.mycelium.distribution.bundle.BundleLimits;
 import io.mycelium.distribution.bundle.ContentLayout;
 import java.util.List;
 
-/** How bundle files are named and where their content starts. */
+/** The names of bundle files, and the offset of their content. */
 final class BundleFiles {
-  /** What may stand before the content: magic and signed envelope. */
+  /** The most bytes before the content: the magic and the signed envelope. */
   static final long MAX_HEAD_BYTES = BundleLimits.MAX_ENVELOPE_BYTES + 4096L;
 
-  /** What the name of a bundle file ends with. */
+  /** The suffix of a bundle file's name. */
   static final String ENDING = ".bundle";
 
   private BundleFiles() {}

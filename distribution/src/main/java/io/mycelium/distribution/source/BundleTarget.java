@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public interface BundleTarget extends AutoCloseable {
   /**
    * Puts a bundle where sources of this kind look for it. Blocks. A bundle appears whole or not at
-   * all. Nothing is written over the same bundle, for many repositories refuse that.
+   * all. An existing copy of the bundle is not overwritten, since many repositories refuse that.
    *
    * @return false if it was there already
    * @throws SourceException if it can't be put there

@@ -14,23 +14,23 @@ import java.time.InstantSource;
 import java.util.function.IntSupplier;
 
 /**
- * How many bytes may still come from one source in this period. What was used is in a file, so that
- * a restart does not give it back. The file is ahead of what came, so that it need not be forced to
- * disk for each chunk: a restart can cost a hundredth of the budget, and never adds to it. Periods
- * begin at multiples of their length since 1970, UTC.
+ * Limits the bytes downloaded from one source in each period. The used amount is stored in a file,
+ * so that a restart does not reset it. The file runs ahead of the actual use, so that it need not
+ * be forced for each chunk: a restart can cost a hundredth of the budget, and never adds to it.
+ * Periods begin at multiples of their length since 1970, UTC.
  *
- * <p>Several nodes can have a budget together without asking each other: each takes no more than
- * its equal share, by the most nodes that it has seen to share it in this period.
+ * <p>Several nodes can share a budget without coordination: each takes at most an equal share,
+ * based on the largest number of sharing nodes that it has seen in this period.
  */
 public final class ByteBudget {
   /**
-   * What an operator grants.
+   * The operator's limit.
    *
    * @param maxBytes in each period
    * @param period its length, whole seconds
    */
   public record Limit(long maxBytes, Duration period) {
-    /** Refuses what grants nothing or has no end. */
+    /** Refuses an invalid amount or period. */
     public Limit {
       if (maxBytes < 1 || period.toSeconds() < 1) {
         throw new IllegalArgumentException(
@@ -39,7 +39,7 @@ public final class ByteBudget {
     }
   }
 
-  /** The most that the file is ahead; half a second of a link with 1 Gbit/s. */
+  /** The most that the file runs ahead of the actual use; half a second at 1 Gbit/s. */
   private static final long MAX_AHEAD_BYTES = 64L << 20;
 
   private final SourceId source;
@@ -51,7 +51,7 @@ public final class ByteBudget {
   private long usedBytes;
   private int mostNodes = 1;
 
-  /** What the file says of this period; nothing at its beginning. */
+  /** The used bytes that the file records for this period; 0 at its beginning. */
   private long writtenBytes;
 
   private int writtenNodes;
@@ -59,7 +59,7 @@ public final class ByteBudget {
   /**
    * The budget of a source.
    *
-   * @param folder where what was used is kept
+   * @param folder the folder that stores the used amount
    */
   public ByteBudget(SourceId source, Limit limit, Path folder, InstantSource clock) {
     this(source, limit, () -> 1, folder, clock);
@@ -68,8 +68,8 @@ public final class ByteBudget {
   /**
    * A share of a budget.
    *
-   * @param nodes how many have it together now, this one included
-   * @param folder where what was used is kept
+   * @param nodes how many nodes share the budget now, this one included
+   * @param folder the folder that stores the used amount
    */
   public ByteBudget(
       SourceId source, Limit limit, IntSupplier nodes, Path folder, InstantSource clock) {
@@ -103,27 +103,27 @@ public final class ByteBudget {
     }
   }
 
-  /** Whose budget it is. */
+  /** The source that the budget applies to. */
   public SourceId source() {
     return source;
   }
 
-  /** What this node may take in this period. */
+  /** This node's share of the budget in this period. */
   public synchronized long maxBytes() {
     turn();
     return limit.maxBytes() / mostNodes;
   }
 
-  /** What was taken in this period; after a restart with what the file was ahead. */
+  /** The bytes used in this period; after a restart, this includes the file's lead. */
   public synchronized long usedBytes() {
     turn();
     return usedBytes;
   }
 
   /**
-   * Takes bytes that are about to come.
+   * Charges bytes that are about to be downloaded.
    *
-   * @throws SourceException if so many are not left; then none are taken
+   * @throws SourceException if too few are left; nothing is charged then
    */
   synchronized void take(long bytes) {
     long maxBytes = maxBytes();
@@ -140,27 +140,27 @@ public final class ByteBudget {
     usedBytes = used;
   }
 
-  /** What may still come in this period. */
+  /** The bytes that remain in this period. */
   synchronized long leftBytes() {
     return Math.max(0, maxBytes() - usedBytes);
   }
 
-  /** Takes bytes whose number was not known before they came, or all that are left. */
+  /** Charges bytes whose number was not known in advance, up to the remaining budget. */
   synchronized void takeUpTo(long bytes) {
     take(Math.min(bytes, leftBytes()));
   }
 
-  /** Gives back bytes that were taken and did not come. */
+  /** Refunds bytes that were charged but did not arrive. */
   synchronized void giveBack(long bytes) {
     turn();
-    // They may have been taken in the period before.
+    // The bytes may have been charged in the previous period.
     usedBytes = Math.max(0, usedBytes - bytes);
     if (writtenBytes > usedBytes + 2 * aheadBytes()) {
       write(usedBytes + aheadBytes());
     }
   }
 
-  /** How far the file is ahead when it is written. */
+  /** How far the file runs ahead of the actual use when it is written. */
   private long aheadBytes() {
     return Math.min(limit.maxBytes() / mostNodes / 100, MAX_AHEAD_BYTES);
   }
@@ -175,7 +175,7 @@ public final class ByteBudget {
       writtenBytes = 0;
       writtenNodes = 0;
     }
-    // Who leaves has taken a share, and leaves nothing of it to the others.
+    // A node that leaves may have used its share, so the others' shares don't grow.
     mostNodes = Math.max(mostNodes, nodes.getAsInt());
   }
 

@@ -4,22 +4,22 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Reads parts of a content from a source, for those who have the rest already. */
+/** Reads ranges of a content from a source, for a node that already has the rest. */
 public interface ContentParts {
   /**
    * A part of the content.
    *
-   * @param offset where it begins
-   * @param lengthBytes how long it is
+   * @param offset its offset in the content
+   * @param lengthBytes its length
    */
   record Part(long offset, int lengthBytes) {}
 
   /**
-   * Reads the file with the pieces of the content, or goes on with it. Blocks.
+   * Starts or continues reading the content's piece list. Blocks.
    *
-   * @param file what came before; takes what comes now, nothing if the source has no such file
-   * @param goesOn asked now and then; false ends the reading for now
-   * @return whether there is nothing more to come
+   * @param file holds the bytes read so far and gets the new ones; none if the source has no list
+   * @param goesOn polled regularly; false suspends the reading
+   * @return whether the reading is finished
    * @throws SourceException if the source does not deliver
    */
   boolean readPieces(ByteArrayOutputStream file, BooleanSupplier goesOn);

@@ -26,23 +26,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds chunks of what this node has and of what a source gives. Each is compared with its signed
- * digest here; one that is not right is fetched whole, so that the source is not blamed for it.
+ * Assembles chunks from local bytes and the missing parts from a source. Each is compared with its
+ * signed digest here; a wrong one is fetched whole, so that the source is not blamed for it.
  */
 final class DeltaSession extends AnsweringSession {
-  /** What is held at most for chunks that were not asked for yet. */
+  /** The most bytes that are buffered for chunks that were not requested yet. */
   private static final int MAX_AHEAD_BYTES = 16 << 20;
 
-  /** A chunk that lacks more than this part of it is not fetched ahead: others may bring it. */
+  /**
+   * A chunk that lacks more than its length divided by this number is not prefetched, since other
+   * sources may deliver it.
+   */
   private static final int MIN_PARTS_HERE = 4;
 
   /**
-   * The list is read for as long as the longest chunk takes at this rate. What is left of a longer
-   * one comes before the next chunk: a source that delivers nothing for long is let go.
+   * The piece list is read for as long as the longest chunk takes at this rate. The rest of a
+   * longer list is read before the next chunk, because a source that delivers nothing for long is
+   * dropped.
    */
   private static final int LIST_BYTES_PER_SECOND = 128 << 10;
 
-  /** After so many chunks that were not right, none is built any more. */
+  /** Assembly stops after this many wrong chunks. */
   private static final int MAX_WRONG_CHUNKS = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(DeltaSession.class);
@@ -52,7 +56,7 @@ final class DeltaSession extends AnsweringSession {
   private final Supplier<List<OlderContent>> opening;
   private final LongSupplier nanos;
 
-  /** What the source gave for chunks that are not built yet. */
+  /** The prefetched parts of chunks that are not assembled yet. */
   private final Map<Integer, ByteBuffer> ahead = new HashMap<>();
 
   /** The chunks that were asked for, fetched ahead, or not worth it. */
@@ -129,7 +133,7 @@ final class DeltaSession extends AnsweringSession {
     return isNew.computeIfAbsent(index, chunk -> runs(chunk).stream().allMatch(Run::isMissing));
   }
 
-  /** Looks for older pieces; false if the list of those that are wanted takes longer than that. */
+  /** Searches for local pieces; false if the piece list has not been read completely yet. */
   private boolean isPrepared() {
     if (parts == null && layout.contentBytes() >= PieceList.MIN_CONTENT_BYTES) {
       parts = session.parts().orElse(null);
@@ -166,7 +170,7 @@ final class DeltaSession extends AnsweringSession {
     pieces.find(nanos);
   }
 
-  /** Where the bytes of a chunk are; nothing if it is not to be built. */
+  /** Locates the bytes of a chunk; empty if the chunk is to be fetched whole. */
   private List<Run> runs(int index) {
     OlderPieces pieces = older;
     ContentLayout.Span span = layout.span(index);
@@ -200,8 +204,8 @@ final class DeltaSession extends AnsweringSession {
   }
 
   /**
-   * What the source has to give for a chunk. It is asked for what others lack as well, so that not
-   * each chunk waits for an answer, but for no more than half a chunk, which may take as long.
+   * Fetches the missing parts of a chunk. The request also covers the missing parts of later
+   * chunks, to save round trips, but at most half a chunk of them, to bound its duration.
    */
   private ByteBuffer missing(int index, List<Run> runs) {
     seen.set(index);
@@ -209,7 +213,7 @@ final class DeltaSession extends AnsweringSession {
     if (here != null) {
       return here;
     }
-    // In the order of the content, which is what servers like best.
+    // Sorted by offset, which servers handle best.
     Map<Integer, List<Part>> wanted = new TreeMap<>(Map.of(index, lacking(runs)));
     int held = ahead.values().stream().mapToInt(ByteBuffer::remaining).sum();
     int room =

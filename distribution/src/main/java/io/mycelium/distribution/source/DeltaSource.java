@@ -8,11 +8,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * A source that is asked only for the bytes that this node has nowhere on its disk. What it has
- * comes from older versions of the component, then from other bundles, wherever it lies there.
+ * A source that is asked only for the bytes that this node lacks. Local bytes are found at any
+ * offset, first in older versions of the component and then in other bundles.
  *
- * <p>It takes a list of pieces beside the bundle and a source that can read parts; without them it
- * is the source itself.
+ * <p>This needs a piece list beside the bundle and a source that can read ranges; otherwise the
+ * source is used directly.
  */
 public final class DeltaSource implements Source {
   private final Source source;
@@ -22,7 +22,8 @@ public final class DeltaSource implements Source {
   /**
    * The same source for a node that has other contents.
    *
-   * @param older opens those that may have bytes of a content, the most promising first
+   * @param older opens the older contents that may have bytes of a content, the most promising
+   *     first
    * @param nanos a monotonic clock in nanoseconds
    */
   public DeltaSource(

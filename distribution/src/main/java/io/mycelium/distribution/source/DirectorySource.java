@@ -16,13 +16,13 @@ import java.util.function.Function;
 
 /**
  * Bundle files in a folder, named by component and version or by root digest. The folder may be on
- * a file server: while that is away, whoever reads is held and can't be woken.
+ * a file server: while that is unreachable, a read blocks and can't be interrupted.
  */
 public final class DirectorySource implements Source {
-  /** More do not read at once, so that a disk that is away does not take a thread at each try. */
+  /** The most concurrent reads, so that an unresponsive disk does not take a thread at each try. */
   static final int MAX_READERS = 32;
 
-  /** How long one more waits for a place. */
+  /** How long a further read waits for its turn. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final Path folder;
@@ -34,7 +34,7 @@ public final class DirectorySource implements Source {
     this(folder, BundleFiles::names);
   }
 
-  /** The same with names of another kind, the best first. */
+  /** A source with other file names, the best first. */
   DirectorySource(Path folder, Function<ContentLayout, List<String>> names) {
     this.folder = folder.toAbsolutePath().normalize();
     this.names = names;
@@ -55,15 +55,15 @@ public final class DirectorySource implements Source {
     return new Session(layout);
   }
 
-  /** Takes something from the bundle file, whose content begins at a byte. */
+  /** A read from the bundle file, given the offset of its content. */
   @FunctionalInterface
   private interface Reading {
     void of(FileChannel file, long contentStart) throws IOException;
   }
 
   /**
-   * Opens the bundle file for one reading. It is not held open: to close a file waits for whoever
-   * reads it, and a disk that is away would so hold the download too.
+   * Opens the bundle file for one read. The file is not kept open, because closing it waits for its
+   * readers, so an unresponsive disk would block the download too.
    */
   private void read(ContentLayout layout, Reading reading) {
     takePlace();
@@ -134,7 +134,7 @@ public final class DirectorySource implements Source {
 
     @Override
     protected void end() {
-      // Whoever reads now closes the file himself, and nobody waits for him.
+      // The current reader closes the file itself, and nothing waits for it.
     }
   }
 }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Says and does what another session does, except for what a subclass changes. */
+/** Delegates to another session; subclasses override single methods. */
 public abstract class ForwardingSession implements SourceSession {
   private final SourceSession session;
 

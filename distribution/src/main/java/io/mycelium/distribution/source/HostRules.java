@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Where a source may send a node: anywhere on its own host and port, and to the hosts that the
- * operator has named. Never from https to http, and never into a network that the source itself is
- * not in: else a server could have a node ask machines that only the node can reach.
+ * The addresses to which a source may direct a node: any on its own host and port, and the hosts
+ * that the operator has named. Never from https to http, and never into a network that the source
+ * itself is not in, or a server could make a node call machines that only the node can reach.
  */
 final class HostRules {
   /** Looks up the addresses of a host. */
@@ -57,10 +57,10 @@ final class HostRules {
   }
 
   /**
-   * The address that a server sends us to.
+   * Resolves and checks an address to which a server directs this node.
    *
-   * @param what how it does that, for the error, for example {@code redirects}
-   * @throws SourceException if we do not go there
+   * @param what the verb for the error message, for example {@code redirects}
+   * @throws SourceException if the address is not allowed
    */
   URI follow(URI from, String location, String what) {
     URI to;

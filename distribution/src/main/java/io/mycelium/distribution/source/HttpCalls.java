@@ -145,7 +145,7 @@ final class HttpCalls {
     }
   }
 
-  /** Keeps all requests to the site back, also those of other and later sessions. */
+  /** Pauses all requests to the site, including those of other and later sessions. */
   void holdSite(Duration pause) {
     site.heldUntilNanos()
         .accumulateAndGet(System.nanoTime() + pause.toNanos(), (a, b) -> b - a > 0 ? b : a);

@@ -37,7 +37,7 @@ final class HttpExchange {
       Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
 
   /**
-   * What is asked.
+   * An HTTP request.
    *
    * @param headers besides those that every request has
    */
@@ -69,7 +69,7 @@ final class HttpExchange {
   private final HttpSettings settings;
   private final HttpCalls calls;
 
-  /** Where the redirects of an address have led. */
+  /** The address to which each address was last redirected. */
   private final Map<URI, URI> targets = new ConcurrentHashMap<>();
 
   HttpExchange(WebSite site, HttpSettings settings) {
@@ -197,7 +197,7 @@ final class HttpExchange {
       response = call(request, sent);
     }
     if (sent.isEmpty() && (response.statusCode() == 403 || response.statusCode() == 404)) {
-      // Some servers hide what they would show to a known user.
+      // Some servers answer anonymous requests as if the resource did not exist.
       sent = login.basic();
       if (sent.isPresent()) {
         discard(response.body());
@@ -243,7 +243,7 @@ final class HttpExchange {
     return response;
   }
 
-  /** Says what the server answered, with its error code and text, and closes the body. */
+  /** Describes the server's refusal, with its error code and text, and closes the body. */
   SourceException refused(HttpResponse<InputStream> response) {
     String error;
     try {
@@ -287,7 +287,7 @@ final class HttpExchange {
         && Long.parseLong(matcher.group(2)) == last;
   }
 
-  /** Lets go of an answer that is not read. */
+  /** Closes an answer without reading it. */
   static void discard(InputStream body) {
     try {
       body.close();

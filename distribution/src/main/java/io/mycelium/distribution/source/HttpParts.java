@@ -40,8 +40,8 @@ final class HttpParts implements ContentParts {
   /**
    * Parts of a file.
    *
-   * @param pieces where the list of its pieces may be
-   * @param contentStart where in the file the content begins
+   * @param pieces the possible address of its piece list
+   * @param contentStart the offset of the content in the file
    */
   HttpParts(HttpExchange exchange, URI bundle, @Nullable URI pieces, long contentStart) {
     this.exchange = exchange;

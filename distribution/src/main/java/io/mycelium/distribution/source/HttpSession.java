@@ -34,7 +34,7 @@ final class HttpSession extends AnsweringSession {
   /**
    * A session that has not connected yet.
    *
-   * @param places where the bundle file may be, best first; may ask the server
+   * @param places the possible addresses of the bundle file, best first; may ask the server
    * @param maxRestarts how often a server that ignores ranges is read again from the start
    */
   HttpSession(

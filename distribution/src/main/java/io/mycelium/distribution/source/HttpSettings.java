@@ -7,7 +7,7 @@ import java.time.Duration;
  * Limits of a source on the web.
  *
  * @param connectTimeout how long a connection may take
- * @param answerTimeout how long the server may think before it sends the head of its answer
+ * @param answerTimeout how long the server may take to send the head of its answer
  * @param maxRedirects how many redirects are followed in a row
  * @param maxRestarts how often a server that ignores ranges is read again from the start
  * @param retries for answers such as 429 and 503

@@ -15,7 +15,7 @@ final class HttpSource implements Source, AutoCloseable {
   /**
    * A source over the bundle files of a site.
    *
-   * @param addresses says where they are
+   * @param addresses finds the addresses of the bundle files
    */
   HttpSource(SourceId id, WebSite site, HttpSettings settings, BundleAddresses addresses) {
     this.id = id;

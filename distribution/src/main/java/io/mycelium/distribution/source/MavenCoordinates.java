@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What a bundle is called in a Maven repository. The group is the fragment of the source's address,
- * {@code maven+https://repo.example/releases#com.acme}; component and version are those of the
- * release.
+ * The coordinates of a bundle in a Maven repository. The group is the fragment of the source's
+ * address, {@code maven+https://repo.example/releases#com.acme}; component and version are those of
+ * the release.
  */
 public record MavenCoordinates(String group, String artifact, String version) {
   /** The extension of a bundle. */
@@ -43,8 +43,8 @@ public record MavenCoordinates(String group, String artifact, String version) {
   }
 
   /**
-   * The coordinates of a bundle. Its version begins after the first {@code -} behind which there is
-   * a version; put together again they are always its name.
+   * The coordinates of a bundle. The version begins after the first {@code -} that is followed by a
+   * version, so artifact and version always join to the bundle's name.
    */
   public static MavenCoordinates of(String group, ContentLayout layout) {
     String name = layout.name();
@@ -65,7 +65,7 @@ public record MavenCoordinates(String group, String artifact, String version) {
     }
   }
 
-  /** Where the file is below the repository. */
+  /** The path of the file within the repository. */
   String path() {
     return "%s/%s/%s/%s-%s.%s"
         .formatted(group.replace('.', '/'), artifact, version, artifact, version, EXTENSION);

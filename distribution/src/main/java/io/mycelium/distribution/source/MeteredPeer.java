@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer over a link that costs. What it is asked for is on its way at once, so a chunk counts when
- * it is asked for; one that is taken back stays counted, for it may come nevertheless. What this
- * node had of a chunk is given back when it came. When the budget is used up, what is on its way
- * still comes, and then the peer is let go.
+ * A peer behind a metered link. A requested chunk is sent at once, so it is charged at the request;
+ * a withdrawn one stays charged, since it may still arrive. Bytes of a chunk that were local are
+ * refunded on its arrival. When the budget is used up, the chunks in flight are received, and then
+ * the peer is dropped.
  */
 public final class MeteredPeer implements Source {
   private final Source peer;
@@ -65,13 +65,13 @@ public final class MeteredPeer implements Source {
       came();
     }
 
-    /** One that was taken back may come nevertheless, and is counted twice then. */
+    /** Counts an arrival. A withdrawn chunk may still arrive, and is then counted twice. */
     private void came() {
       onTheWay = Math.max(0, onTheWay - 1);
       endWhenAllCame();
     }
 
-    /** Whoever waits for the next word hears that none will come. */
+    /** Ends the session once no chunk is in flight, so that the reader stops waiting. */
     private void endWhenAllCame() {
       if (refused != null && onTheWay == 0) {
         super.close();

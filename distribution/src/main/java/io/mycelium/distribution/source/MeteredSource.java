@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A source over a link that costs: it is asked only for what its budget has left. */
+/** A source behind a metered link; requests are limited to its remaining budget. */
 public final class MeteredSource implements Source {
-  /** How much is charged and requested at once. What is not read after all stays charged. */
+  /** The most bytes charged and requested at once. Bytes that are never read stay charged. */
   private static final long MAX_BATCH_BYTES = 4 << 20;
 
   private final Source source;

@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an OCI registry is told of a bundle: an image manifest (OCI image specification 1.1) with
- * one layer, the bundle file, and the list of its pieces as the configuration. {@code
+ * The description of a bundle in an OCI registry: an image manifest (OCI image specification 1.1)
+ * with one layer, the bundle file, and the list of its pieces as the configuration. {@code
  * docs/reference/bundle-format.md#bundles-in-sources} specifies it.
  *
- * <p>The list is no second layer: readers from before there were lists take exactly one, and pass
- * over the configuration.
+ * <p>The list is not a second layer: older readers accept exactly one layer, and ignore the
+ * configuration.
  *
  * @param bundle the bundle file
  * @param root the root of its content
@@ -39,13 +39,13 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
   /** The longest manifest that registries must take. */
   static final int MAX_BYTES = 4 << 20;
 
-  /** The longest configuration that skopeo and its like copy; a longer list stays away. */
+  /** The longest configuration that skopeo and similar tools copy; a longer list is left out. */
   static final int MAX_PIECES_BYTES = 4 << 20;
 
   /** The longest name of a version in a registry. */
   static final int MAX_TAG_LENGTH = 128;
 
-  /** The configuration of what has none. */
+  /** The configuration of a bundle without a piece list. */
   private static final byte[] EMPTY = {'{', '}'};
 
   private static final String EMPTY_TYPE = "application/vnd.oci.empty.v1+json";
@@ -97,7 +97,7 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
   }
 
   /**
-   * Reads what a registry says.
+   * Parses a manifest from a registry.
    *
    * @throws IllegalArgumentException if it is no manifest of a bundle
    */
@@ -118,7 +118,7 @@ record OciManifest(Blob bundle, Digest root, @Nullable Blob pieces) {
             .formatted(BUNDLE_TYPE, ROOT));
   }
 
-  /** What a descriptor says; null if it is of another type, malformed, or none. */
+  /** Parses a descriptor; null if it is absent, malformed or of another type. */
   private static @Nullable Blob blob(String type, @Nullable Object descriptor) {
     return descriptor instanceof Map<?, ?> fields
             && type.equals(fields.get("mediaType"))

@@ -32,7 +32,7 @@ final class OciRepository implements BundleTarget {
   /** The scheme of a registry over http, for one on the same machine or network. */
   static final String PLAIN_SCHEME = "oci+http";
 
-  /** What registries answer that take only types of configurations that they know. */
+  /** The statuses with which registries refuse an unknown type of configuration. */
   private static final Set<Integer> MAY_TAKE_NO_LIST = Set.of(400, 403, 405, 415);
 
   private static final Logger LOG = LoggerFactory.getLogger(OciRepository.class);
@@ -45,7 +45,7 @@ final class OciRepository implements BundleTarget {
     this.settings = settings;
   }
 
-  /** Where the API of a repository is that is written as {@code oci://registry/name}. */
+  /** The API address of a repository that is written as {@code oci://registry/name}. */
   static URI base(URI address) {
     String path = String.valueOf(address.getRawPath()).replaceAll("^/+|/+$", "");
     if (path.isEmpty() || address.getHost() == null) {
@@ -65,7 +65,9 @@ final class OciRepository implements BundleTarget {
         Objects.requireNonNullElse(address.getRawQuery(), ""));
   }
 
-  /** Where the bundle's blob and that of its pieces are, after the manifest was read and judged. */
+  /**
+   * Reads and checks the manifest, and returns the addresses of the bundle's blob and piece list.
+   */
   static List<BundleAddresses.Place> places(
       ContentLayout layout, WebSite site, HttpExchange exchange) {
     URI address = manifestAddress(site, layout);
@@ -174,7 +176,7 @@ final class OciRepository implements BundleTarget {
       OciManifest there = OciManifest.decoded(json);
       return there.bundle().equals(bundle) && there.root().equals(root);
     } catch (IllegalArgumentException e) {
-      // Something else has this name, and gives way to the bundle.
+      // The tag names another artifact, which the bundle replaces.
       return false;
     }
   }

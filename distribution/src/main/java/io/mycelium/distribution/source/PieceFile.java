@@ -14,17 +14,19 @@ import java.util.Optional;
 public final class PieceFile {
   private PieceFile() {}
 
-  /** Where the list of a bundle is. */
+  /** The path of a bundle's piece list. */
   public static Path of(Path bundle) {
     return bundle.resolveSibling(nameFor(bundle.getFileName().toString()));
   }
 
-  /** The name, or address, of the list of a bundle with a name that ends as bundles' do. */
+  /** The name or address of the piece list, given that of a bundle file with the usual suffix. */
   static String nameFor(String bundle) {
     return bundle.substring(0, bundle.length() - BundleFiles.ENDING.length()) + PieceList.ENDING;
   }
 
-  /** The list of a bundle, if it is worth one that has no more than so many bytes. */
+  /**
+   * The piece list of a bundle; empty if the bundle is too small for one, or the list is too long.
+   */
   static Optional<byte[]> list(Path bundle, ContentLayout layout, int maxBytes) throws IOException {
     if (layout.contentBytes() < PieceList.MIN_CONTENT_BYTES) {
       return Optional.empty();
@@ -33,7 +35,7 @@ public final class PieceFile {
     return Optional.of(list).filter(bytes -> bytes.length <= maxBytes);
   }
 
-  /** Writes the list of a bundle that is worth one. It appears whole, or not at all. */
+  /** Writes the piece list atomically, unless the bundle is too small for one. */
   public static void write(Path bundle) throws IOException {
     ContentLayout layout;
     try (BundleReader reader = BundleReader.open(bundle)) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * When a request that a server can't serve just now is sent again.
+ * The retry policy for requests that a server can't serve temporarily.
  *
  * @param max how often one request is repeated
  * @param firstPause the pause before the first repetition; it doubles for each further one

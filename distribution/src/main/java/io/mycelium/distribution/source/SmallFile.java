@@ -20,7 +20,7 @@ public final class SmallFile {
   private SmallFile() {}
 
   /**
-   * Reads it. Blocks: on the web no longer than the limits of a source, else as long as the disk.
+   * Reads the file. Blocks: on the web up to a source's timeouts, and on disk without a limit.
    *
    * @param file its address is that of the file, with the scheme file, http or https
    * @throws SourceException if it can't be read, or is larger

@@ -3,11 +3,11 @@ package io.mycelium.distribution.source;
 import io.mycelium.distribution.bundle.ContentLayout;
 
 /**
- * A place where the bytes of a bundle may come from. No source is believed: each chunk is compared
- * with the digest in the signed manifest before it is written.
+ * A source of a bundle's bytes. No source is trusted for content: each chunk is compared with the
+ * digest in the signed manifest before it is written.
  */
 public interface Source {
-  /** Its name in reports and blame. */
+  /** The source's name in reports and blame. */
   SourceId id();
 
   /** Whether it is a peer or a trusted source. */

@@ -4,7 +4,7 @@ import io.mycelium.distribution.source.access.Addresses;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source did not deliver; the message says what it did instead, without the secrets of addresses.
+ * A source failed to deliver. The message describes the failure, without the secrets of addresses.
  */
 public final class SourceException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -12,12 +12,12 @@ public final class SourceException extends RuntimeException {
   private final boolean withoutPlace;
   private final boolean temporary;
 
-  /** Says what the source did. */
+  /** A failure without an underlying exception. */
   public SourceException(String message) {
     this(message, null);
   }
 
-  /** Says what the source did and what the system reported. */
+  /** A failure with its cause. */
   public SourceException(String message, @Nullable Throwable cause) {
     this(message, cause, false, false);
   }
@@ -29,7 +29,7 @@ public final class SourceException extends RuntimeException {
     this.withoutPlace = withoutPlace;
   }
 
-  /** A source serves as many as it can, and may have a place later. That is no fault of it. */
+  /** The source has no free upload slot, and may have one later. This does not count against it. */
   public static SourceException withoutPlace() {
     return new SourceException("it is busy", null, true, false);
   }
@@ -43,7 +43,7 @@ public final class SourceException extends RuntimeException {
     return temporary;
   }
 
-  /** Whether the source was only full. */
+  /** Whether the source only had no free upload slot. */
   public boolean isWithoutPlace() {
     return withoutPlace;
   }

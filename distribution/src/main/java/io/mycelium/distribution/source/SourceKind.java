@@ -1,6 +1,6 @@
 package io.mycelium.distribution.source;
 
-/** What a source is, which decides when it is asked. It never decides whether it is believed. */
+/** The kind of a source, which decides when it is asked. Chunks of every kind are verified. */
 public enum SourceKind {
   /** A node of the same zone that has the bundle or part of it; asked first. */
   PEER,

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One conversation with one source about one bundle. One thread at a time listens; requests, and
- * {@link #close()}, which ends whatever is going on, come from others.
+ * A session with one source for one bundle. One thread at a time reads; other threads send requests
+ * and call {@link #close()}, which aborts any blocked call.
  */
 public interface SourceSession extends AutoCloseable {
-  /** What a source says. */
+  /** A message from the source. */
   sealed interface Word {
     /** The bytes of a chunk come now and are to be taken with {@link #fetch}. */
     record Coming(int chunk) implements Word {}
 
-    /** It has these chunks too, which it lacked before. */
+    /** The source has gained these chunks. */
     record Gained(ChunkSet chunks) implements Word {}
   }
 
   /**
-   * Says what this node has already, for sources that can leave it out. Comes before {@link
+   * Offers this node's older content to sources that can omit those bytes. Called before {@link
    * #available()}, if at all; does not block.
    */
   default void reuse(OlderIndex older) {}
@@ -42,14 +42,16 @@ public interface SourceSession extends AutoCloseable {
   }
 
   /**
-   * How many bytes of content the source would send in vain before those of a chunk. Known after
+   * How many bytes of content the source would send needlessly before those of a chunk. Known after
    * {@link #available()}.
    */
   default long bytesInVain(int chunk) {
     return 0;
   }
 
-  /** Reads less than chunks, if the source can. Known after {@link #available()}. */
+  /**
+   * A reader of ranges within chunks, if the source supports it. Known after {@link #available()}.
+   */
   default Optional<ContentParts> parts() {
     return Optional.empty();
   }
@@ -63,11 +65,11 @@ public interface SourceSession extends AutoCloseable {
    */
   default void prefetch(List<Integer> chunks) {}
 
-  /** Takes a request back; the chunk may come nevertheless. Does not block. */
+  /** Withdraws a request; the chunk may still arrive. Does not block. */
   void cancel(int chunk);
 
   /**
-   * Waits for the next word of the source.
+   * Waits for the source's next message.
    *
    * @throws SourceException if none will come
    */

@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an operator says of a trusted source.
+ * The operator's settings for a trusted source.
  *
- * @param address where it is; its scheme says what it is, see {@link Sources}
+ * @param address the source's address, whose scheme selects its kind; see {@link Sources}
  * @param ca a file of certificates in PEM that an https server is judged by, in place of those of
  *     the system
  * @param login a file with one line, {@code USER:PASSWORD}, a Docker {@code config.json} or a Maven
  *     {@code settings.xml}
  * @param hosts other hosts that the source may send a node to, by redirects or for a token
- * @param budget what may come from it, for a link that costs
+ * @param budget the download limit for a metered link
  * @param server the id of its entry in a {@code settings.xml}
- * @param proxy how it is reached
+ * @param proxy the source's proxy settings
  */
 public record SourceSettings(
     URI address,

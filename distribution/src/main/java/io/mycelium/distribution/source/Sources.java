@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * Makes trusted sources of what an operator has written. The scheme of the address says what it is:
+ * Opens trusted sources from the operator's settings. The scheme of the address selects the kind:
  *
  * <table>
  *   <caption>Kinds of sources</caption>

@@ -17,11 +17,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A release log in a file, to be carried to where no network goes. {@code
+ * A release log as a file, for transfer to machines without a network connection. {@code
  * docs/reference/bundle-format.md#bundles-in-sources} specifies it.
  */
 public final class StatementFile {
-  /** How the file is called beside the bundles. */
+  /** The name of the file beside the bundles. */
   public static final String NAME = "releases.log";
 
   /** "MYCORLS" and the version of the format. */

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a server that asks who we are (RFC 9110, 11): by name and password (RFC 7617), or by a
- * token (RFC 6750) that a registry has us fetch elsewhere. Without credentials a token is fetched
- * without a name, as registries allow for public content.
+ * Answers a server's authentication challenge (RFC 9110, 11): with name and password (RFC 7617), or
+ * with a token (RFC 6750) from the service that a registry names. Without credentials the token is
+ * fetched anonymously, as registries allow for public content.
  */
 final class WebLogin {
   /** The longest answer with a token. */
@@ -47,7 +47,7 @@ final class WebLogin {
     this.pushes = pushes;
   }
 
-  /** What to send with a request to the source now; empty until it has asked. */
+  /** The authorization to send with a request; empty until the source has asked for one. */
   Optional<String> authorization() {
     return Optional.ofNullable(current.get());
   }
@@ -57,7 +57,7 @@ final class WebLogin {
     current.set(authorization);
   }
 
-  /** Lets go of a login that was refused, unless another thread has a new one already. */
+  /** Discards a refused login, unless another thread has already replaced it. */
   void forget(String refused) {
     current.updateAndGet(now -> refused.equals(now) ? null : now);
   }

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * What all requests to one source share: the connections, the login, and where it may send us.
+ * The state that all requests to one source share: connections, login and allowed hosts.
  *
  * @param base an http or https address that ends with a slash, without user and query
  * @param query of the source's address, or empty; often a signature

@@ -2,7 +2,7 @@ package io.mycelium.distribution.swarm;
 
 import io.mycelium.distribution.ChunkSet;
 
-/** Sets of chunks as words, for what is done at every chunk. */
+/** Sets of chunks as arrays of words, for the operations that run for every chunk. */
 final class Bits {
   private Bits() {}
 

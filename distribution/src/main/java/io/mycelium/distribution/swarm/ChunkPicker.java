@@ -5,9 +5,11 @@ import io.mycelium.distribution.source.SourceKind;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 
-/** Knows which chunks are missing, who has them and what is on its way, and picks the next one. */
+/**
+ * Tracks the missing chunks, their holders and the requests in flight, and picks the next chunk.
+ */
 final class ChunkPicker {
-  /** What a source has that was not heard yet; never changed. */
+  /** The empty chunk set of a source that has not reported yet; never changed. */
   private final long[] nothing;
 
   private final long[] missing;
@@ -26,17 +28,17 @@ final class ChunkPicker {
 
   private int missingCount;
 
-  /** How many sources have said what they have, and are still used. */
+  /** The number of sources in use that have reported their chunks. */
   private int connected;
 
   /** How many peers had everything from the beginning. */
   private int wholePeers;
 
-  /** When a chunk has come last that only those had. */
+  /** When a chunk that only the complete peers had last arrived, here or at another peer. */
   private long spreadAtNanos;
 
   /**
-   * Picks of what is missing.
+   * A picker for the missing chunks.
    *
    * @param chunkBytes how long a chunk is at most
    */
@@ -72,13 +74,13 @@ final class ChunkPicker {
     return missingCount;
   }
 
-  /** Whether somebody was asked for each missing chunk. */
+  /** Whether every missing chunk has been requested. */
   boolean isAllAsked() {
     return Bits.isEmpty(open);
   }
 
   void arrived(int chunk, long now) {
-    // What it brought in place of others is no sign of them.
+    // Chunks that this node fetched in place of other nodes say nothing about their progress.
     if (!hasPeer(chunk) && turns.of(chunk) == 0) {
       clock.brought(now);
     }
@@ -180,8 +182,9 @@ final class ChunkPicker {
   }
 
   /**
-   * The chunk to ask a source for, or -1: of those that nobody was asked for, the rarest among the
-   * sources, and of these one that is this node's to bring; from a sequential source the first.
+   * The chunk to request from a source, or -1. Among the unrequested chunks it is the rarest, with
+   * ties going to those that this node has the turn to fetch; for a sequential source it is the
+   * first.
    */
   int next(SourceState source, long now) {
     int best = -1;
@@ -220,7 +223,7 @@ final class ChunkPicker {
     return !source.isPeer() && isAlone();
   }
 
-  /** Where that order begins; it differs among nodes that don't know of each other yet. */
+  /** The first chunk of that order; it differs among nodes that don't know of each other yet. */
   private int start() {
     return Math.floorMod(salt, peers.length);
   }
@@ -238,9 +241,9 @@ final class ChunkPicker {
   }
 
   /**
-   * Whether a source of a kind is asked for a chunk: from outside the zone comes only what no
-   * usable peer inside has, while peers give enough, and the node whose turn it is brings it. The
-   * next ones wait for the {@link TurnClock}.
+   * Whether a chunk may be requested from a source of this kind. While peers deliver enough, only
+   * chunks that no usable peer in the zone has come from outside, fetched by the node whose turn it
+   * is. The following nodes wait for the {@link TurnClock}.
    */
   private boolean mayAsk(SourceKind kind, int chunk, long now) {
     if (kind == SourceKind.PEER) {
@@ -251,16 +254,15 @@ final class ChunkPicker {
   }
 
   /**
-   * Whether a peer that is spared is asked for a chunk all the same: it has not spread, and it is
-   * this node's to bring. The others wait until none has spread for as long as one takes from
-   * there.
+   * Whether a spared peer is asked for a chunk anyway: the chunk has not spread, and it is this
+   * node's turn. Other nodes wait until no chunk has spread for as long as that peer takes for one.
    */
   private boolean isNeeded(SourceState source, int chunk, long now) {
     return !hasSpread(chunk)
         && (turns.of(chunk) == 0 || now - spreadAtNanos > source.expectedNanos(chunkBytes));
   }
 
-  /** The smaller, the sooner. */
+  /** The rank of a chunk; lower ones are requested first. */
   private long preference(int chunk) {
     long holders = (long) peers[chunk] + distant[chunk] + trusted[chunk];
     long tie = SourceTurns.mix(salt + chunk) >>> 32;

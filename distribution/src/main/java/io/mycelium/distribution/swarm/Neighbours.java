@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sources of a transfer: which of them are known, and which one is contacted next. What is
- * known of a peer's past enters here, as the order in which peers are offered.
+ * The known sources of a transfer, and the choice of the next one to contact. A peer's reputation
+ * enters only through the order in which peers are offered.
  */
 final class Neighbours {
   private static final Duration FIRST_RETRY = Duration.ofMillis(200);
@@ -33,7 +33,10 @@ final class Neighbours {
   private final long begunAtNanos;
   private long renewedAtNanos;
 
-  /** When a peer gave a chunk last, or the beginning: new peers alone don't make it later. */
+  /**
+   * When a peer last delivered a chunk, or the transfer's start. Finding new peers does not reset
+   * it.
+   */
   private long peerGaveAtNanos;
 
   Neighbours(ChunkPicker picker, TransferLimits limits, long now) {
@@ -58,13 +61,13 @@ final class Neighbours {
       sources.put(id, new SourceState(id, kind, sources.size(), picker.nothing(), limits, now));
     } else if (known.isPeer() && known.phase == Phase.ENDED && !known.lied) {
       known.enter(Phase.OFFERED, now);
-      // Behind those that wait: else some that never answer would take turns before them for ever.
+      // Move to the back, or peers that never answer could keep the waiting ones out forever.
       sources.remove(id);
       sources.put(id, known);
     }
   }
 
-  /** Puts a source that was let go back to the known ones, if it may be tried again later. */
+  /** Offers a dropped source again after a backoff, or ends it if it has no retries left. */
   void retryOrEnd(SourceState source, long now) {
     if (source.retriesLeft == 0) {
       source.enter(Phase.ENDED, now);
@@ -81,8 +84,8 @@ final class Neighbours {
   }
 
   /**
-   * Whether peers have given nothing for so long that they keep no trusted source back any more. Of
-   * hostile ones there is always a next one, so the time doesn't begin anew with each.
+   * Whether peers have delivered nothing for so long that trusted sources no longer wait for them.
+   * A new peer does not reset the time, since an attacker can always supply another one.
    */
   boolean peersGiveNothing(long now) {
     return now - peerGaveAtNanos > limits.trustedAfter().toNanos();
@@ -102,7 +105,7 @@ final class Neighbours {
         .toList();
   }
 
-  /** The peers that there is room for. */
+  /** The offered peers that fit into the free neighbour slots. */
   List<SourceState> peersToOpen(long now) {
     return sources.values().stream().anyMatch(each -> each.isPeer() && each.isOffered())
         ? Stream.concat(
@@ -125,12 +128,12 @@ final class Neighbours {
     return Math.max(0, places - taken);
   }
 
-  /** A peer that has nothing of use for a while keeps its connection, not its place. */
+  /** A peer that has had no useful chunk for a while keeps its connection, but not its slot. */
   private boolean keepsItsPlace(SourceState source, long now) {
     return picker.isOfUse(source) || now - source.newsAtNanos < limits.trustedAfter().toNanos();
   }
 
-  /** From time to time the peer that gave least, if another one waits for its place. */
+  /** Periodically picks the idle peer that delivered least, if another peer waits for a slot. */
   Optional<SourceState> toRenew(long now) {
     if (now - renewedAtNanos < limits.renewEvery().toNanos()) {
       return Optional.empty();
@@ -149,8 +152,8 @@ final class Neighbours {
   }
 
   /**
-   * Whether the peers that fetch the bundle too are together faster than one that has it: without
-   * it, a transfer takes twice as long at most.
+   * Whether the peers that are still downloading are together faster than a complete peer. Sparing
+   * that peer then at most doubles the transfer's time.
    */
   boolean canSpare(SourceState whole, int chunkBytes, long now) {
     double others = 0;
@@ -163,8 +166,8 @@ final class Neighbours {
   }
 
   /**
-   * Whether the peers that are asked give enough together: what is plenty, or half of what a
-   * trusted source gave, which over a slow link is all that can be had.
+   * Whether the peers with requests deliver enough together: the configured rate, or half the rate
+   * of a trusted source, which may be all that a slow link allows.
    */
   boolean peersGiveEnough(int chunkBytes, long now) {
     double peers =
@@ -182,8 +185,9 @@ final class Neighbours {
   }
 
   /**
-   * Whether it is known what a trusted source can give. It may have had much to do just then: the
-   * older the transfer was, the longer that holds, so that it is tried anew a few times at most.
+   * Whether a trusted source's measured rate is still valid. The source may have been busy then, so
+   * the measurement expires, but the later the older the transfer was, which limits the retests to
+   * a few.
    */
   private boolean isKnownLately(SourceState source, long now) {
     long known = source.deliveredAtNanos();
@@ -192,8 +196,8 @@ final class Neighbours {
   }
 
   /**
-   * How long a trusted source takes for a chunk. Others wait there as this node does, so as much
-   * longer nothing new may turn up.
+   * The time that a trusted source takes for a chunk. Other nodes wait as long for it, so their new
+   * chunks may appear that much later.
    */
   long sourceTakesNanos(int chunkBytes, long now) {
     return (long)
@@ -232,7 +236,7 @@ final class Neighbours {
         .noneMatch(flight -> flight.chunk() == chunk);
   }
 
-  /** Whether no peer is left that may soon say what it has, and that is worth the wait. */
+  /** Whether no peer is still connecting that is worth waiting for. */
   boolean peersSettled(long now) {
     if (peersGiveNothing(now)) {
       return true;
@@ -248,9 +252,8 @@ final class Neighbours {
   }
 
   /**
-   * Whether a chunk that a source was asked for is overdue. A trusted source may be at the end of a
-   * slow line that others share, or cost money: the next one is asked when half the patience with
-   * this one is over.
+   * Whether a source's oldest request is overdue. A trusted source may be behind a slow shared
+   * link, or cost money, so the next one is asked only after half of this one's timeout.
    */
   private boolean isLate(SourceState source, int chunkBytes, long now) {
     Flight oldest = source.flights.peekFirst();

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * When a node looks for others that fetch the same bundle: often at first, for those that start
- * together do not know each other yet.
+ * The intervals at which a node searches for others that fetch the same bundle. They are short at
+ * first, because nodes that start together do not know of each other yet.
  */
 public final class SearchPace {
   private static final List<Duration> WAITS =
@@ -13,7 +13,7 @@ public final class SearchPace {
 
   private SearchPace() {}
 
-  /** How long to wait for the next look after so many. */
+  /** The pause before the next search, after this many searches. */
   public static Duration after(int looks) {
     return WAITS.get(Math.min(looks, WAITS.size()) - 1);
   }

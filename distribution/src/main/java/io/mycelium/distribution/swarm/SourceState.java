@@ -6,17 +6,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** What a scheduler knows of one source. */
+/** The scheduler's state for one source. */
 final class SourceState {
-  /** Where a source stands. */
+  /** The lifecycle of a source. */
   enum Phase {
-    /** It is known and was not contacted. */
+    /** The source is known and has not been contacted. */
     OFFERED,
-    /** It is being contacted. */
+    /** The source is being contacted. */
     OPENING,
-    /** It said what it has and can be asked. */
+    /** The source has reported its chunks and takes requests. */
     READY,
-    /** It failed or lied, or gave way to another. */
+    /** The source failed, sent a wrong chunk, or was replaced by another. */
     ENDED
   }
 
@@ -30,10 +30,13 @@ final class SourceState {
   /** The weight of the last chunk in the measured time. */
   private static final double LATEST = 0.3;
 
-  /** What must come within the time for a chunk: less is a drip. */
+  /** The fewest bytes that must arrive within the chunk timeout to count as progress. */
   private static final int PROGRESS_BYTES = 16 << 10;
 
-  /** So that a peer need not wait for the next request; from elsewhere each chunk costs more. */
+  /**
+   * A peer's initial window, so that it need not wait for the next request. Trusted sources start
+   * with one chunk, since theirs cost more.
+   */
   private static final int FIRST_WINDOW = 2;
 
   final SourceId id;
@@ -48,10 +51,10 @@ final class SourceState {
   /** A peer that had everything when it was connected. */
   boolean whole;
 
-  /** It was of use once, so that it is no new hope when it is found again. */
+  /** Whether the source has ever had a missing chunk, so that finding it again is no progress. */
   boolean wasOfUse;
 
-  /** It gives only what nobody else can. */
+  /** Whether this complete peer is asked only for chunks that have not spread to other peers. */
   boolean spared;
 
   boolean lied;
@@ -63,13 +66,15 @@ final class SourceState {
 
   private final TransferLimits limits;
 
-  /** How many times the usual it may take for a chunk. */
+  /** The factor by which the source's chunk timeout is extended. */
   private int patience = 1;
 
   private double nanosPerByte;
   private long shortestWaitNanos = Long.MAX_VALUE;
 
-  /** The same without planned chunks, whose wait can be far below a round trip. */
+  /**
+   * The shortest wait for an unplanned chunk; that for a planned one can be far below a round trip.
+   */
   private long roundTripNanos = Long.MAX_VALUE;
 
   private long deliveredAtNanos;
@@ -105,7 +110,8 @@ final class SourceState {
   }
 
   /**
-   * Whether it is a peer that was full, or gave way; it is offered again when it is found again.
+   * Whether this is a peer that had no free slot or was replaced; it is offered again when
+   * rediscovered.
    */
   boolean mayHavePlaceLater(long now) {
     return isPeer()
@@ -127,12 +133,12 @@ final class SourceState {
     return nanosPerByte;
   }
 
-  /** How fast it is, also while it keeps this node waiting; 0 while nothing was measured. */
+  /** The source's rate, lowered by the current wait for a chunk; 0 while nothing was measured. */
   double bytesPerNano(int chunkBytes, long now) {
     return nanosPerByte == 0 ? 0 : chunkBytes / takesNanos(chunkBytes, now);
   }
 
-  /** How long it takes for a chunk now, also while it keeps this node waiting; 0 if unknown. */
+  /** The source's time for a chunk, at least as long as the current wait; 0 if unknown. */
   double takesNanos(int chunkBytes, long now) {
     Flight oldest = flights.peekFirst();
     double waiting = oldest == null ? 0 : (double) now - busySince(oldest);
@@ -149,18 +155,18 @@ final class SourceState {
     return Math.max(oldest.askedAtNanos(), deliveredAtNanos);
   }
 
-  /** When it gave a chunk last. */
+  /** When the source last delivered a chunk. */
   long deliveredAtNanos() {
     return deliveredAtNanos;
   }
 
-  /** Whether it has taken longer than it may for a chunk, and is not sending either. */
+  /** Whether the source has exceeded its chunk timeout, and is not sending either. */
   boolean isOverdue(Flight oldest, int lengthBytes, long now) {
     return now - busySince(oldest) > patienceNanos(lengthBytes)
         && now - receivedAtNanos > limits.chunkTimeout().toNanos();
   }
 
-  /** So many bytes have come in all, those of an unfinished chunk too. */
+  /** Records the total bytes received, including those of an unfinished chunk. */
   void received(long bytes, long now) {
     if (bytes - receivedBytes >= PROGRESS_BYTES) {
       receivedBytes = bytes;
@@ -190,18 +196,20 @@ final class SourceState {
     return true;
   }
 
-  /** It gave a chunk that was missing, so its earlier failures no longer count. */
+  /** Resets the retries after the source has delivered a missing chunk. */
   void restoreRetries() {
     retriesLeft = isPeer() || lied ? 0 : limits.trustedRetries();
   }
 
-  /** How long it may take for a chunk of that length. */
+  /** The source's timeout for a chunk of this length. */
   long patienceNanos(int lengthBytes) {
     double transfer = 1e9 * lengthBytes / limits.minBytesPerSecond();
     return patience * (limits.chunkTimeout().toNanos() + (long) transfer);
   }
 
-  /** It took longer. What has come of the chunk is lost, so the next time must suffice. */
+  /**
+   * Doubles the timeout after it expired: the partial chunk is lost, so the next try must suffice.
+   */
   void ranOutOfTime() {
     patience = Math.min(2 * patience, limits.maxPatience());
   }
@@ -217,10 +225,10 @@ final class SourceState {
   }
 
   /**
-   * How many chunks it may be asked for at once: twice what is on its way at its rate during the
-   * shortest wait that was seen.
+   * The most requests in flight: twice the chunks that the source sends at its rate during the
+   * shortest observed wait.
    *
-   * @param planned whether it knows the next chunks before it is asked for them
+   * @param planned whether the source knows the next chunks before they are requested
    */
   int window(int chunkBytes, boolean planned) {
     if (nanosPerByte == 0) {

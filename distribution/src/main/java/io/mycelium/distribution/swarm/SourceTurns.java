@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Whose turn it is to bring a chunk into a zone, without anybody who decides it: all nodes that
- * know the same others find the same order. A few nodes, the bringers, share the chunks, so that a
- * source has few connections and each of them always has work. {@code
+ * Decides without a coordinator which node fetches a chunk into a zone: all nodes that know the
+ * same others derive the same order. A few nodes, the bringers, share the chunks, so that a source
+ * has few connections and each of them always has work. {@code
  * docs/reference/data-plane.md#who-fetches-which-chunk} says how the order is calculated.
  */
 public final class SourceTurns {
@@ -51,7 +51,7 @@ public final class SourceTurns {
     long bundle = first(root.bytes());
     long mine = bundle ^ first(self);
     if (!bringers.contains(self)) {
-      // Not all at once, if it ever comes to that.
+      // Spread the other nodes over later turns, so that they don't all fetch at once.
       return new SourceTurns(new byte[0], BRINGERS + (int) (mix(mine) & (BRINGERS - 1)));
     }
     long[] others =

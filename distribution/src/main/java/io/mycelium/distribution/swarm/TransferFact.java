@@ -4,21 +4,21 @@ import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 
-/** What happened; the input of the {@link TransferScheduler}. */
+/** An observation; the input of the {@link TransferScheduler}. */
 public sealed interface TransferFact {
   /**
-   * There is a source that can be asked; sources of a kind are tried in the order they come. A peer
-   * that was let go and has not lied can be offered again.
+   * A source is available; sources of one kind are tried in the order of their offers. A dropped
+   * peer can be offered again unless it sent a wrong chunk.
    */
   record Offered(SourceId source, SourceKind kind) implements TransferFact {}
 
-  /** A source that was opened says what it has. */
+  /** A source that was opened has reported its chunks. */
   record Ready(SourceId source, ChunkSet chunks, boolean sequential) implements TransferFact {}
 
   /** A source has these chunks as well. */
   record Gained(SourceId source, ChunkSet chunks) implements TransferFact {}
 
-  /** It is known who else in the zone wants the bundle, and so whose turn it is to bring what. */
+  /** The turns that follow from the nodes in the zone that now want the bundle. */
   record Turns(SourceTurns turns) implements TransferFact {}
 
   /** A chunk from a source has the signed digest and is on disk. */
@@ -28,12 +28,12 @@ public sealed interface TransferFact {
   record Bad(SourceId source, int chunk) implements TransferFact {}
 
   /**
-   * A source cannot be used; what was asked of it will not come. The reason is empty when it has no
-   * place now, which is no fault.
+   * A source can't be used, and its requests won't be answered. The reason is empty if it only had
+   * no free upload slot, which does not count against it.
    */
   record Failed(SourceId source, String reason) implements TransferFact {}
 
-  /** A source is sending: so many bytes have come from it, those of an unfinished chunk too. */
+  /** A source is sending; {@code bytes} is its total, including an unfinished chunk. */
   record Receiving(SourceId source, long bytes) implements TransferFact {}
 
   /** Time went by. */

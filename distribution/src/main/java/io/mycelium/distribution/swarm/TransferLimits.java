@@ -10,25 +10,25 @@ import java.time.Duration;
  * @param maxWindow how many chunks one source may be asked for at once
  * @param maxWindowBytes how many bytes one source may be asked for at once, if that is more than
  *     two chunks
- * @param openTimeout how long a peer may take to say what it has, and how long a trusted source
+ * @param openTimeout how long a peer may take to report its chunks, and how long a trusted source
  *     that has not answered keeps the next one waiting
  * @param trustedOpenTimeout how long a trusted source may take, for example a cold cache
  * @param chunkTimeout how long a source may take for a chunk, besides the next limit
- * @param minBytesPerSecond the rate below which a source is let go
- * @param maxPatience how many times that long a source may take at most: twice as long as before
- *     each time that it was let go for it, for it may share a slow link with many
- * @param peersBytesPerSecond the rate of all peers together below which what they say they have is
- *     fetched from outside all the same
+ * @param minBytesPerSecond the rate below which a source is dropped
+ * @param maxPatience the largest factor on a source's timeout, which doubles each time that it
+ *     expires, since the source may share a slow link with many clients
+ * @param peersBytesPerSecond the combined rate of peers below which even the chunks that they offer
+ *     are fetched from outside
  * @param trustedAfter how long trusted sources wait: for peers that are being opened or give too
  *     little, for the node whose turn it is to bring a chunk into the zone, and for a chunk that is
  *     overdue elsewhere
- * @param trustedKnownFor how long it holds what a trusted source gave, besides as long as the
- *     transfer had run
+ * @param trustedKnownFor how long a trusted source's measured rate stays valid, in addition to the
+ *     transfer's age at the measurement
  * @param hedgeAfter how long a chunk must be on its way before an idle source is asked as well
  * @param renewEvery how often a peer that gave little makes room for one that was not tried
  * @param starvedAfter how long a transfer waits for incomplete peers to get what is missing
- * @param stalledAfter how long a transfer goes on without a new chunk, whatever its sources say,
- *     and be it that they serve others; longer than all tries for the longest chunk take
+ * @param stalledAfter how long a transfer continues without a new chunk, even if its sources report
+ *     that they are busy; longer than all tries for the longest chunk take
  * @param trustedRetries how often a trusted source that failed is opened again without giving a
  *     chunk
  */

@@ -3,24 +3,26 @@ package io.mycelium.distribution.swarm;
 import java.time.Duration;
 
 /**
- * For how long a node has waited in vain for others, and so which of the {@link SourceTurns} have
- * come. Signs that others are at work begin the wait anew, but signs cost a hostile peer nothing:
- * they count only for the time that verified chunks have paid for. Times are monotonic nanoseconds.
+ * Measures how long a node has waited for others without result, and so which of the {@link
+ * SourceTurns} have come. A sign of progress by others restarts the wait. But a hostile peer can
+ * fake signs, so they count only within the time credit earned by verified chunks. Times are
+ * monotonic nanoseconds.
  *
- * <p>INVARIANT: whatever peers say, they keep a node from its trusted sources no longer than their
- * chunks, and one of each neighbour in advance, would take at a rate that is enough, and its turn.
+ * <p>INVARIANT: whatever peers claim, they keep a node from its trusted sources no longer than the
+ * wait for its turn, plus the time that their chunks, and one advance chunk per neighbour, would
+ * take at a sufficient rate.
  */
 final class TurnClock {
-  /** After an outage peers have to make up for this much of it. More than the last turn waits. */
+  /** The largest debt that peers must make up after an outage; longer than the last turn's wait. */
   private static final long MAX_ARREARS_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /** What peers can save up beside the advance; else a fast gigabyte would pay for a stall. */
+  /** The largest credit beyond the advance; otherwise a fast gigabyte would excuse a long stall. */
   private static final long MAX_SAVED_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final long turnNanos;
   private final long advanceNanos;
 
-  /** How long a chunk takes from peers that give plenty. */
+  /** The time for a chunk at the rate that counts as enough from peers. */
   private final long plentyNanos;
 
   /** How long a trusted source takes for a chunk; 0 if none was asked. */
@@ -31,7 +33,10 @@ final class TurnClock {
   private long paidUntilNanos;
   private boolean peersSuffice = true;
 
-  /** The longest wait. It is not waited again, or who brings nothing would hold up each chunk. */
+  /**
+   * The longest wait so far. It carries over, or a node that fetches nothing would delay every
+   * chunk.
+   */
   private long waitedNanos;
 
   TurnClock(TransferLimits limits, int chunkBytes, long now) {
@@ -44,10 +49,11 @@ final class TurnClock {
     this.paidUntilNanos = now + advanceNanos;
   }
 
-  /** Takes into account how the sources do now. */
+  /** Updates the clock with the sources' current performance. */
   void review(boolean peersGiveEnough, long sourceTakesNanos, long now) {
     if (peersGiveEnough) {
-      // Who is kept busy waits for nobody: over slow links news are rare long before the end.
+      // A node that is kept busy is not waiting. On slow links, new chunks become rare long before
+      // the end.
       signAtNanos = now;
       enoughAtNanos = now;
     }
@@ -55,12 +61,15 @@ final class TurnClock {
     peersSuffice = since(enoughAtNanos, now) <= turnNanos;
   }
 
-  /** Whether peers gave enough lately, so that what they have need not come from outside. */
+  /** Whether peers delivered enough recently, so that their chunks need not come from outside. */
   boolean peersSuffice() {
     return peersSuffice;
   }
 
-  /** This node has brought a chunk of its own share: the others may be at theirs as long. */
+  /**
+   * Records that this node fetched a chunk of its own share; the others may need as long for
+   * theirs.
+   */
   void brought(long now) {
     signAtNanos = now;
     paidUntilNanos = now + Math.max(0, paidUntilNanos - now);
@@ -78,12 +87,12 @@ final class TurnClock {
     paidUntilNanos = now + balance + Math.max(plentyNanos, 2 * sourceNanos);
   }
 
-  /** Whether a node may bring a chunk that it needs now and for which so many come before it. */
+  /** Whether this node may now fetch a needed chunk for which {@code turn} nodes precede it. */
   boolean hasCome(int turn, long now) {
     if (turn == 0) {
       return true;
     }
-    // Each time as many nodes as had a turn before: many in little time, if it ever comes to that.
+    // Each step doubles the nodes that may fetch, so that many get a turn quickly if necessary.
     long wait = sourceNanos + turnNanos * (Integer.SIZE - Integer.numberOfLeadingZeros(turn));
     waitedNanos = Math.max(waitedNanos, since(signAtNanos, now));
     return waitedNanos > wait;

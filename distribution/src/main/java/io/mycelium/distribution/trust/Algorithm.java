@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A signature algorithm of the hybrid. ML-DSA is verified by the JDK, whose classes are there twice
- * as fast at a cold start as a library's.
+ * A signature algorithm of the hybrid key. The JDK verifies ML-DSA, because at a cold start its
+ * classes load twice as fast as a library's.
  */
 public enum Algorithm {
   /** Ed25519, RFC 8032; its COSE number is of RFC 9864. */
@@ -24,7 +24,7 @@ public enum Algorithm {
   /** Both, in the order in which a message carries them. */
   public static final List<Algorithm> ALL = List.of(ED25519, ML_DSA_65);
 
-  /** What stands before a raw key of ML-DSA-65 in a DER SubjectPublicKeyInfo, in hexadecimal. */
+  /** The prefix of a raw ML-DSA-65 key in a DER SubjectPublicKeyInfo, in hexadecimal. */
   private static final String ML_DSA_KEY_PREFIX = "308207b2300b0609608648016503040312038207a100";
 
   private final String jdkName;
@@ -85,7 +85,7 @@ public enum Algorithm {
       verifier.update(message);
       return verifier.verify(signature);
     } catch (SignatureException e) {
-      // The JDK throws for a signature that cannot be decoded: it is no signature of this key.
+      // The JDK throws for a signature that can't be decoded, which counts as invalid.
       return false;
     } catch (GeneralSecurityException e) {
       throw new VerificationException(

@@ -10,8 +10,8 @@ import org.bouncycastle.crypto.InvalidCipherTextException;
 import org.bouncycastle.crypto.hpke.HPKE;
 
 /**
- * What a group of nodes can read. A publisher wraps a small secret for the group by HPKE (RFC 9180)
- * with the hybrid X-Wing, which is X25519 and ML-KEM-768; who has the private half unwraps it.
+ * The encryption key of a group of nodes. A publisher wraps a small secret for the group by HPKE
+ * (RFC 9180) with the hybrid X-Wing, which is X25519 and ML-KEM-768; the private key unwraps it.
  */
 public final class GroupKey {
   /** The largest wrapped secret. */
@@ -46,7 +46,7 @@ public final class GroupKey {
     return write(seed);
   }
 
-  /** The half that publishers wrap for. */
+  /** The public key, for which publishers wrap secrets. */
   public Public publicKey() {
     HPKE hpke = hpke();
     return new Public(hpke.serializePublicKey(hpke.deserializePrivateKey(seed, null).getPublic()));
@@ -85,7 +85,9 @@ public final class GroupKey {
     return new HPKE(HPKE.mode_base, HPKE.kem_X_WING, HPKE.kdf_HKDF_SHA256, HPKE.aead_AES_GCM256);
   }
 
-  /** The number of the algorithm in HPKE, so that others have a place, then the key. */
+  /**
+   * Encodes the algorithm's HPKE number, which leaves room for other algorithms, and then the key.
+   */
   private static byte[] write(byte[] key) {
     return new CborWriter().map(1).integer(HPKE.kem_X_WING).bytes(key).toBytes();
   }
@@ -109,7 +111,7 @@ public final class GroupKey {
     return "GroupKey[" + publicKey().id() + "]";
   }
 
-  /** The half of a group's key that everybody may have. */
+  /** The public key of a group. */
   public static final class Public {
     private final byte[] key;
 

@@ -106,7 +106,7 @@ public final class KeyFiles {
   /** Reads a private key that is not encrypted; refuses a file that others can read. */
   public static SigningKey readPrivate(Path file) throws IOException {
     String text = read(file);
-    // Before its mode, which is right for a public key.
+    // Checked before the file's mode, since a public key may be readable by others.
     if (text.startsWith(begin(PUBLIC))) {
       throw new IOException(
           file + " is a public key; the private one is needed, in a file like publisher.key");

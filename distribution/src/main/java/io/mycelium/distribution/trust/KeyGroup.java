@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keys of which some must sign together, so that no single one that is stolen or lost decides.
+ * A group of keys with a signing threshold, so that no single stolen or lost key decides.
  *
  * @param threshold how many must sign
  * @param keys whose signatures count, in the order of their ids, each once

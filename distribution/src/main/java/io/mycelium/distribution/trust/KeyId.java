@@ -9,7 +9,7 @@ import io.mycelium.distribution.Digest;
  * @param hex {@link Digest#HEX_LENGTH} lower-case hexadecimal digits
  */
 public record KeyId(String hex) implements Comparable<KeyId> {
-  /** Refuses what is not a digest. */
+  /** Refuses text that is not a digest. */
   public KeyId {
     Digest.ofHex(hex);
   }
@@ -24,7 +24,7 @@ public record KeyId(String hex) implements Comparable<KeyId> {
     return Digest.ofHex(hex).bytes();
   }
 
-  /** The first digits, for people. */
+  /** The first digits, for display. */
   public String shortForm() {
     return Digest.ofHex(hex).shortForm();
   }

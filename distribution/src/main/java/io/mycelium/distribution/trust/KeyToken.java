@@ -21,9 +21,9 @@ import javax.crypto.spec.GCMParameterSpec;
 
 /**
  * A PKCS #11 token, such as a smart card or a hardware security module. No token that the JDK can
- * speak to makes the two signatures of a hybrid key, so it holds an AES key that never leaves it,
- * one for each key file, and the file is worth nothing without the token and its PIN. While it
- * signs, the signing key is in the memory of this process.
+ * speak to makes the two signatures of a hybrid key, so the token holds an AES key that never
+ * leaves it, one for each key file, and the file is worth nothing without the token and its PIN.
+ * During signing, the signing key is in the memory of this process.
  */
 public final class KeyToken implements AutoCloseable {
   private static final int VERSION = 1;
@@ -132,7 +132,7 @@ public final class KeyToken implements AutoCloseable {
     }
   }
 
-  /** What stands openly in the file. */
+  /** The unencrypted fields of the file. */
   private record Sealed(KeyId id, byte[] nonce) {
     byte[] encoded() {
       return new CborWriter().array(3).integer(VERSION).bytes(id.bytes()).bytes(nonce).toBytes();

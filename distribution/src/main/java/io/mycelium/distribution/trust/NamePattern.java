@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Which component names a key may sign.
+ * A pattern of the component names that a key may sign.
  *
  * @param value {@code *} for every name, {@code acme.*} for every name below {@code acme}, or one
  *     name
@@ -30,12 +30,16 @@ public record NamePattern(String value) implements Comparable<NamePattern> {
     }
   }
 
-  /** All patterns that mean a component, so that a few look-ups find out who may sign for it. */
+  /**
+   * All patterns that match a component, so that a few lookups find the keys that may sign for it.
+   */
   public static Stream<NamePattern> matching(ComponentId component) {
     return new NamePattern(component.value()).covering();
   }
 
-  /** All patterns that mean each name that this one means; itself among them, perhaps twice. */
+  /**
+   * All patterns that match every name that this one matches, including this one, perhaps twice.
+   */
   public Stream<NamePattern> covering() {
     Stream<NamePattern> above =
         IntStream.range(0, value.length())
@@ -44,12 +48,12 @@ public record NamePattern(String value) implements Comparable<NamePattern> {
     return Stream.concat(Stream.of(ALL, this), above);
   }
 
-  /** Whether it means more than one name. */
+  /** Whether the pattern matches more than one name. */
   public boolean isOfMany() {
     return equals(ALL) || value.endsWith(BELOW);
   }
 
-  /** Whether a component of this name is meant. */
+  /** Whether the pattern matches this component's name. */
   public boolean matches(ComponentId component) {
     if (value.equals("*")) {
       return true;

@@ -6,18 +6,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who decides for a fleet. It begins with one key, whose id names the fleet for ever; each next
- * version is signed by enough keys of the one before and of its own (TUF, 5.3).
+ * The key groups that govern a fleet. The first version has one key, whose id permanently names the
+ * fleet; each later version is signed by enough keys of the previous one and of its own (TUF, 5.3).
  *
  * @param version from 1; the next is one higher
- * @param root who delegates names, revokes keys and says what the next version is
- * @param directors who bounds what the fleet runs
- * @param witnesses who, outside of the fleet, must have signed how far the release log goes before
- *     what is new in it is used; null for nobody
+ * @param root the keys that delegate names, revoke keys and sign the next version
+ * @param directors the keys that bound the versions that the fleet runs
+ * @param witnesses the external keys that must have signed the log's tree head before its new
+ *     statements are used; null for none
  */
 public record RootOfTrust(
     long version, KeyGroup root, KeyGroup directors, @Nullable KeyGroup witnesses) {
-  /** Refuses a version that is none. */
+  /** Refuses an invalid version. */
   public RootOfTrust {
     if (version < 1) {
       throw new IllegalArgumentException("a root has no version " + version);
@@ -34,7 +34,7 @@ public record RootOfTrust(
     return new RootOfTrust(1, KeyGroup.of(key), KeyGroup.of(key));
   }
 
-  /** The key of an id, if it has a say here; a witness has none. */
+  /** The key with this id, if it belongs to the root or the directors; witnesses are excluded. */
   public Optional<PublicKeySet> key(KeyId id) {
     return root.key(id).or(() -> directors.key(id));
   }

@@ -33,13 +33,13 @@ public final class TrustView {
     return NOBODY.plus(pattern, key);
   }
 
-  /** This view, and one key more or one pattern more for a key. */
+  /** A copy in which the key may also sign for this pattern. */
   public TrustView plus(NamePattern pattern, PublicKeySet key) {
     return plus(pattern, key, 1);
   }
 
   /**
-   * This view, and one key more or one pattern more for a key.
+   * A copy in which the key may also sign for this pattern, with a threshold.
    *
    * @param threshold how many keys must sign for these names together, from now on; it never falls
    */
@@ -64,8 +64,8 @@ public final class TrustView {
   }
 
   /**
-   * Who signs for a component together; empty while these are fewer than must, or more keys than a
-   * group has.
+   * The key group that signs for a component; empty if it has fewer keys than its threshold, or
+   * more than a group allows.
    */
   public Optional<KeyGroup> publishersOf(ComponentId component) {
     int threshold = thresholdFor(component);
@@ -79,17 +79,17 @@ public final class TrustView {
         : Optional.of(KeyGroup.of(threshold, keys));
   }
 
-  /** This view, in which a key signs nothing any more, since an index of the log. */
+  /** A copy in which a key is revoked, as of this log index. */
   public TrustView without(KeyId key, long index) {
     return new TrustView(publishers.without(key), revoked.with(key, index), thresholds);
   }
 
-  /** Since which index of the log a key signs nothing any more; empty if it was not revoked. */
+  /** The log index at which a key was revoked; empty if it was not. */
   public Optional<Long> revokedAt(KeyId key) {
     return Optional.ofNullable(revoked.get(key));
   }
 
-  /** Since which indices of the log a key each signs nothing any more, in their order. */
+  /** The log indexes of all key revocations, ascending. */
   public List<Long> revocations() {
     return revoked.values().stream().sorted().toList();
   }
@@ -104,7 +104,7 @@ public final class TrustView {
     return Set.copyOf(publishers.keys());
   }
 
-  /** What a key may sign; empty for an unknown key. */
+  /** The patterns that a key may sign; empty for an unknown key. */
   public Set<NamePattern> patternsOf(KeyId id) {
     return Set.copyOf(patterns(id).keys());
   }

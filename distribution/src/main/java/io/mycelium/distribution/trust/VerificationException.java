@@ -2,7 +2,7 @@ package io.mycelium.distribution.trust;
 
 import org.jspecify.annotations.Nullable;
 
-/** A bundle, an envelope or a statement that must not be believed, with the reason why. */
+/** A bundle, an envelope or a statement has failed verification; {@link #reason} says why. */
 public final class VerificationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -56,7 +56,7 @@ public final class VerificationException extends RuntimeException {
     NAME_NOT_DELEGATED,
     /** The path of an entry could leave the directory it is put in. */
     ENTRY_ESCAPES,
-    /** The path of an entry holds what some file system cannot. */
+    /** The path of an entry is not valid on every file system. */
     ENTRY_NOT_PORTABLE,
     /** The path of an entry is too long. */
     ENTRY_PATH_TOO_LONG,

@@ -12,34 +12,34 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks that the log of an entity is what was written: each stored envelope hashes to what its
- * successor names, numbers have no gap, writers and times only grow. It needs no class of any
- * event. A cut at the end cannot be seen from the log alone: compare the head with one known from
- * elsewhere.
+ * Verifies the hash chain of an entity's log: each stored envelope has the digest that its
+ * successor names, sequence numbers have no gap, and writers and times only grow. No event class is
+ * needed. Truncation at the end can't be detected from the log alone: compare the head with one
+ * known from elsewhere.
  */
 public final class ChainVerifier {
   private static final int PAGE = 500;
 
   private final JournalReader journal;
 
-  /** What was found. */
+  /** The result of a verification. */
   public sealed interface Verdict {
     /** The entity. */
     String persistenceId();
 
     /**
-     * Nothing was changed.
+     * The chain is intact.
      *
-     * @param events how many there are
-     * @param head the digest of the last
+     * @param events the number of events
+     * @param head the digest of the last event
      */
     record Intact(String persistenceId, long events, Digest head) implements Verdict {}
 
     /**
-     * Something was changed.
+     * The chain is broken.
      *
-     * @param sequenceNr the first event that does not fit
-     * @param reason what does not fit
+     * @param sequenceNr the first event that fails the check
+     * @param reason why it fails
      */
     record Broken(String persistenceId, long sequenceNr, String reason) implements Verdict {}
   }

@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * Any state of an entity at any time, from its envelopes alone. It folds as the entity does and
- * checks the chain on the way.
+ * Computes an entity's state at any past time from its envelopes alone. The replay uses the
+ * entity's own fold, and verifies the hash chain on the way.
  *
  * @param <E> the events of the entity
  * @param <S> the state of the entity
@@ -36,7 +36,7 @@ public final class Replay<E, S> {
     return fold(journal, persistenceId, envelope -> envelope.sequenceNr() <= sequenceNr);
   }
 
-  /** The state at a time, that of the events being the clock of who wrote them. */
+  /** The state at a time, by the clocks of the nodes that wrote the events. */
   public Audited<S> at(JournalReader journal, String persistenceId, Instant time) {
     return fold(journal, persistenceId, envelope -> !envelope.time().wall().isAfter(time));
   }

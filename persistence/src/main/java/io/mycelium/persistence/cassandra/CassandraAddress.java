@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a journal is: {@code cassandra://[USER@]HOST[:PORT][,HOST[:PORT]]/KEYSPACE}.
+ * The address of a journal: {@code cassandra://[USER@]HOST[:PORT][,HOST[:PORT]]/KEYSPACE}.
  *
  * @param user empty if the address names none
  * @param contactPoints each as {@code HOST:PORT}

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * How to reach a journal in Cassandra. A fleet keeps these in its connection file.
+ * The settings for connecting to a journal in Cassandra. A fleet keeps these in its connection
+ * file.
  *
  * @param datacenter empty for that of the contact points
  * @param replication the replicas of a new keyspace and the least of an existing one; 0 for no
@@ -34,7 +35,7 @@ public record CassandraSettings(
   /** The environment variable with the password. */
   public static final String PASSWORD_VARIABLE = "MYCELIUM_CASSANDRA_PASSWORD";
 
-  /** Where these are in the configuration. */
+  /** The path of these settings in the configuration. */
   public static final String PATH = "mycelium.journal.cassandra";
 
   private static final String DRIVER = "com/datastax/oss/driver/api/core/CqlSession.class";
@@ -54,7 +55,7 @@ public record CassandraSettings(
   /**
    * Reads the section {@link #PATH}.
    *
-   * @param base what relative paths start from
+   * @param base the directory against which relative paths are resolved
    * @param password used if no password file is set
    */
   public static CassandraSettings from(

@@ -71,7 +71,7 @@ public final class CassandraStore implements JournalStore, EventStore {
   private EventTable.Tail tail(String id) {
     EventTable.Tail tail = events.tail(id);
     if (tail.closedAt() > 0 && lists.isOpen(id)) {
-      // Its writer died between the closing event and the list.
+      // The entity's writer died after the closing event and before it updated the list.
       Cql.await(lists.close(id, tail.closedAt()));
     }
     return tail;
@@ -100,8 +100,8 @@ public final class CassandraStore implements JournalStore, EventStore {
   }
 
   /**
-   * Hands out the feed as far as it reaches now, while others may write: each event with what it
-   * said of its entity.
+   * Passes each event of the feed, up to its current end, to the action, together with its effect
+   * on the entity's openness. Others may write meanwhile.
    *
    * @return the last index that was reserved at the start
    */

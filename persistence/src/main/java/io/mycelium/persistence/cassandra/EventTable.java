@@ -39,20 +39,20 @@ final class EventTable {
 
   private final Cql cql;
 
-  /** A stored event, and what it said of its entity. */
+  /** A stored event, and whether it opened or closed its entity. */
   record Event(StoredRow row, Openness change) {}
 
-  /** What became of a reservation. */
+  /** The outcome of a reservation. */
   enum Outcome {
-    /** Its events are stored. */
+    /** The reservation's events are stored. */
     STORED,
-    /** Its first sequence number went to another reservation. */
+    /** The reservation's first sequence number went to another reservation. */
     TAKEN,
     /** A reader of the feed cancelled it. */
     CANCELLED,
     /** The entity is archived. */
     ARCHIVED,
-    /** Its events may still be stored. */
+    /** The reservation's events may still be stored. */
     UNDECIDED
   }
 

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Rows that no entity stands behind, stored one at a time by the caller's thread and forced to
- * disk: what the journal itself costs, for benches.
+ * Measures the journal's own cost, for benchmarks: stores rows that belong to no entity, one at a
+ * time on the caller's thread, and forces each to disk.
  */
 public final class BareInserts implements AutoCloseable {
-  // Of Pekko's serializer for arrays of bytes.
+  // The id of Pekko's serializer for byte arrays.
   private static final int BYTES = 4;
 
   private final JournalSessions sessions;

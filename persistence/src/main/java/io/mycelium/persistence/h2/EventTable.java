@@ -40,7 +40,7 @@ final class EventTable {
 
   private EventTable() {}
 
-  /** Adds the events and what they say of entities in one transaction, and forces it to disk. */
+  /** Adds the events and their changes of openness in one transaction, and forces it to disk. */
   static void append(JournalSession session, List<NewEvent> events, Map<String, Openness> changes)
       throws SQLException {
     PreparedStatement append = session.prepared("CALL JOURNAL.APPEND(?)");
@@ -94,7 +94,7 @@ final class EventTable {
     return ids(session, IDS, prefix, after, limit);
   }
 
-  /** The ids of entities that have something to do, in the same way. */
+  /** A page of the ids of entities that have open work. */
   static List<String> open(JournalSession session, String prefix, String after, int limit)
       throws SQLException {
     return ids(session, OPEN, prefix, after, limit);

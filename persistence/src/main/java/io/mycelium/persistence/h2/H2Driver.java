@@ -5,7 +5,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import org.h2.engine.SysProperties;
 
-/** The way to H2 for clients and the server alike, so that H2 is configured before it loads. */
+/** The only access to H2, for clients and the server, so that H2 is configured before it loads. */
 public final class H2Driver {
   private static final String LOOPBACK = "127.0.0.1";
 

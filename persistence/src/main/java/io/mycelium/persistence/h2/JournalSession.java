@@ -7,7 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A connection to the journal, whose statements are prepared once: each time costs a round trip.
+ * A connection to the journal that caches its prepared statements, since preparing costs a round
+ * trip.
  */
 final class JournalSession {
   private final Connection connection;

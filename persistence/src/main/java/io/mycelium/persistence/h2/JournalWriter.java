@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * ({@link GroupWait}).
  */
 final class JournalWriter implements AutoCloseable {
-  /** From how many bytes on a batch takes no further write: the server holds it whole. */
+  /** A batch of this size takes no further write, since the server holds it in memory. */
   private static final long MAX_BATCH_BYTES = 4L << 20;
 
   private final JournalSettings settings;
@@ -51,7 +51,7 @@ final class JournalWriter implements AutoCloseable {
   /**
    * Completes when the events are on disk, all or none of them.
    *
-   * @param changes what they say of their entities; others are as they were
+   * @param changes the entities that the events open or close; all others stay as they are
    */
   CompletableFuture<Done> append(List<NewEvent> events, Map<String, Openness> changes) {
     StoredRow first = events.getFirst().row();
@@ -74,7 +74,7 @@ final class JournalWriter implements AutoCloseable {
         int writesBefore = batch.size();
         batch.clear();
         gather(batch, writesBefore);
-        // A write that nobody waits for may be repeated by its entity, so it must not be late.
+        // The entity may repeat a write that has timed out, so that write must not be stored late.
         batch.removeIf(write -> write.deadline().isOver());
         write(batch);
       }

@@ -17,16 +17,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Events on their way to the journal server, which stores all of them or none. On the way each is
- * two byte strings: its place, and its bytes as they are stored.
+ * Events to send to the journal server, which stores all of them or none. Each is encoded as two
+ * byte strings: its position, and its stored bytes.
  *
  * @param events the events
- * @param changes what they say of their entities; others are as they were
+ * @param changes the entities that the events open or close; all others stay as they are
  */
 public record NewEvents(List<NewEvent> events, Map<String, Openness> changes) {
   private static final int PARTS = 2;
 
-  /** Copies both. */
   public NewEvents {
     events = List.copyOf(events);
     changes = Map.copyOf(changes);
@@ -57,9 +56,9 @@ public record NewEvents(List<NewEvent> events, Map<String, Openness> changes) {
   }
 
   /**
-   * Reads what a node has sent; refuses an envelope that is sealed for another place.
+   * Decodes the events that a node has sent; refuses an envelope sealed for another position.
    *
-   * @throws UncheckedIOException when an event has no readable place
+   * @throws UncheckedIOException when an event's position can't be read
    */
   public static NewEvents decode(byte[][] parts) {
     List<NewEvent> events = new ArrayList<>();

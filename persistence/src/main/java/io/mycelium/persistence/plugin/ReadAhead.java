@@ -11,12 +11,12 @@ import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the number of an entity's last event while the entity still waits for its turn to recover.
- * What is read a moment earlier may miss the last write of a predecessor, as a read at that moment
- * may; then the first write of the entity fails and it recovers again.
+ * Prefetches the number of an entity's last event while the entity waits for its turn to recover.
+ * Like a read at recovery, the prefetch may miss the last write of a predecessor; the entity's
+ * first write then fails, and it recovers again.
  */
 public final class ReadAhead implements Extension {
-  /** How many are kept; when there are more, all are forgotten and read when they are asked for. */
+  /** The most prefetched results; beyond that all are dropped, and read again on demand. */
   static final int MAX_KEPT = 1_024;
 
   private static final Id ID = new Id();
@@ -24,14 +24,12 @@ public final class ReadAhead implements Extension {
   private final Map<String, CompletableFuture<Long>> begun = new ConcurrentHashMap<>();
   private volatile @Nullable Function<String, CompletableFuture<Long>> journal;
 
-  /** The one of a system. */
+  /** The instance of an actor system. */
   public static ReadAhead of(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
-  /**
-   * Begins to read for an entity that is about to recover; does nothing before a journal serves.
-   */
+  /** Starts the read for an entity that is about to recover; does nothing before {@link #serve}. */
   public void expect(String persistenceId) {
     Function<String, CompletableFuture<Long>> reads = journal;
     if (reads == null) {
@@ -43,12 +41,12 @@ public final class ReadAhead implements Extension {
     begun.put(persistenceId, reads.apply(persistenceId));
   }
 
-  /** Reads are done by this from now on. */
+  /** Sets the function that does the reads from now on. */
   void serve(Function<String, CompletableFuture<Long>> reads) {
     journal = reads;
   }
 
-  /** What was begun for the entity, once; else it is read now. */
+  /** Takes the entity's prefetched result; reads now if there is none, or if it has failed. */
   CompletableFuture<Long> take(
       String persistenceId, Function<String, CompletableFuture<Long>> reads) {
     CompletableFuture<Long> ahead = begun.remove(persistenceId);

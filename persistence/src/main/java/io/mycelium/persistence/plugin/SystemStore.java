@@ -17,7 +17,7 @@ public final class SystemStore implements Extension {
 
   private volatile Executor fence = Runnable::run;
 
-  /** Hears of each write of an entity when it has ended; must not block. */
+  /** Is notified when a write of an entity has ended; must not block. */
   @FunctionalInterface
   public interface WriteObserver {
     void written(long nanos, boolean succeeded);

@@ -16,7 +16,7 @@ public record Credentials(String user, String secret) {
     return new Credentials(parts[0], parts.length > 1 ? parts[1] : "");
   }
 
-  /** Those that are written into an address. */
+  /** The credentials that are embedded in an address. */
   static Optional<Credentials> in(URI address) {
     return Optional.ofNullable(address.getUserInfo()).map(Credentials::of);
   }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Environment variables. */
 @FunctionalInterface
 public interface Environment {
-  /** Those of this process. */
+  /** The environment of this process. */
   Environment SYSTEM = System::getenv;
 
   /** The value of a variable, or null. */

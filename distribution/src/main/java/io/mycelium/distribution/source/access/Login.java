@@ -67,7 +67,7 @@ public final class Login {
     return parse().get();
   }
 
-  /** What to do if a server wants a login and {@link #read} has none. */
+  /** The advice to give if a server wants a login and {@link #read} has none. */
   public String remedy() {
     return file == null
         ? "name a file with USER:PASSWORD, a Docker config.json or a Maven settings.xml as"

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What an operator says about the proxy of a source.
+ * The operator's proxy settings for a source.
  *
  * @param address the proxy, or {@value #NONE}; if empty, the environment decides
  * @param login a file with the proxy's {@code USER:PASSWORD}

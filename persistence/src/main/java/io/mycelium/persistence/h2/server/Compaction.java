@@ -19,7 +19,7 @@ final class Compaction {
   private static final long MOVE_BYTES = 16L << 20;
   private static final int MAX_FUTILE_STEPS = 20;
 
-  /** From this many versions between two steps on, the journal is under load. */
+  /** The journal counts as under load if this many versions are written between two steps. */
   private static final int LOAD_VERSIONS = 8;
 
   private final MVStore store;
@@ -27,7 +27,7 @@ final class Compaction {
   private final GroupForce force;
   private final Path directory;
 
-  /** The least that has been stored beside the content since the file grew too large. */
+  /** The smallest overhead beside the content that was seen since the file grew too large. */
   private long leastOverhead = Long.MAX_VALUE;
 
   private int futileSteps;

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** The right to serve a directory. The operating system takes it back when the process dies. */
+/**
+ * The exclusive lock on a journal's directory. The operating system releases it when the process
+ * dies.
+ */
 final class DirectoryLock implements AutoCloseable {
   private static final String FILE = "server.lock";
 

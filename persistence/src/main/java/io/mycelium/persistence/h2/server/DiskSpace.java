@@ -7,7 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Tells whether the journal's disk has room, and words the failure of a write. */
+/** Checks whether the journal's disk has room, and describes the failure of a write. */
 final class DiskSpace {
   private static final int PROBE_BYTES = 1 << 20;
   private static final String PROBE_FILE = "space.probe";
@@ -26,7 +26,7 @@ final class DiskSpace {
     }
   }
 
-  /** Says so if the disk is full, even before a write of the journal has failed. */
+  /** A message if the disk is full, even before a write of the journal has failed. */
   static Optional<String> exhausted(Path directory) {
     try {
       // Root may write although no space is usable.

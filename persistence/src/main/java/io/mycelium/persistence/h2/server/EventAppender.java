@@ -19,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds events for all nodes, on a connection of the server's own: nodes have no right to. Rows are
- * added, never changed.
+ * Appends the events of all nodes on the server's own connection, since nodes may not insert rows.
+ * Rows are added, never changed.
  */
 final class EventAppender implements AutoCloseable {
   private static final String INSERT =
@@ -88,7 +88,10 @@ final class EventAppender implements AutoCloseable {
     }
   }
 
-  /** What is left pending would be stored by the next append; what went wrong first is told. */
+  /**
+   * Rolls back, or the next append would commit the pending rows. The first failure is the one
+   * reported.
+   */
   private void undo(Throwable cause) {
     try {
       connection.rollback();

@@ -34,7 +34,7 @@ final class GroupForce {
     this.store = store;
   }
 
-  /** Takes over from H2 the decisions when to write and when space may be reused. */
+  /** Takes over H2's decisions on when to write and when to reuse space. */
   static GroupForce of(MVStore store) {
     GroupForce force = new GroupForce(store);
     // 0 waits for H2's background threads to end, but would write at each SQL commit; -1 does not.
@@ -109,7 +109,7 @@ final class GroupForce {
     }
   }
 
-  /** How many forces were asked for, and how many it took. */
+  /** How many forces were requested, and how many were performed. */
   JournalServer.Forces counts() {
     return new JournalServer.Forces(asked.get(), performed.get());
   }

@@ -27,7 +27,7 @@ final class JournalBackup {
   private static final List<String> PARTS =
       List.of(JournalDatabase.DATA_FILE, Secrets.ADMINISTRATOR_FILE);
 
-  // In the directory of the journal, for H2 makes backups that others may read.
+  // In the journal's private directory, because H2 creates backups that others can read.
   private static final String RAW = "backup.unfinished";
   private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -41,7 +41,7 @@ final class JournalBackup {
     Path raw = directory.resolve(RAW);
     boolean complete = false;
     try {
-      // Of a backup that was cut short; H2 keeps the mode of a file that it finds.
+      // An interrupted backup may have left it, and H2 keeps the mode of an existing file.
       Files.deleteIfExists(raw);
       Files.createFile(raw, OWNER_ONLY);
       try (PreparedStatement backup = administrator.prepareStatement("BACKUP TO ?")) {

@@ -11,7 +11,7 @@ import org.h2.api.ErrorCode;
 import org.h2.engine.Database;
 import org.h2.message.DbException;
 
-/** What nodes may call, by aliases of the database. H2 finds static methods only. */
+/** The procedures that nodes call through aliases of the database. H2 finds static methods only. */
 public final class JournalCalls {
   private static final Map<Database, OpenJournal> SERVERS = new ConcurrentHashMap<>();
 

@@ -9,7 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** What a migration needs of the journal in a directory. */
+/** The file operations that a migration needs on a journal's directory. */
 public final class JournalFiles {
   private JournalFiles() {}
 

@@ -6,7 +6,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
 
-/** The tables of the journal and what the node user may do with them. */
+/** The tables of the journal, and the node user's privileges on them. */
 final class JournalSchema {
   static final String NODE_USER = "NODE";
 
@@ -59,7 +59,7 @@ final class JournalSchema {
             CONTENT VARCHAR NOT NULL,
             PRIMARY KEY (KIND, NAME)
           )""",
-          // Of an earlier layout, whose nodes inserted by themselves.
+          // This table is from an earlier layout, in which nodes inserted rows themselves.
           "DROP TABLE IF EXISTS JOURNAL.TURN",
           "CREATE TABLE IF NOT EXISTS JOURNAL.OPEN (PERSISTENCE_ID VARCHAR(255) PRIMARY KEY)");
 
@@ -74,7 +74,7 @@ final class JournalSchema {
 
   private JournalSchema() {}
 
-  /** Creates what is missing, and sets what changes from run to run. */
+  /** Creates the missing parts of the schema, and applies the settings of this run. */
   static void prepare(Connection administrator, Secrets secrets) throws SQLException {
     try (Statement statement = administrator.createStatement()) {
       for (String table : TABLES) {

@@ -106,12 +106,12 @@ public final class JournalServer implements AutoCloseable {
     }
   }
 
-  /** Where it listens. */
+  /** The port that the server listens on, and the node user's login. */
   public JournalEndpoint endpoint() {
     return endpoint;
   }
 
-  /** The file that tells nodes where it listens. */
+  /** The file from which nodes read the server's endpoint. */
   public Path connectionFile() {
     return directory.resolve(CONNECTION_FILE);
   }
@@ -120,7 +120,7 @@ public final class JournalServer implements AutoCloseable {
     return keeper;
   }
 
-  /** How well forces are shared. */
+  /** The counts of requested and performed forces. */
   public Forces forces() {
     return keeper.forces();
   }
