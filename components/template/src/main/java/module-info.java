@@ -1,4 +1,4 @@
-/** Nothing is exported: the node makes the main class, and tasks speak JSON. */
+/** Nothing is exported: the node instantiates the main class, and tasks use JSON. */
 module acme.hello {
   requires io.mycelium.api;
 }

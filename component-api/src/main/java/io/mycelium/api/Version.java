@@ -48,7 +48,7 @@ public record Version(int major, int minor, int patch, String preRelease)
     return part >= 0 && part <= MAX_NUMBER;
   }
 
-  /** Reads the text form; refuses what is not a semantic version. */
+  /** Parses the text form; refuses text that is not a semantic version. */
   public static Version parse(String text) {
     Matcher matcher = SHAPE.matcher(text);
     if (text.length() > MAX_LENGTH || !matcher.matches()) {

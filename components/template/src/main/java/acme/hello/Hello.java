@@ -49,7 +49,7 @@ public final class Hello implements Component {
     return result;
   }
 
-  /** Adds one in the store of the fleet; whoever was faster is read again. */
+  /** Increments a counter in the fleet's store, and retries after a conflicting write. */
   private long count(String key) {
     KeyValueStore store = context.keyValue();
     while (true) {

@@ -5,7 +5,7 @@ import io.mycelium.persistence.audit.ChainVerifier;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Judges the chains of a log: whole, without gaps, each event naming the one before. */
+/** Checks the hash chains of a log: complete, without gaps, each event naming the one before. */
 final class Chains {
   private static final int PAGE = 500;
 

@@ -68,7 +68,7 @@ final class DelayLine implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("testbed-delay").start(this::relay);
   }
 
-  /** Delays the packets from and to an address; returns the reverse. */
+  /** Delays the packets from and to an address; returns the action that undoes this. */
   Runnable add(String address, Duration time) {
     int number = ByteBuffer.wrap(Inet4Address.ofLiteral(address).getAddress()).getInt();
     Delay delay = new Delay(number, time.toNanos());

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a fleet wrote into its logs, for who looks at a failure. */
+/** Reads a fleet's logs, to diagnose a failure. */
 final class FleetLogs {
   private static final int LINES = 40;
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
 
-/** JSON as the program prints and takes it. */
+/** Reads and writes the JSON of the program's commands and API. */
 final class Json {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Fleets whose test is gone without having ended them: a test that is killed can't clean up, so the
- * next one that starts in the same folder does. Files stay, for whoever looks at what happened.
+ * Kills the fleets of tests that have died. A killed test can't clean up, so the next one that
+ * starts in the same folder does. The fleets' files are kept for diagnosis.
  */
 final class Orphans {
   private static final String OWNER = "owner";
@@ -19,7 +19,7 @@ final class Orphans {
 
   private Orphans() {}
 
-  /** Says that this process owns the fleet whose files are here. */
+  /** Records that this process owns the fleet in this folder. */
   static void own(Path work) throws IOException {
     ProcessHandle self = ProcessHandle.current();
     Files.writeString(work.resolve(OWNER), mark(self));
@@ -52,8 +52,8 @@ final class Orphans {
     }
   }
 
-  // A process id is used again; with its start it is not. Linux counts that from its own start, so
-  // that a clock which is set makes no orphans.
+  // Process ids are reused, but not together with the start time. Linux counts that from boot, so
+  // setting the clock does not make a fleet look orphaned.
   private static String mark(ProcessHandle process) {
     String start;
     try {

@@ -12,11 +12,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The processes of a fleet, as the machine has them. */
+/** Finds and signals the operating system processes of a fleet. */
 final class Processes {
   private Processes() {}
 
-  /** Whose command line names the directory or something below it. */
+  /** The processes whose command line names the directory or a path below it. */
   static List<ProcessHandle> of(Path directory) {
     // The class path is longer than what Java reads of a command line.
     return ProcessHandle.allProcesses()

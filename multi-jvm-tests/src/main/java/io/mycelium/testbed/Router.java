@@ -73,7 +73,7 @@ final class Router implements AutoCloseable {
     return "host" + number;
   }
 
-  /** Drops the packets that match any of these nftables expressions; returns the reverse. */
+  /** Drops the packets that match any of these nftables expressions; returns the undo action. */
   synchronized Runnable drop(String... matches) {
     String table = "ip fault" + ++lastRule;
     StringBuilder rules = new StringBuilder("add table %s\n".formatted(table));
@@ -92,7 +92,7 @@ final class Router implements AutoCloseable {
     namespaces.runInNetwork("nft \"$1\"", commands);
   }
 
-  /** Delays the packets from and to an address; returns the reverse. */
+  /** Delays the packets from and to an address; returns the undo action. */
   synchronized Runnable delay(String address, Duration time) {
     Runnable remove = delayLine().add(address, time);
     int rule = ++lastRule;

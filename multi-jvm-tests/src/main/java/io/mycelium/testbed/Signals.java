@@ -23,7 +23,7 @@ final class Signals {
     Waiting.awaitTrue("the end of killed processes", Waiting.LIMIT, () -> group.get().isEmpty());
   }
 
-  /** Returns the reverse. */
+  /** Returns the action that resumes the processes. */
   static Runnable freeze(Supplier<List<ProcessHandle>> group) {
     Set<ProcessHandle> frozen = new LinkedHashSet<>();
     while (frozen.addAll(group.get())) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What the warden has written last.
+ * The content of the warden's state file.
  *
  * @param pid its process
  * @param nodes its nodes, in the order of their names

@@ -1,4 +1,4 @@
-/** A component that does nothing, to measure what everything around it costs. */
+/** A component that does nothing, to measure the overhead of a task. */
 @NullMarked
 package io.mycelium.empty;
 

@@ -24,7 +24,7 @@ final class QemuCommand {
 
   private QemuCommand() {}
 
-  /** What both the probe and a guest start with. */
+  /** The arguments that the probe and a guest have in common. */
   static List<String> bare(String accelerator) {
     return List.of(
         "-no-user-config",

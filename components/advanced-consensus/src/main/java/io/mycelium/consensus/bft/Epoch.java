@@ -55,7 +55,7 @@ record Epoch(
     return members.size();
   }
 
-  /** How many members may lie. */
+  /** How many Byzantine members the epoch tolerates. */
   int faults() {
     return (size() - 1) / 3;
   }

@@ -104,7 +104,7 @@ final class GroupStore {
         one.verify(epoch);
         consents.add(one);
       } catch (InvalidDataException _) {
-        // It is from an earlier restore, or forged.
+        // The consent is from an earlier restore, or forged.
       }
     }
     Restart.merge(consents)

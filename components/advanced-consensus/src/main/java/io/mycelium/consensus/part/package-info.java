@@ -1,4 +1,4 @@
-/** What the parts of the component have in common. */
+/** The interface that the parts of the component share. */
 @NullMarked
 package io.mycelium.consensus.part;
 

@@ -13,11 +13,11 @@ import java.io.IOException;
 record Outcome(Status status, String text, long token) {
   /** Snapshots store the names. */
   enum Status {
-    /** It was found or changed. */
+    /** The key or lock was found or changed. */
     YES,
-    /** It was not found, or its condition did not hold. */
+    /** The key or lock was not found, or the command's condition did not hold. */
     NO,
-    /** It would exceed a limit of the store. */
+    /** The command would exceed a limit of the store. */
     REFUSED
   }
 

@@ -21,7 +21,7 @@ public interface Coordination {
   Duration MAX_TTL = Duration.ofHours(24);
 
   /**
-   * Who holds a lock.
+   * The holder of a lock.
    *
    * @param token the fencing token, which is greater for each later holder
    */

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where records are sent. */
+/** A destination of forwarded records. */
 sealed interface Destination {
 
   Pattern NETWORK =

@@ -13,11 +13,11 @@ public record Claim(String user, long generation, State state, String node) {
 
   /** How the claim ends. */
   public enum State {
-    /** It has ended. */
+    /** The claim has ended. */
     FREE,
-    /** It ends with the user's last NBD connection. */
+    /** The claim ends with the user's last NBD connection. */
     CONNECTED,
-    /** It ends when the user detaches the volume. */
+    /** The claim ends when the user detaches the volume. */
     ATTACHED
   }
 

@@ -5,7 +5,7 @@ public record Source(Kind kind, String name) {
   /** Zeroes. */
   public static final Source EMPTY = new Source(Kind.EMPTY, "");
 
-  /** What the name refers to. */
+  /** The kind of source that the name refers to. */
   public enum Kind {
     EMPTY,
     VOLUME,
