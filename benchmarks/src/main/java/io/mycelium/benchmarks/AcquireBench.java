@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What it costs to hold a loaded component: a handle under a lease, and a lease on disk. */
+/** The cost of holding a loaded component: a handle under a lease, and a lease on disk. */
 @Command(
     name = "acquire",
     description = "Measures taking a slot handle and a persisted lease.",
@@ -165,9 +165,7 @@ final class AcquireBench implements Callable<Integer> {
     }
   }
 
-  /**
-   * The least that others make do with: found by name and counted, but neither revoked nor safe.
-   */
+  /** The minimal baseline: an entry found by name and counted, but neither revocable nor safe. */
   private static final class CountedMap {
     private static final String NAME = "network-services@0.1.0";
 

@@ -15,8 +15,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The least that it takes to have the bytes of another process: over a loopback connection, hashed,
- * written and forced to disk, by one thread, with nothing else.
+ * The baseline for fetching bytes from another process: one thread reads them over loopback, hashes
+ * them, writes them and forces them to disk.
  */
 final class BarePipe implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 20;
@@ -49,7 +49,7 @@ final class BarePipe implements AutoCloseable {
     }
   }
 
-  /** Brings all of it here once. */
+  /** Transfers the whole file once. */
   double milliseconds() {
     long begun = System.nanoTime();
     try (SocketChannel socket = SocketChannel.open(server.getLocalAddress());

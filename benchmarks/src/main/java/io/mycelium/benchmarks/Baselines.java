@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.ServiceLoader;
 
 /**
- * What others do, beside which we are measured. Rivals are not part of the installation: the
- * launcher adds them to the class path of a bench when they are built. Without them there are no
- * rows about them, rather than wrong ones.
+ * Finds the third-party baselines. They are not part of the installation: the launcher adds them to
+ * a bench's class path when they are built. Without them their rows are left out, rather than
+ * wrong.
  */
 final class Baselines {
   private Baselines() {}
 
-  /** All of a kind, in the order of the class path. */
+  /** All baselines of a kind, in the order of the class path. */
   static <R> List<R> of(Class<R> kind, PrintWriter progress) {
     List<R> found =
         ServiceLoader.load(kind).stream().map(ServiceLoader.Provider::get).map(kind::cast).toList();

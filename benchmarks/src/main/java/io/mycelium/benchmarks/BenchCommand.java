@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Measures what the project promises, on fleets of its own. */
+/** Measures the project's promised figures, on fleets of its own. */
 @Command(
     name = "bench",
     description = "Runs a benchmark and compares its results with their targets.",
@@ -18,7 +18,7 @@ public final class BenchCommand implements Runnable {
 
   private BenchCommand() {}
 
-  /** The verb with its benches, which give their verbs to this program. */
+  /** The command with its benches, which run their own commands through this program. */
   public static CommandLine commandLine(Supplier<CommandLine> program) {
     return new CommandLine(new BenchCommand())
         .addSubcommand(new StartBench(program))

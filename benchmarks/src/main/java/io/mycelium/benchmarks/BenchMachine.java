@@ -82,7 +82,7 @@ final class BenchMachine {
     return migrate(fleet.others(host).getFirst());
   }
 
-  /** The same to the node of its replica, which lacks only the last epoch. */
+  /** Moves the machine to the node of its replica, which lacks only the last epoch. */
   JsonNode migrateToReplica() {
     return migrate(awaitReplica());
   }

@@ -46,12 +46,12 @@ final class BenchNode {
     }
   }
 
-  /** Signs what was prepared with a new key, and publishes it. */
+  /** Signs a prepared component with a new key, and publishes it. */
   static void publish(TemporaryFleet fleet, String component, Path prepared) {
     publish(verb -> fleet.run(verb.toArray(String[]::new)), fleet.file(""), component, prepared);
   }
 
-  /** The same on any fleet; the key and the bundle are written to the folder {@code work}. */
+  /** Publishes on any fleet; the key and the bundle are written to the folder {@code work}. */
   static void publish(Consumer<List<String>> run, Path work, String component, Path prepared) {
     String publisher = work.resolve("publisher").toString();
     String key = publisher + ".key";

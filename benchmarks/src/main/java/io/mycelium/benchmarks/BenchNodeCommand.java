@@ -41,7 +41,7 @@ public final class BenchNodeCommand implements Callable<Integer> {
   @Parameters(index = "3", paramLabel = "N", description = "How many warm up.")
   private int warmUp;
 
-  /** What can be measured inside a node. */
+  /** The costs that can be measured inside a node. */
   enum Costs {
     /** Tasks. */
     TASK,
@@ -70,7 +70,7 @@ public final class BenchNodeCommand implements Callable<Integer> {
           try (NodeCosts measuring = costs(system, entities, journal, node)) {
             out.println(Json.write(measuring.measure(rounds, warmUp, out)));
           } catch (RuntimeException e) {
-            // The process ends with its node, before whoever started it could tell.
+            // The process ends with its node, before its parent could report the failure.
             out.println(e);
           } finally {
             out.flush();

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What every bench takes, and how it ends: 0 when all rows hold, else 1. */
+/** The options of every bench, and its exit code: 0 when all rows hold, else 1. */
 public final class BenchOptions {
   private static final int MAX_ROUNDS = 1000;
 
@@ -54,7 +54,7 @@ public final class BenchOptions {
     return home;
   }
 
-  /** A bench; returns its rows and says on the writer how far it is. */
+  /** A bench; returns its rows and reports its progress to the writer. */
   @FunctionalInterface
   public interface Bench {
     List<Row> measure(int rounds, PrintWriter progress) throws IOException, InterruptedException;
@@ -86,7 +86,7 @@ public final class BenchOptions {
     return Rows.hold(measured) ? 0 : 1;
   }
 
-  /** How many threads had or wanted a processor, on average of the last minute. */
+  /** The load average of the last minute. */
   private Row load(String when) {
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     return Row.information(spec.name(), "load of the machine " + when, "threads", load);

@@ -11,10 +11,10 @@ final class Contest {
   private final Map<String, Contestant> contestants = new LinkedHashMap<>();
   private final Map<String, List<Double>> figures = new LinkedHashMap<>();
 
-  /** One way to do it. */
+  /** One of the ways that are compared. */
   @FunctionalInterface
   interface Contestant {
-    /** Does it once or often, and returns the figure of that. */
+    /** Runs once or repeatedly, and returns the measured figure. */
     double measure() throws Exception;
   }
 
@@ -22,7 +22,7 @@ final class Contest {
     contestants.put(name, contestant);
   }
 
-  /** Measures each once without keeping the figure. */
+  /** Runs each contestant once without keeping the figure. */
   void warmUp() {
     contestants.values().forEach(Contest::measured);
   }
@@ -49,7 +49,7 @@ final class Contest {
     return List.copyOf(contestants.keySet());
   }
 
-  /** The figures of one, a sample for each round. */
+  /** The figures of one contestant, a sample for each round. */
   Samples of(String name) {
     return Samples.of(figures.getOrDefault(name, List.of()));
   }

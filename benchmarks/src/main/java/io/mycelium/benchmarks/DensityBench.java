@@ -63,7 +63,7 @@ final class DensityBench implements Callable<Integer> {
     return options.run(this::measure);
   }
 
-  /** What one round came to; the figures are of each component but for those of all. */
+  /** The result of one round; the figures are per component, except for the totals. */
   private record Round(
       int working,
       double heapMegabytes,
@@ -147,7 +147,7 @@ final class DensityBench implements Callable<Integer> {
     return Samples.of(rounds.stream().mapToDouble(figure));
   }
 
-  /** How many of them, asked one after the other while all are loaded, run a task. */
+  /** How many of the components run a task, asked one after the other while all are loaded. */
   private static int working(List<LoadedComponent> loaded) throws InterruptedException {
     int working = 0;
     for (LoadedComponent component : loaded) {

@@ -8,17 +8,15 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandlerWithReply;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 
-/**
- * An event-sourced entity that does nothing but store what it is given: the least that one costs.
- */
+/** An event-sourced entity that only stores the given events: the minimal cost of an entity. */
 final class EmptyEntity
     extends EventSourcedBehaviorWithEnforcedReplies<EmptyEntity.Write, byte[], Long> {
 
   /**
-   * The only command: store this.
+   * The only command, which stores an event.
    *
    * @param event the event; nobody writes to it
-   * @param replyTo hears when it is stored
+   * @param replyTo is told when the event is stored
    */
   record Write(byte[] event, ActorRef<Done> replyTo) {}
 
@@ -26,7 +24,7 @@ final class EmptyEntity
     super(PersistenceId.ofUniqueId(id));
   }
 
-  /** One with this id. */
+  /** Creates the entity with this id. */
   static Behavior<Write> create(String id) {
     return new EmptyEntity(id);
   }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What is loaded again because it was evicted: our choices beside those of others. */
+/** The cost of reloading evicted components, under our policy and under others. */
 @Command(
     name = "evict",
     description = "Replays access traces against the eviction policy and sums the reload times.",
@@ -76,8 +76,8 @@ final class EvictBench implements Callable<Integer> {
   }
 
   /**
-   * The demo has few uses. Where plain LRU loads nothing twice there is nothing to choose, which a
-   * row says, beside how many uses there are and the first loads, which everybody pays.
+   * The demo has few uses. If plain LRU loads nothing twice, no policy can differ, and a row says
+   * so. Further rows give the number of uses and the first loads, which every policy pays.
    */
   private static List<Row> recorded(List<EvictionTrace> nodes, List<EvictionBaseline> rivals) {
     String name = nodes.getFirst().name();
@@ -100,7 +100,7 @@ final class EvictBench implements Callable<Integer> {
     return Evictions.reloadSeconds(trace, Evictions.leastRecentlyUsed(trace.capacityBytes()));
   }
 
-  /** The traces of each round, each in a memory of its own; what counts is their sum. */
+  /** Replays the traces of each round, each in a memory of its own, and sums their costs. */
   private static List<Row> rows(
       String name, List<List<EvictionTrace>> rounds, List<EvictionBaseline> rivals) {
     Samples ours = summed(rounds, Evictions::reloadSeconds);

@@ -1,17 +1,17 @@
 package io.mycelium.benchmarks;
 
-/** A foreign cache with a limit of bytes; found on the class path as a service. */
+/** A third-party cache with a limit of bytes; found on the class path as a service. */
 public interface EvictionBaseline {
-  /** Its name in the rows. */
+  /** The baseline's name in the rows. */
   String name();
 
-  /** An empty one. */
+  /** Creates an empty cache. */
   Cache open(long capacityBytes);
 
-  /** What it keeps. */
+  /** One cache of the baseline. */
   @FunctionalInterface
   interface Cache {
-    /** Uses an entry of this size; returns whether it was there. Absent ones are there now. */
+    /** Uses an entry of this size; returns whether it was there. An absent one is added. */
     boolean use(String key, int bytes);
   }
 }

@@ -9,12 +9,11 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.IntStream;
 
 /**
- * Which components are used one after the other, what each holds in memory, and what it costs to
- * load it again.
+ * A sequence of uses of components, with the memory and the reload cost of each.
  *
- * @param name for people
- * @param capacityBytes what all of them may hold at a time
- * @param uses in their order
+ * @param name the display name
+ * @param capacityBytes the memory limit of all components together
+ * @param uses the uses in their order
  */
 record EvictionTrace(String name, long capacityBytes, List<Use> uses) {
   private static final int COMPONENTS = 500;
@@ -31,16 +30,16 @@ record EvictionTrace(String name, long capacityBytes, List<Use> uses) {
    * One use.
    *
    * @param component the name
-   * @param version of it, where the trace has several
-   * @param bytes what its slot holds
-   * @param reloadMs what a load of it takes, from disk to started
+   * @param version the component's version, if the trace has several
+   * @param bytes the memory of its slot
+   * @param reloadMs the time of a load, from disk to started
    */
   record Use(String component, String version, int bytes, int reloadMs) {
     Use(String component, int bytes, int reloadMs) {
       this(component, "", bytes, reloadMs);
     }
 
-    /** What is loaded by itself: each version is. */
+    /** The unit of loading, which is one version. */
     String loaded() {
       return version.isEmpty() ? component : component + "@" + version;
     }
@@ -92,7 +91,7 @@ record EvictionTrace(String name, long capacityBytes, List<Use> uses) {
     return (long) (share * Arrays.stream(components).mapToLong(Use::bytes).sum());
   }
 
-  /** Few are used often; after so many uses, others are. */
+  /** A few components get most uses; after this many uses, others do. */
   private static EvictionTrace zipf(
       String name, Sizes sizes, RandomGenerator random, int count, int shiftEvery) {
     Use[] components = components(COMPONENTS, sizes, random);
@@ -105,7 +104,7 @@ record EvictionTrace(String name, long capacityBytes, List<Use> uses) {
     return new EvictionTrace(name, fits(components, ZIPF_FITS), uses);
   }
 
-  /** All in turn, and a fifth of them do not fit. */
+  /** All components are used in turn, and a fifth of them do not fit. */
   private static EvictionTrace loop(String name, Sizes sizes, RandomGenerator random, int count) {
     Use[] components = components(LOOP, sizes, random);
     return new EvictionTrace(
@@ -114,7 +113,7 @@ record EvictionTrace(String name, long capacityBytes, List<Use> uses) {
         IntStream.range(0, count).mapToObj(i -> components[i % LOOP]).toList());
   }
 
-  /** As Zipf, and now and then many others, once each. */
+  /** Like {@link #zipf}, with occasional scans that use many other components once each. */
   private static EvictionTrace scan(String name, Sizes sizes, RandomGenerator random, int count) {
     Use[] components = components(COMPONENTS, sizes, random);
     IntSupplier ranks = ranks(random);

@@ -13,13 +13,13 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Plays traces to policies of eviction and adds up what is loaded. */
+/** Replays traces against eviction policies and sums the cost of the loads. */
 final class Evictions {
   private static final long NANOS_BETWEEN_USES = 1_000_000_000;
 
   private Evictions() {}
 
-  /** What all loads of a trace cost with a cache that only says whether something was there. */
+  /** The total time of a trace's loads with a cache that only reports hits and misses. */
   static double reloadSeconds(EvictionTrace trace, EvictionBaseline.Cache cache) {
     long milliseconds = 0;
     for (EvictionTrace.Use use : trace.uses()) {
@@ -31,8 +31,8 @@ final class Evictions {
   }
 
   /**
-   * The same with what a node decides. Its limits lie together, so that it holds as many bytes as
-   * the others; a slot is in use until the next use of another, as the one that was just loaded.
+   * The total time of a trace's loads with a node's policy. Its three limits are nearly equal, so
+   * that it holds as many bytes as the others; a slot is in use only until the next use of another.
    */
   static double reloadSeconds(EvictionTrace trace) {
     LRUTracker tracker = new LRUTracker();
@@ -82,12 +82,12 @@ final class Evictions {
     }
   }
 
-  /** What the first loads cost: the least that anyone pays. */
+  /** The time of the first loads, which is the minimum for any policy. */
   static double firstLoadsSeconds(EvictionTrace trace) {
     return trace.uses().stream().distinct().mapToLong(EvictionTrace.Use::reloadMs).sum() / 1000.0;
   }
 
-  /** The plain way: what was not used for the longest time goes. */
+  /** Plain LRU, which evicts the least recently used entry. */
   static EvictionBaseline.Cache leastRecentlyUsed(long capacityBytes) {
     LinkedHashMap<String, Integer> held = new LinkedHashMap<>(16, 0.75f, true);
     long[] used = {0};

@@ -3,15 +3,15 @@ package io.mycelium.benchmarks;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A foreign way to hold what is loaded; found on the class path as a service. */
+/** A third-party way to hold loaded code; found on the class path as a service. */
 public interface HandleBaseline {
-  /** Its name in the rows. */
+  /** The baseline's name in the rows. */
   String name();
 
-  /** Prepares it, with a folder of its own to write to. */
+  /** Prepares the baseline, with a folder of its own to write to. */
   Handles open(Path folder) throws IOException;
 
-  /** Something that is loaded and can be held. */
+  /** Loaded code on which handles can be taken. */
   interface Handles extends AutoCloseable {
     /** Takes a handle and gives it back, so many times on the calling thread. */
     void takeAndGiveBack(int times);

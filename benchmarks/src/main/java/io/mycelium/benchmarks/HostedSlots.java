@@ -33,7 +33,7 @@ final class HostedSlots implements Bundles, Slots {
   private final Consumer<Set<Digest>> changed;
   private final AtomicBoolean hasSucceeded = new AtomicBoolean();
 
-  /** {@code changed} hears the roots of the bundles after each change. */
+  /** {@code changed} receives the roots of the bundles after each change. */
   HostedSlots(Consumer<Set<Digest>> changed) {
     this.changed = changed;
   }

@@ -85,7 +85,7 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
   private volatile String problem = "it has no session";
   private int ticks = ThreadLocalRandom.current().nextInt(RELEASE_LOG_TICKS);
 
-  /** What outlives the processes of one worker. */
+  /** The state that outlives the processes of one worker. */
   static final class Machine {
     final String name;
     final CardSigner signer;
@@ -176,7 +176,7 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
         component -> instances.tell(component, new ComponentCommand.Stocked()));
   }
 
-  /** Does what a worker does each second; for one thread. */
+  /** Runs a worker's work of one second; for one thread only. */
   void tick() {
     uplink.tick();
     if (connectedNanos.isPresent()) {
@@ -188,7 +188,7 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
     }
   }
 
-  /** Why it has no session that began after this time; empty if it has one. */
+  /** Why the worker has no session that began after this time; empty if it has one. */
   Optional<String> problemSince(long nanos) {
     return connectedNanos.stream().anyMatch(begun -> begun - nanos > 0)
         ? Optional.empty()
@@ -259,7 +259,7 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
     }
   }
 
-  /** Ends the process without a word; false if it has ended before. */
+  /** Ends the process abruptly; false if it has ended before. */
   boolean halt() {
     uplink.close();
     // The end of a real process also closes a connection that is still in its handshake.

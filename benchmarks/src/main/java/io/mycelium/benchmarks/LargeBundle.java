@@ -43,12 +43,12 @@ public record LargeBundle(Path folder, Path file) {
     return create(home, folder, megabytes, (entry, bytes) -> bytes);
   }
 
-  /** The same as another version, of which one per cent is different, all over it. */
+  /** Writes another version, in which one per cent of the bytes differ, spread evenly. */
   public static LargeBundle createEdited(Path home, Path folder, int megabytes) throws IOException {
     return create(home, folder, megabytes, LargeBundle::edited);
   }
 
-  /** What becomes of the bytes of an entry. */
+  /** A change to the bytes of an entry. */
   private interface Edit {
     byte[] of(int entry, byte[] bytes);
   }
@@ -75,7 +75,7 @@ public record LargeBundle(Path folder, Path file) {
     return file.resolveSibling("");
   }
 
-  /** The one that was written into a folder. */
+  /** The bundle that was written into a folder. */
   public static LargeBundle open(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder.resolve(SOURCE))) {
       return new LargeBundle(
@@ -89,7 +89,7 @@ public record LargeBundle(Path folder, Path file) {
     return folder.resolve(BALLAST);
   }
 
-  /** Its manifest, checked against the key of its publisher. */
+  /** The bundle's manifest, checked against the key of its publisher. */
   public VerifiedManifest verified() throws IOException {
     try (BundleReader reader = BundleReader.open(file)) {
       return ComponentSignatureVerifier.verify(
@@ -114,7 +114,7 @@ public record LargeBundle(Path folder, Path file) {
     return edited.toByteArray();
   }
 
-  /** A jar that holds as many bytes as it has, none of them twice. */
+  /** A jar of incompressible bytes without repetitions. */
   private static Path ballast(Path jar, int megabytes, Edit edit) throws IOException {
     byte[] whole = new byte[MEGABYTE];
     SplittableRandom random = new SplittableRandom(1);

@@ -112,7 +112,10 @@ final class LeaseCosts implements NodeCosts {
     commands.add(Samples.of(written).median());
   }
 
-  /** The first lease: the component is fetched and loaded for it, so others may answer before. */
+  /**
+   * Gets the first lease. The component is fetched and loaded for it, so other replies may come
+   * first.
+   */
   private Lease loaded() {
     long end = System.nanoTime() + LOAD_LIMIT.toNanos();
     attempts++;
@@ -154,7 +157,9 @@ final class LeaseCosts implements NodeCosts {
             LIMIT));
   }
 
-  /** Gives it back, and returns when that is on disk: an instance answers in turn. */
+  /**
+   * Releases the lease, and returns when that is on disk: an instance answers commands in order.
+   */
   private void giveBack(Lease lease) {
     entities.tell(
         ComponentActor.KEY,

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * What a load takes: from a peer beside the bare pipe, from the disk, and from memory beside a
+ * The time of a load: from a peer against the bare pipe, from the disk, and from memory against a
  * durable command.
  */
 @Command(

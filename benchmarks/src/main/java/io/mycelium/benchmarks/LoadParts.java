@@ -42,9 +42,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The parts of two nodes between which a bundle goes, in one process: the data plane and the cache
- * of one, and of the other the client, the cache and the slots. The bundle is the component that
- * does nothing, with a jar of random bytes beside it.
+ * The parts of two nodes that transfer a bundle, in one process: the sender's data plane and cache,
+ * and the receiver's client, cache and slots. The bundle is the empty component with a jar of
+ * random bytes.
  */
 final class LoadParts implements AutoCloseable {
   private static final NodeId SELF = new NodeId("ab".repeat(32));
@@ -65,8 +65,8 @@ final class LoadParts implements AutoCloseable {
   /**
    * One load.
    *
-   * @param downloadMs until all of it was verified and on disk
-   * @param taskMs until the first task had run
+   * @param downloadMs the time until the bundle was verified and on disk
+   * @param taskMs the time until the first task had run
    */
   record Cold(double downloadMs, double taskMs) {}
 
@@ -148,7 +148,7 @@ final class LoadParts implements AutoCloseable {
     return done;
   }
 
-  /** Loads what is in a cache and runs a task. */
+  /** Loads the bundle in a cache and runs a task. */
   private Slots.Loaded loaded(ComponentDiskCache cache) throws Exception {
     RuntimeSlots slots =
         new RuntimeSlots(
@@ -203,7 +203,7 @@ final class LoadParts implements AutoCloseable {
     peerCache.close();
   }
 
-  /** Completes with nothing when the task succeeds, else with what went wrong. */
+  /** Completes with nothing when the task succeeds, else with the failure. */
   private record Ending(CompletableFuture<String> ended) implements SlotTasks.Listener {
     @Override
     public void progress(double fraction, String message) {}

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the event log costs on each store, against bare statements on the same bytes. */
+/** The cost of the event log on each store, against bare statements on the same bytes. */
 @Command(
     name = "log",
     description = "Measures writing, replaying, listing and verifying the event log.",

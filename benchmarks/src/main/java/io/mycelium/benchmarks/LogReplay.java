@@ -36,7 +36,7 @@ final class LogReplay {
   private static final double MAX_HEAP_GROWTH_MIB = 32;
   private static final EventCodec<Event> EVENTS = EventCodec.of(Event.class);
 
-  /** What the entities store. */
+  /** The events of the entities. */
   public sealed interface Event {
     /** About as large as the events of a task. */
     @EventType(name = "bench.noted", version = 1)

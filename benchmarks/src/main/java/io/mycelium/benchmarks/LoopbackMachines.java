@@ -44,7 +44,7 @@ final class LoopbackMachines implements AutoCloseable {
     createToken();
   }
 
-  /** The same on the embedded journal; returns the machine's directory. */
+  /** Starts the first machine on the embedded journal; returns its directory. */
   Path found() throws IOException, InterruptedException {
     start("up");
     createToken();
@@ -64,7 +64,7 @@ final class LoopbackMachines implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - begun);
   }
 
-  /** The same for a worker, which needs no address, with this text as its settings. */
+  /** Adds a worker, which needs no address, with this text as its settings. */
   Duration joinWorker(String settings) throws IOException, InterruptedException {
     Files.writeString(
         Files.createDirectory(next()).resolve(FleetDirectory.OPERATOR_FILE), settings);

@@ -3,9 +3,9 @@ package io.mycelium.benchmarks;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** What is measured inside a node that runs. */
+/** A measurement inside a running node. */
 interface NodeCosts extends AutoCloseable {
-  /** Measures and says how far it is. */
+  /** Measures, and reports its progress. */
   List<Row> measure(int rounds, int warmUp, PrintWriter progress);
 
   @Override

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a component needs to start and run outside a node: a directory and a store of nothing. */
+/** A minimal context for running a component outside a node: a directory and an empty store. */
 final class PlainContext {
-  /** Holds nothing and takes nothing. */
+  /** A store that is always empty and takes no writes. */
   static final KeyValueStore NO_VALUES =
       new KeyValueStore() {
         @Override

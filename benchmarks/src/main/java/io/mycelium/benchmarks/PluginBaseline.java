@@ -4,16 +4,16 @@ import io.mycelium.api.Component;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A foreign system of plug-ins; found on the class path as a service. */
+/** A third-party plug-in system; found on the class path as a service. */
 public interface PluginBaseline {
-  /** Its name in the rows. */
+  /** The baseline's name in the rows. */
   String name();
 
-  /** Prepares it, with a folder of its own to write to. */
+  /** Prepares the baseline, with a folder of its own to write to. */
   Plugins open(Path folder, Plugin plugin) throws IOException;
 
   /**
-   * What is loaded: the same bytes for all.
+   * The plug-in to load, which is the same for all baselines.
    *
    * @param jar its only jar
    * @param mainClass the class in it, a {@link Component}
@@ -21,16 +21,18 @@ public interface PluginBaseline {
    */
   record Plugin(Path jar, String mainClass, Use use) {}
 
-  /** What is done with a component between load and unload. */
+  /** The work on a component between its load and its unload. */
   @FunctionalInterface
   interface Use {
-    /** Does it. */
+    /** Does the work. */
     void of(Component component) throws Exception;
   }
 
-  /** Something that loads the plug-in. */
+  /** A prepared system that loads the plug-in. */
   interface Plugins extends AutoCloseable {
-    /** Loads it, uses it once and unloads it; returns when the rival says that it is unloaded. */
+    /**
+     * Loads the plug-in, uses it once and unloads it; returns when the system reports the unload.
+     */
     void cycle() throws Exception;
 
     @Override

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a process has used so far, as Linux reports it.
+ * The resources that a process has used so far, as Linux reports them.
  *
  * @param proportionalBytes resident memory, with each shared page divided among its users
  * @param compilerSeconds the part of the processor time that the JIT compiler's threads have used

@@ -19,7 +19,7 @@ import java.util.Optional;
  * waits, over a Unix socket, without encryption or a rate limit.
  */
 final class QemuMigration implements AutoCloseable {
-  /** What QEMU reports of one migration. */
+  /** The times that QEMU reports for one migration. */
   record Times(double totalMs, double pauseMs) {}
 
   private final Path guest;

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * A trace in a text file: lines of {@code capacity BYTES}, {@code component NAME BYTES
  * MILLISECONDS} and {@code use NAME} or {@code use NAME NODE}, and comments that begin with a hash.
- * A name may have its version behind an at sign.
+ * A name may have its version after an at sign.
  */
 final class RecordedTrace {
   private static final String DEMO = "demo.trace";
@@ -26,7 +26,7 @@ final class RecordedTrace {
     return parse("demo", demoText());
   }
 
-  /** The same, each node with its own uses and a memory of its own. */
+  /** The same uses, as one trace for each node with a memory of its own. */
   static List<EvictionTrace> demoByNode() throws IOException {
     return byNode("demo, each node by itself", demoText());
   }

@@ -31,8 +31,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * How long a revocation takes to every node. Each has the bundle, and says by an event of its own
- * when it has put it into quarantine, which is when it ends what runs of it; all read one clock.
+ * How long a revocation takes to reach every node. Each node has the bundle, and stores an event
+ * when it has quarantined it and ended its slots; all read one clock.
  */
 @Command(
     name = "revoke",
@@ -46,8 +46,8 @@ final class RevokeBench implements Callable<Integer> {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
   /**
-   * So many nodes are those of a network. With the short periods of one machine they would keep it
-   * busy with nothing but speaking to each other.
+   * This many nodes need the profile of a network. With the short periods of one machine, their
+   * messages alone would keep it busy.
    */
   private static final String SETTINGS = "mycelium.profile = lan";
 
@@ -146,7 +146,7 @@ final class RevokeBench implements Callable<Integer> {
         "--wait");
   }
 
-  /** When each node had it in quarantine, in seconds since the command. */
+  /** When each node had quarantined the bundle, in seconds since the command. */
   private List<Double> awaitAll(TemporaryFleet fleet, String version, long after, Instant begun)
       throws InterruptedException {
     Map<String, Double> reached = new TreeMap<>();

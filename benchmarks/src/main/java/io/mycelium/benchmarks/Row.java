@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * One figure.
  *
  * @param bench which bench measured it
- * @param metric what it is
+ * @param metric the measured quantity
  * @param unit of the value and of the baseline
  * @param value the figure
- * @param baseline what it is compared with, or null
- * @param ratio the value by the baseline, or null
+ * @param baseline the figure that it is compared with, or null
+ * @param ratio the value divided by the baseline, or null
  * @param limit the most that is allowed: of the ratio where there is a baseline, else of the value;
  *     null for information
  * @param holds whether it keeps to the limit
@@ -110,8 +110,8 @@ public record Row(
    * Two figures of one unit.
    *
    * @param unit of both
-   * @param value the one that is looked at
-   * @param baseline what it is measured by
+   * @param value the measured figure
+   * @param baseline the figure that it is compared with
    */
   public record Compared(String unit, double value, double baseline) {}
 

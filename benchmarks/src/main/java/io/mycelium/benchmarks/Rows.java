@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a bench has measured, as a table and as JSON. */
+/** Renders a bench's rows as a table and as JSON. */
 final class Rows {
   private static final List<String> COLUMNS =
       List.of("bench", "metric", "unit", "value", "baseline", "ratio", "limit", "holds");
@@ -16,7 +16,7 @@ final class Rows {
 
   private Rows() {}
 
-  /** Whether all of them hold; none at all do not. */
+  /** Whether all rows hold; false if there are none. */
   static boolean hold(List<Row> rows) {
     return !rows.isEmpty() && rows.stream().allMatch(Row::holds);
   }
@@ -30,7 +30,7 @@ final class Rows {
     }
   }
 
-  /** The form for people: columns as wide as needed, numbers to the right. */
+  /** The human-readable form: columns as wide as needed, numbers to the right. */
   static String table(List<Row> rows) {
     List<List<String>> cells = new ArrayList<>();
     cells.add(COLUMNS.stream().map(column -> column.toUpperCase(Locale.ROOT)).toList());

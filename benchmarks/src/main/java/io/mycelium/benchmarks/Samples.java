@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
-/** What was measured of one thing, in any order; never empty. */
+/** The measurements of one quantity, in any order; never empty. */
 public final class Samples {
   private final double[] sorted;
 
@@ -27,13 +27,13 @@ public final class Samples {
     return of(values.stream().mapToDouble(Double::doubleValue));
   }
 
-  /** The one in the middle; between the two in the middle of an even number. */
+  /** The median; for an even number of values, the mean of the middle two. */
   public double median() {
     int middle = sorted.length / 2;
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
   }
 
-  /** The one that at most so many of a hundred are above, by the nearest rank. */
+  /** The percentile, by the nearest rank. */
   public double percentile(int percent) {
     return sorted[Math.max(0, Math.ceilDiv(sorted.length * percent, 100) - 1)];
   }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the address of a service costs, and whether it loses requests. */
+/** The overhead of a service's address, and whether it loses requests. */
 @Command(
     name = "service",
     description =

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** How soon nodes hear of each other, and what it costs them (gate B12), in virtual time. */
+/** How fast gossip spreads, and its traffic (gate B12), in virtual time. */
 final class SporeRows {
   private static final String BENCH = "swarm-simulation";
   private static final int COLONY = 100;
@@ -66,7 +66,7 @@ final class SporeRows {
     return figures.slowest().toMillis() / 1e3;
   }
 
-  /** As machines of one network are configured. */
+  /** A scenario with the settings of machines in one network. */
   private static SporeScenario scenario(int nodes, boolean pushed, long seed) {
     Config replicator =
         ClusterProfile.LAN

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * How long a fleet's first node takes from the start of its process to READY, and what is on disk.
+ * How long a fleet's first node takes from the start of its process to READY, and its size on disk.
  */
 @Command(
     name = "start",
@@ -79,7 +79,7 @@ final class StartBench implements Callable<Integer> {
             bytes(OwnProgram.startupCache().map(List::of).orElse(List.of())) / MEGA));
   }
 
-  // What it takes until the node is ready and a little more: until it was seen to be.
+  // The processor time until the node was seen to be ready, which is slightly after it became so.
   private static double processorSeconds(long pid) {
     return ProcessHandle.of(pid)
         .flatMap(handle -> handle.info().totalCpuDuration())

@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** What a task of an empty component costs, beside one durable command and one forced insert. */
+/** The cost of an empty component's task, against one durable command and one forced insert. */
 @Command(
     name = "task",
     description = "Measures a task of an empty component from submit to done.",

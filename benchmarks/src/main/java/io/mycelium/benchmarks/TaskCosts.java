@@ -39,7 +39,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Measures, inside a node: a task from submit to done, one durable command of an entity, and one
  * forced insert. One of each in turn, so that a busy machine hits all alike. A task and an entity
- * answer when what they stored is on disk.
+ * answer when their events are on disk.
  */
 final class TaskCosts implements NodeCosts {
   /** How often each is done in a round. */
@@ -149,7 +149,7 @@ final class TaskCosts implements NodeCosts {
     Medians samples = new Medians();
     for (int i = 0; i < OPERATIONS; i++) {
       samples.task().add(millis(this::task));
-      // The lease is given back behind the task's back; that must not hit what is measured next.
+      // The lease is released after the task has ended; that must not affect the next measurement.
       awaitNoLease(node);
       samples.command().add(millis(() -> command(event)));
       samples.insert().add(millis(() -> inserts.insert("bench-bare-" + run, ++inserted, event)));
@@ -230,7 +230,7 @@ final class TaskCosts implements NodeCosts {
     } while (!instance.state().leases().isEmpty());
   }
 
-  /** What one of the four writes of a task comes to. */
+  /** The average size of one of a task's four durable writes. */
   private int eventBytes(TaskId task) {
     int bytes =
         rowsOf(task).stream()

@@ -30,12 +30,12 @@ final class TierCalls {
       new TaskInvocation.Listener() {
         @Override
         public void progress(double fraction, String message) {
-          // Nobody looks at it.
+          // The benchmark ignores progress.
         }
 
         @Override
         public void log(String line) {
-          // Nobody reads it.
+          // The benchmark ignores log lines.
         }
       };
 
@@ -45,7 +45,7 @@ final class TierCalls {
 
   /**
    * @param warmUp calls that are not counted
-   * @param count calls that are
+   * @param count calls that are counted
    */
   TierCalls(int warmUp, int count, LongSupplier nanos) {
     this.warmUp = warmUp;
@@ -58,7 +58,7 @@ final class TierCalls {
     void make() throws IOException;
   }
 
-  /** Calls of an operation of a slot that works, whatever its tier. */
+  /** Times the calls of an operation of a started slot, in any tier. */
   Samples calls(LoadedSlot slot, String operation) throws IOException {
     return measured(
         () -> {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What a call of a component costs in each tier of isolation, and what a tier takes of memory. */
+/** The cost of a component's call in each isolation tier, and each tier's memory. */
 @Command(
     name = "tiers",
     description = "Measures a call in each isolation tier against a socket round trip.",

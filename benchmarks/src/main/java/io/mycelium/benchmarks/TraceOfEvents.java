@@ -12,9 +12,9 @@ import java.util.Map;
 
 /**
  * The uses of components that an event log holds, as a text that {@link RecordedTrace} reads. Each
- * lease is a use. What a release holds is the most that the log names for a load of it: a slot is
- * small when it is active and has grown when it leaves. What a load takes is the median of its
- * loads, from the bundle on disk to the active slot, for a reload finds the bundle on disk.
+ * lease is a use. A release's memory is the highest that the log records for any of its slots,
+ * since a slot grows between its activation and its unload. Its load time is the median of its
+ * loads, from the bundle on disk to the active slot, since a reload finds the bundle on disk.
  */
 final class TraceOfEvents {
   private final Map<String, Load> loads = new HashMap<>();
@@ -25,7 +25,7 @@ final class TraceOfEvents {
 
   private record Load(String release, Instant begun) {}
 
-  /** What is known of a release so far. */
+  /** The memory and the load times of a release so far. */
   private record Costs(long bytes, List<Double> milliseconds) {
     Costs holding(long more) {
       return new Costs(Math.max(bytes, more), milliseconds);
@@ -64,7 +64,7 @@ final class TraceOfEvents {
           add(begun(entity, event).release(), Costs::holding, event.path("freedBytes").asLong());
       case "component.lease-granted" -> used(event.path("lease"));
       default -> {
-        // Says nothing of a use, a size or the time of a load.
+        // Other events say nothing of a use, a size or the time of a load.
       }
     }
   }
@@ -78,7 +78,7 @@ final class TraceOfEvents {
     add(load.release(), Costs::loadedIn, Duration.between(begun, at));
   }
 
-  /** How one figure changes what is known. */
+  /** Updates the costs with one figure. */
   @FunctionalInterface
   private interface Change<F> {
     Costs of(Costs before, F figure);

@@ -17,7 +17,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Many loads and unloads of one component in this JVM: what stays, and what one takes. */
+/**
+ * Many loads and unloads of one component in this JVM: the memory that stays, and the time of each.
+ */
 @Command(
     name = "unload",
     description = "Measures the time and the leaks of repeated load and unload cycles.",
@@ -139,7 +141,7 @@ final class UnloadBench implements Callable<Integer> {
     return rows;
   }
 
-  /** Something to do once. */
+  /** One cycle of load and unload. */
   @FunctionalInterface
   private interface Cycle {
     void run() throws Exception;

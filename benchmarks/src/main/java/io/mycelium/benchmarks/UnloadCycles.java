@@ -36,7 +36,7 @@ import java.util.zip.ZipInputStream;
 
 /** Loads network-services as a node does, runs one task and unloads it, again and again. */
 final class UnloadCycles implements AutoCloseable {
-  /** Those of a node, with a collection each second: a bench proves thousands of unloads. */
+  /** A node's limits, with a collection each second: a bench proves thousands of unloads. */
   static final RuntimeLimits LIMITS =
       RuntimeLimits.DEFAULTS.withCollectionInterval(Duration.ofSeconds(1));
 
@@ -56,7 +56,9 @@ final class UnloadCycles implements AutoCloseable {
   private static final NodeId NODE = new NodeId("ab".repeat(32));
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** So many may wait for their proof: a component that comes and goes is not loaded more often. */
+  /**
+   * The most unloads that may wait for their proof; a real component is not reloaded more often.
+   */
   private static final int MAX_UNPROVEN = 500;
 
   private final ComponentRuntime runtime = ComponentRuntime.create(LIMITS);
@@ -69,12 +71,12 @@ final class UnloadCycles implements AutoCloseable {
   private long generation;
 
   /**
-   * What the JVM holds.
+   * The resources that the JVM holds.
    *
-   * @param metaspaceBytes in use for classes
-   * @param heapBytes in use
-   * @param classes that are loaded
-   * @param threads of the platform
+   * @param metaspaceBytes the metaspace in use
+   * @param heapBytes the heap in use
+   * @param classes the number of loaded classes
+   * @param threads the number of platform threads
    */
   record Held(long metaspaceBytes, long heapBytes, int classes, int threads) {}
 
@@ -90,7 +92,7 @@ final class UnloadCycles implements AutoCloseable {
         bundle.files().values().stream().filter(file -> file.toString().endsWith(".jar")).toList();
   }
 
-  /** The same for a rival: the same jar, and the same work between load and unload. */
+  /** The plug-in for a baseline: the same jar, and the same work between load and unload. */
   PluginBaseline.Plugin plugin() {
     return new PluginBaseline.Plugin(mergedJar(), mainClass, this::use);
   }
@@ -194,7 +196,7 @@ final class UnloadCycles implements AutoCloseable {
     return Math.max(leaked.get(), runtime.leaked().size());
   }
 
-  /** What the JVM holds after a collection. */
+  /** The resources that the JVM holds after a collection. */
   static Held held() {
     System.gc();
     long metaspace =

@@ -30,7 +30,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** What it costs to believe a release: its manifest, both signatures, and its place in the log. */
+/** The cost of verifying a release: its manifest, both signatures, and its place in the log. */
 @Command(
     name = "verify",
     description = "Measures verifying a manifest of 500 chunks and its inclusion proof.",

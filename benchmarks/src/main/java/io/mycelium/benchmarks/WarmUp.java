@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** How much comes before the first that counts, in a bench that measures inside a node. */
+/** The option for the length of the warm-up, in a bench that measures inside a node. */
 final class WarmUp {
   private static final int MAX = 1_000_000;
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What a worker costs, and what a thousand of them cost their member. */
+/** The resources that a worker uses, and the load of a thousand workers on their member. */
 @Command(
     name = "workers",
     description =

@@ -42,7 +42,7 @@ public final class AttemptFolders {
     return Optional.ofNullable(root);
   }
 
-  /** The private folder, for whatever else must end with the attempt. */
+  /** The private folder, for other files that must end with the attempt. */
   public Path root() {
     return created("");
   }
@@ -72,8 +72,8 @@ public final class AttemptFolders {
   /**
    * The output files by name. A link to a file in the folder counts as a copy of that file.
    *
-   * @throws IllegalArgumentException for any other link, a special file, or what {@link FileNames}
-   *     refuses
+   * @throws IllegalArgumentException for any other link, a special file, or a name that {@link
+   *     FileNames} refuses
    */
   public SortedMap<String, Path> outputFiles() throws IOException {
     SortedMap<String, Path> files = new TreeMap<>();

@@ -1,6 +1,6 @@
 package io.mycelium.runtime;
 
-/** Passes lines on as far as a budget allows, and says once in a while what it dropped. */
+/** Forwards log lines within a budget, and occasionally reports how many it dropped. */
 public record BoundedLog(NodeFacilities.LogSink to, LineBudget budget)
     implements NodeFacilities.LogSink {
   @Override

@@ -19,7 +19,7 @@ public final class HeldConfiguration implements Configuration {
   private final List<Consumer<Configuration>> listeners = new CopyOnWriteArrayList<>();
   private volatile Present present;
 
-  /** Holds these at first; as {@link #checked}. */
+  /** Creates the configuration; the values must pass {@link #checked}. */
   public HeldConfiguration(Map<String, String> values) {
     present = new Present(1, checked(values));
   }
@@ -60,15 +60,12 @@ public final class HeldConfiguration implements Configuration {
     return values;
   }
 
-  /** Holds these from now on and tells the listeners, if anything is other than before. */
+  /** Replaces the settings, and notifies the listeners if any value has changed. */
   public void replace(Map<String, String> values) {
     replaceWith(() -> values);
   }
 
-  /**
-   * The same with values that are read under the lock, so the last of several callers has the
-   * newest.
-   */
+  /** Replaces the settings with values read under the lock, so the last caller has the newest. */
   public void replaceWith(Supplier<Map<String, String>> values) {
     synchronized (this) {
       Map<String, String> next = checked(values.get());
@@ -80,7 +77,7 @@ public final class HeldConfiguration implements Configuration {
     listeners.forEach(listener -> listener.accept(this));
   }
 
-  /** How many listen. */
+  /** The number of listeners. */
   public int listeners() {
     return listeners.size();
   }

@@ -3,8 +3,8 @@ package io.mycelium.runtime;
 import java.util.function.LongSupplier;
 
 /**
- * How often something may be said: a number at once, and then so many a second. What is above that
- * is counted and dropped.
+ * A rate limit for lines: a burst, and then a fixed number each second. Lines beyond the limit are
+ * counted and dropped.
  */
 public final class LineBudget {
   /** The most lines at once. */
@@ -26,7 +26,7 @@ public final class LineBudget {
     this.lastNanos = nanos.getAsLong();
   }
 
-  /** Whether one more may be said. */
+  /** Whether one more line may pass. */
   public synchronized boolean take() {
     long earned = (nanos.getAsLong() - lastNanos) / NANOS_PER_LINE;
     if (earned > 0) {
@@ -41,7 +41,7 @@ public final class LineBudget {
     return false;
   }
 
-  /** A line that says how many were dropped since this was asked last; empty for none. */
+  /** A line that says how many lines were dropped since the last call; empty for none. */
   public synchronized String told() {
     if (dropped == 0) {
       return "";

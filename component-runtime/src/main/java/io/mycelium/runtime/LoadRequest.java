@@ -11,7 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to load. The caller has verified the jars and keeps them unchanged until the slot is gone.
+ * A request to load a component. The caller has verified the jars and keeps them unchanged until
+ * the slot is gone.
  *
  * @param component the component
  * @param version the version
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param jars the modules of the bundle, named or automatic; or its one module of WebAssembly; or
  *     the folder of a program
  * @param storage where the component may write
- * @param facilities what the node lends
- * @param memoryBytes what the manifest expects it to use; 0 says nothing
+ * @param facilities the node's services for the component
+ * @param memoryBytes the memory that the manifest declares; 0 for none
  * @param provides the services that it may offer to other components
  * @param requires the services of other components that must be there
  * @param program how the files are run, if the component is a program
@@ -111,7 +112,7 @@ public record LoadRequest(
   /**
    * Refuses a load without the services that it needs.
    *
-   * @throws LoadException when nobody offers one of them
+   * @throws LoadException when one of them has no provider
    */
   public void checkServices(ServiceEndpoint services) {
     List<Contract> missing = services.missing(requires);
@@ -124,7 +125,7 @@ public record LoadRequest(
     }
   }
 
-  /** The name of the slot for people, logs and class loaders. */
+  /** The slot's name in messages, logs and class loaders. */
   public String slotName() {
     return new SlotName(component, version, generation).toString();
   }

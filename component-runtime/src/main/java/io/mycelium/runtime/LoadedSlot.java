@@ -9,16 +9,16 @@ import java.util.concurrent.CompletableFuture;
 
 /** A started component in some tier. Safe for use by several threads. */
 public interface LoadedSlot {
-  /** How long a component may think about whether it puts off its replacement. */
+  /** How long a component may take to answer whether it defers its replacement. */
   Duration DEFER_LIMIT = Duration.ofSeconds(2);
 
-  /** The slot for people: component, version and generation. */
+  /** The slot's display name: component, version and generation. */
   String name();
 
   /** The memory that the slot holds now, as far as it is known; 0 once it unloads. */
   long memoryBytes();
 
-  /** Its parts, each with how it was found; none once it unloads. */
+  /** The parts of that memory, each with its method of measurement; none once the slot unloads. */
   List<MemoryFigure> memory();
 
   /** How many tasks run now. */
@@ -37,32 +37,33 @@ public interface LoadedSlot {
     return Optional.empty();
   }
 
-  /** Whether the component has a say in when it is replaced. */
+  /** Whether the component may defer its replacement. */
   default boolean mayDefer() {
     return false;
   }
 
   /**
-   * Asks the component for how long its replacement by a newer version is to be put off. Blocks for
-   * little more than {@link #DEFER_LIMIT}.
+   * Asks the component how long to defer its replacement by a newer version. Blocks for little more
+   * than {@link #DEFER_LIMIT}.
    *
-   * @return what it has answered, unbounded; zero when it puts nothing off, fails, or is silent
+   * @return the answer, without any limit applied; zero if the component defers nothing, fails or
+   *     does not answer
    */
   default Duration defer(Version next) {
     return Duration.ZERO;
   }
 
   /**
-   * Cancels the tasks, stops the component, takes back all it holds and waits for the proof that it
-   * is gone. Returns at once; asking again gives the same answer.
+   * Cancels the tasks, stops the component, releases its resources and waits for the proof of the
+   * unload. Returns at once; asking again gives the same answer.
    *
-   * @param deadline from now until the slot counts as leaked
+   * @param deadline the time from now until the slot counts as leaked
    */
   CompletableFuture<UnloadOutcome> unload(Duration deadline);
 
   /**
-   * Completes with the reason when the slot ends without being told to; its tasks have failed then,
-   * and nothing of it is left. Never completes for a slot that shares the JVM of the node.
+   * Completes with the reason when the slot dies; its tasks have then failed, and nothing of it is
+   * left. Never completes for a slot in the node's JVM.
    */
   CompletableFuture<String> died();
 

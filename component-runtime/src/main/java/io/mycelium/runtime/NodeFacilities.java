@@ -8,15 +8,15 @@ import io.mycelium.runtime.port.SlotPorts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node lends to one slot. What is null is refused to the component by name. Listeners that
- * the component registers never get here: the node sees wrappers of the runtime.
+ * The services that the node provides to one slot. A null facility is refused to the component by
+ * name. The component's listeners never get here: the node sees the runtime's wrappers.
  *
  * @param log takes the component's lines
  * @param keyValue the component's part of the fleet-wide store
  * @param configuration the component's settings on this node
- * @param metrics the slot's figures; closed at unload when it is {@link AutoCloseable}
+ * @param metrics the slot's metrics; closed at unload when it is {@link AutoCloseable}
  * @param members the nodes of the fleet
- * @param programs what runs beside the JVM; left to the next slot at unload
+ * @param programs the external programs; passed to the next slot at unload
  * @param ports the other facilities; closed at unload
  */
 public record NodeFacilities(
@@ -55,7 +55,7 @@ public record NodeFacilities(
     void line(Level level, String line);
   }
 
-  /** How much a line matters. */
+  /** The severity of a line. */
   public enum Level {
     /** For the component's author. */
     DEBUG,

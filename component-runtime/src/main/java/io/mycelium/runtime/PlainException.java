@@ -1,17 +1,17 @@
 package io.mycelium.runtime;
 
-/** A failure of which the text is all that there is to say: no class and no frame tells more. */
+/** A failure whose message says everything, so that its class and stack trace are not shown. */
 public final class PlainException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final FailureCode code;
 
-  /** Says what went wrong. */
+  /** Creates the exception. */
   public PlainException(String message) {
     this(FailureCode.OPERATION_FAILED, message);
   }
 
-  /** The same, with the code of the task that it ends. */
+  /** Creates the exception with the failure code of the task that it ends. */
   public PlainException(FailureCode code, String message) {
     super(message, null, false, false);
     this.code = code;

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** An attempt that runs or has ended. */
 public interface RunningTask {
-  /** Completes once with how it ended, never exceptionally. */
+  /** Completes once with the outcome, never exceptionally. */
   CompletableFuture<TaskOutcome> outcome();
 
   /** The code of its failure, once the outcome is {@link TaskOutcome.Failed}. */
@@ -12,7 +12,9 @@ public interface RunningTask {
     return FailureCode.OPERATION_FAILED;
   }
 
-  /** Tells it to stop: sets its flag and interrupts its thread. It ends when it ends. */
+  /**
+   * Asks the attempt to stop: sets its flag and interrupts its thread. Does not wait for its end.
+   */
   void cancel();
 
   /** False while the attempt waits for room on the node. */
@@ -20,12 +22,12 @@ public interface RunningTask {
     return true;
   }
 
-  /** The memory for which it waits among the node's programs; 0 if it does not. */
+  /** The memory that the attempt's program waits for on the node; 0 if it does not wait. */
   default long awaitedBytes() {
     return 0;
   }
 
-  /** Cancels it only if it still waits there; true if it will never start. */
+  /** Cancels the attempt only if it still waits for memory; true if it will never start. */
   default boolean giveBack() {
     return false;
   }

@@ -3,14 +3,16 @@ package io.mycelium.runtime;
 import java.time.Duration;
 
 /**
- * The limits of time that hold for all slots of a node.
+ * The time limits of all slots of a node.
  *
- * @param start for making a component and its {@code start}
+ * @param start for a component's constructor and its {@code start}
  * @param stop for its {@code stop}
  * @param interrupted how long an interrupted thread may take to end before it is reported
- * @param progressInterval one report of progress of a task is passed on per interval
- * @param collectionInterval between two collections that are forced to prove an unload
- * @param leakedCollectionInterval between two that are forced only for slots reported as leaked
+ * @param progressInterval the shortest time between two forwarded progress reports of a task
+ * @param collectionInterval the time between two garbage collections that are forced to prove an
+ *     unload
+ * @param leakedCollectionInterval the time between two that are forced only for slots reported as
+ *     leaked
  */
 public record RuntimeLimits(
     Duration start,
@@ -44,7 +46,7 @@ public record RuntimeLimits(
     return interrupted.multipliedBy(3);
   }
 
-  /** The same with another interval of collections. */
+  /** A copy with another interval of collections. */
   public RuntimeLimits withCollectionInterval(Duration interval) {
     return new RuntimeLimits(
         start, stop, interrupted, progressInterval, interval, leakedCollectionInterval);

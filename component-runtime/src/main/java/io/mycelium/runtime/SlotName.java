@@ -7,16 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a slot for people, logs and class loaders: {@code component@version#generation}.
+ * The name of a slot in messages, logs and class loaders: {@code component@version#generation}.
  *
- * @param component what is loaded
+ * @param component the loaded component
  * @param version its release
- * @param generation of the instance's loads
+ * @param generation the number of the instance's load
  */
 public record SlotName(ComponentId component, Version version, long generation) {
   private static final Pattern TEXT = Pattern.compile("([^@#]+)@([^@#]+)#([0-9]{1,18})");
 
-  /** Reads it back; empty for a name that is none. */
+  /** Parses a name; empty for any other text. */
   public static Optional<SlotName> parse(String text) {
     Matcher matcher = TEXT.matcher(text);
     try {

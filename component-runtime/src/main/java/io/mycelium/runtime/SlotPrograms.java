@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The programs of one slot, as the node keeps them. When this is closed they wait for the next slot
- * of the component, which may take them; who is not taken in time is ended.
+ * The external programs of one slot, which the node owns. After {@link #close} they wait for the
+ * component's next slot to adopt them; those not adopted in time are ended.
  */
 public interface SlotPrograms extends AutoCloseable {
   /** A program that runs, or has run. */
   interface Kept {
-    /** The task that owns it. */
+    /** The task that owns the program. */
     TaskId task();
 
-    /** Its number in the operating system. */
+    /** The program's process id. */
     long pid();
 
-    /** What was kept last; empty at first. */
+    /** The state that was last stored for the program; empty at first. */
     byte[] state();
 
     /** Replaces the state. */
@@ -32,25 +32,25 @@ public interface SlotPrograms extends AutoCloseable {
     /** Tells the exit status once, on some thread of the core, at once if it has ended. */
     Registration onExit(Consumer<Integer> listener);
 
-    /** Asks it to end; after the grace kills it and all that descends from it. */
+    /** Asks the program to end; after the grace period, kills it and all its descendants. */
     void stop(Duration grace) throws InterruptedException;
   }
 
   /**
-   * What the programs of a slot hold, with all that they have started.
+   * The memory of a slot's programs and their descendants.
    *
    * @param count how many programs run
-   * @param residentBytes their resident memory, as it was up to {@link #EVERY} before; 0 where the
-   *     operating system doesn't say
+   * @param residentBytes their resident memory, measured up to {@link #EVERY} ago; 0 where the
+   *     operating system does not report it
    */
   record Held(int count, long residentBytes) {
-    /** How old the figure may be when it is asked for this often. */
+    /** The maximum age of the measurement, if it is asked for at this interval. */
     public static final Duration EVERY = Duration.ofSeconds(5);
 
-    /** Of a slot without programs. */
+    /** The value for a slot without programs. */
     public static final Held NOTHING = new Held(0, 0);
 
-    /** The same as a part of what the slot holds; nothing without programs. */
+    /** This memory as a part of the slot's; empty without programs. */
     public List<MemoryFigure> figures() {
       return count == 0
           ? List.of()
@@ -69,20 +69,18 @@ public interface SlotPrograms extends AutoCloseable {
    *
    * @return empty if programs of other tasks still take the room
    * @throws IOException if the operating system refuses
-   * @throws IllegalArgumentException if what to start is beyond the limits
+   * @throws IllegalArgumentException if the specification exceeds the limits
    * @throws IllegalStateException if there is no room, and waiting would make none
    */
   Optional<Kept> tryStart(Processes.Spec spec) throws IOException;
 
-  /**
-   * Takes the programs that earlier slots of the component have left, and says all it has taken.
-   */
+  /** Adopts the programs that the component's earlier slots have left; returns all adopted ones. */
   List<Kept> adopt();
 
-  /** What the slot's programs hold; never waits. */
+  /** The memory of the slot's programs; never blocks. */
   Held held();
 
-  /** Leaves what runs to the next slot. */
+  /** Leaves the running programs to the next slot. */
   @Override
   void close();
 }

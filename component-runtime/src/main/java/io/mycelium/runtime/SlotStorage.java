@@ -5,10 +5,10 @@ import java.nio.file.Path;
 /**
  * Where a slot may write.
  *
- * @param scratch made at load and deleted at unload
- * @param scratchQuotaBytes the most that it may hold
- * @param data kept until the component is purged from the node
- * @param dataQuotaBytes the most that it may hold
+ * @param scratch the folder that is created at load and deleted at unload
+ * @param scratchQuotaBytes the quota of the scratch folder
+ * @param data the folder that is kept until the component is purged from the node
+ * @param dataQuotaBytes the quota of the data folder
  */
 public record SlotStorage(Path scratch, long scratchQuotaBytes, Path data, long dataQuotaBytes) {
   /** Refuses quotas that allow nothing. */

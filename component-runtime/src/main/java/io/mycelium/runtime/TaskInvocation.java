@@ -8,9 +8,9 @@ import io.mycelium.api.TaskId;
  *
  * @param task the task
  * @param attempt its number, from 1
- * @param operation what to do
+ * @param operation the operation's name
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes
- * @param listener is told how it goes
+ * @param listener receives its progress and log lines
  * @param folders its input and output files
  * @param priority its priority if it has to wait on the node
  * @param port the port that it may listen on; 0 for none
@@ -28,9 +28,9 @@ public record TaskInvocation(
     int port,
     boolean isCheck,
     boolean standing) {
-  /** Is told how a task goes, on threads of the runtime and the task; must not block for long. */
+  /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
-    /** How far it is; thinned out. */
+    /** The task's progress; throttled. */
     void progress(double fraction, String message);
 
     /** The task's status as JSON text, or empty; throttled like progress. */
@@ -84,7 +84,7 @@ public record TaskInvocation(
     this(task, attempt, operation, input, listener, AttemptFolders.NONE);
   }
 
-  /** The same with a port. */
+  /** A copy with a port. */
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing);

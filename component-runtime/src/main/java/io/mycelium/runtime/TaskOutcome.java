@@ -2,12 +2,12 @@ package io.mycelium.runtime;
 
 /** How an attempt ended. */
 public sealed interface TaskOutcome {
-  /** It returned a result. */
+  /** The operation returned a result. */
   record Succeeded(byte[] result) implements TaskOutcome {}
 
-  /** It threw, or its result was refused. */
+  /** The operation threw, or its result was refused. */
   record Failed(String reason) implements TaskOutcome {}
 
-  /** It ended after it was told to stop. */
+  /** The operation ended after it was told to stop. */
   record Cancelled() implements TaskOutcome {}
 }

@@ -14,7 +14,7 @@ public final class TerminalEscapes {
 
   private TerminalEscapes() {}
 
-  /** The text without them. */
+  /** The text without escape sequences. */
   public static String without(String text) {
     return text.indexOf('\033') < 0 ? text : SEQUENCE.matcher(text).replaceAll("");
   }

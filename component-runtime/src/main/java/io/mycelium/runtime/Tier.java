@@ -1,16 +1,16 @@
 package io.mycelium.runtime;
 
-/** A way to load components, with its own distance between them and the node. */
+/** An isolation tier: one way to load components and separate them from the node. */
 public interface Tier {
   /**
-   * Loads and starts a component; blocks until it works, or for at most the start limit and what
-   * the tier itself takes.
+   * Loads and starts a component. Blocks until it runs, for at most the start limit plus the tier's
+   * own overhead.
    *
-   * @throws LoadException when that is refused or fails
+   * @throws LoadException when the load is refused or fails
    */
   LoadedSlot load(LoadRequest request) throws InterruptedException;
 
-  /** The memory that each component takes here, whatever it does. */
+  /** The minimum memory of any component in this tier. */
   default long leastBytes() {
     return 0;
   }

@@ -66,7 +66,7 @@ record Scenario(long seed, int nodes, int workers, List<Step> steps) {
     return of(seed, false);
   }
 
-  /** The same, or one in which one to three members have two workers. */
+  /** The scenario of a seed, optionally one in which one to three members have two workers. */
   static Scenario of(long seed, boolean withWorkers) {
     SplittableRandom random = new SplittableRandom(seed);
     int workers = withWorkers ? 2 : 0;

@@ -11,7 +11,7 @@ final class Shrinker {
     this.smallest = failed;
   }
 
-  /** A run that needs each of its steps to fail; {@code progress} hears how many are left. */
+  /** A run that needs each of its steps to fail; {@code progress} is told how many are left. */
   static Simulation.Result shrink(Simulation.Result failed, IntConsumer progress) {
     Shrinker shrinker = new Shrinker(failed);
     shrinker.tryWithout(shrinker.steps());

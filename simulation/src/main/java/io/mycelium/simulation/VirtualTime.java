@@ -49,7 +49,7 @@ final class VirtualTime {
     queue.at(nanos() + Math.max(0, delayNanos), () -> run(process, action));
   }
 
-  /** The same without a delay, for an action that belongs to no process to call. */
+  /** Runs an action of a process without a delay; for callers that belong to no process. */
   void run(@Nullable NodeProcess process, Runnable action) {
     if (process == null || process.admits(action)) {
       current = process;

@@ -24,9 +24,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Takes the orders of a node's instances, refuses those of outdated writers, and hands the others
- * to {@link SlotLifecycle}, {@link Preheats} and {@link Removals}. It decides nothing and remembers
- * nothing over a restart.
+ * The actor that takes the commands of a node's instances, refuses those of outdated writers, and
+ * passes the others to {@link SlotLifecycle}, {@link Preheats} and {@link Removals}. It makes no
+ * decisions and keeps no state across a restart.
  */
 public final class DynamicComponentManager {
   /** An instance that was stopped with a slot must run again, or nothing unloads the slot. */
@@ -35,14 +35,14 @@ public final class DynamicComponentManager {
   /**
    * The ports and settings of the manager.
    *
-   * @param bundles the disk and the network
-   * @param slots the memory
-   * @param blocking runs what blocks; one virtual thread for each call
-   * @param incarnation the present start of the node
+   * @param bundles the bundles on disk, and their downloads
+   * @param slots loads bundles into memory
+   * @param blocking runs blocking calls, each on its own virtual thread
+   * @param incarnation the node's current incarnation
    * @param renewInterval how often runners renew their leases
    * @param renew passes a renewal to the owner of the lease
-   * @param witness hears which attempts have failed here, and under which versions
-   * @param memory how much memory the slots may hold, and who hears of it
+   * @param witness receives the attempts that have failed here, with their versions
+   * @param memory the memory limits of the slots, and the receiver of memory readings
    * @param lastEnd which component ended the JVM the last time
    * @param stocked tells the instance of a component that the disk has bundles of it
    */
@@ -143,7 +143,7 @@ public final class DynamicComponentManager {
             case Removing(Removals.Step step) -> removals.on(step);
             case Inventoried(AgentCommand.Inventory order, OnDisk found) ->
                 found.report(order, slots);
-            // What is not known is not reported as absent; the instance asks again.
+            // A failed read is not reported as an empty inventory; the instance asks again.
             case InventoryFailed(AgentCommand.Inventory order, String reason) ->
                 context.getLog().warn("inventory of {} failed: {}", order.component(), reason);
           }

@@ -4,12 +4,12 @@ import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import java.util.Optional;
 
-/** Which component ended the JVM of this node the last time, if one did. */
+/** Tells which component, if any, terminated this node's previous JVM. */
 @FunctionalInterface
 public interface LastEnd {
-  /** No component did. */
+  /** No component terminated the JVM. */
   LastEnd NONE = component -> Optional.empty();
 
-  /** What is known, if it was this component; told once. Blocks. */
+  /** The report if this component terminated the JVM; returned only once. Blocks. */
   Optional<AgentReport.EndedNode> take(ComponentId component);
 }

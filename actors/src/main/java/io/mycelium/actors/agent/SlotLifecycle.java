@@ -26,8 +26,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Takes each slot of a node from its order through fetch, load and work to the proof of its unload,
- * and reports each step with its evidence to the instance that ordered last. Steps come back to the
+ * Drives each slot of a node through fetch, load, operation and verified unload. Each step is
+ * reported with its evidence to the instance that sent the latest command. Steps return to the
  * enclosing actor as messages.
  *
  * @param <M> the messages of that actor
@@ -56,7 +56,7 @@ final class SlotLifecycle<M> {
 
   private record Collected(SlotKey key) implements Step {}
 
-  /** The parts that it shares with the manager. */
+  /** The collaborators shared with the manager. */
   record Parts(
       DynamicComponentManager.Settings settings,
       LongSupplier nanos,

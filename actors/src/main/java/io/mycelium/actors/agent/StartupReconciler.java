@@ -8,12 +8,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Calls the instances whose bundles a node found on its disk when it started, until each has
- * spoken. Nobody else wakes them: they may be told of the start while their shard is still
- * elsewhere, and sleep after it has come home. Without them nothing would ever remove those files.
+ * Wakes the instances whose bundles a node found on its disk at startup, until each has sent a
+ * command. Nothing else wakes them: they may learn of the start while their shard is on another
+ * node, and stay passivated after it has moved back. Only they order the removal of those files.
  */
 final class StartupReconciler {
-  /** How often they are called. */
+  /** How often the instances are woken. */
   static final Duration EVERY = Duration.ofSeconds(5);
 
   private final Supplier<CompletableFuture<Set<ComponentId>>> disk;
@@ -21,10 +21,10 @@ final class StartupReconciler {
   private CompletableFuture<Set<ComponentId>> found;
 
   /**
-   * A roll call.
+   * Creates the reconciler.
    *
-   * @param disk looks of which components there are bundles
-   * @param call tells an instance that there are some of it
+   * @param disk lists the components that have bundles on disk
+   * @param call tells an instance that the disk has bundles of its component
    */
   StartupReconciler(
       Supplier<CompletableFuture<Set<ComponentId>>> disk, Consumer<? super ComponentId> call) {
@@ -34,10 +34,10 @@ final class StartupReconciler {
   }
 
   /**
-   * Calls those that are missing.
+   * Wakes the instances that have sent no command yet.
    *
-   * @param present who has spoken since the start
-   * @return whether it is over: all have
+   * @param present the components whose instances have sent a command since the start
+   * @return whether all have, so that no further call is needed
    */
   boolean call(Set<ComponentId> present) {
     if (found.isCompletedExceptionally()) {

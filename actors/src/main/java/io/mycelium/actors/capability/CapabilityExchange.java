@@ -23,7 +23,7 @@ public final class CapabilityExchange {
   /** Changes of the claimed processors within this time share one report. */
   private static final Duration CLAIMS_DELAY = Duration.ofMillis(200);
 
-  /** What exchanges send to each other. */
+  /** The messages between exchanges. */
   public sealed interface Message extends WireMessage {
     /** Asks for a {@link Report}. */
     record Ask(ActorRef<Message> replyTo) implements Message {}

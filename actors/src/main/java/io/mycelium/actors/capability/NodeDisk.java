@@ -3,7 +3,7 @@ package io.mycelium.actors.capability;
 /**
  * The file system of a node's directory.
  *
- * @param keepFreeBytes what the files of tasks must leave free
+ * @param keepFreeBytes the space that the files of tasks must leave free
  */
 public record NodeDisk(long freeBytes, long totalBytes, long keepFreeBytes) {
   /** A change of less than this fraction of the room is not reported. */
@@ -11,7 +11,7 @@ public record NodeDisk(long freeBytes, long totalBytes, long keepFreeBytes) {
 
   private static final long MIN_STEP_BYTES = 16L << 20;
 
-  /** What the files of tasks may still take; negative below the reserve. */
+  /** The space that the files of tasks may still take; negative below the reserve. */
   public long roomBytes() {
     return freeBytes - keepFreeBytes;
   }
@@ -21,7 +21,7 @@ public record NodeDisk(long freeBytes, long totalBytes, long keepFreeBytes) {
     return roomBytes() <= 0;
   }
 
-  /** What to report after this reading: small changes keep it, so that an idle node is silent. */
+  /** The value to report after a reading. Small changes are ignored, so an idle node is silent. */
   public NodeDisk orChanged(NodeDisk now) {
     long step = Math.max(MIN_STEP_BYTES, roomBytes() / STEP_SHARE);
     return now.full() == full()

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The labels, processors, disk and memory for programs of a node, and the end of its certificate.
  *
  * @param milliCpus the thousandths of processors that tasks may reserve
- * @param claimedMilliCpus those that attempts on the node hold or wait for
+ * @param claimedMilliCpus the thousandths that attempts on the node hold or wait for
  * @param disk null from a node before version 0.3.0
  * @param programBytes the memory with which one more program would start at once; 0 from such a
  *     node
@@ -42,13 +42,13 @@ public record NodeOffer(
     this(labels, milliCpus, claimedMilliCpus, null, 0, 0);
   }
 
-  /** The same with these measurements. */
+  /** A copy with these measurements. */
   public NodeOffer with(NodeDisk measured, long forPrograms) {
     return new NodeOffer(
         labels, milliCpus, claimedMilliCpus, measured, forPrograms, certificateEndMs);
   }
 
-  /** The same from a node whose certificate expires at this time. */
+  /** A copy with the expiry of the node's certificate. */
   public NodeOffer certifiedUntil(Instant end) {
     return new NodeOffer(
         labels, milliCpus, claimedMilliCpus, disk, programBytes, end.toEpochMilli());

@@ -4,10 +4,10 @@ import io.mycelium.distribution.Digest;
 import java.util.function.BiFunction;
 
 /**
- * A state and where in the log it stands.
+ * The state of an entity, with its position in the event log.
  *
  * @param persistenceId the entity
- * @param state what the events so far add up to
+ * @param state the state after the events so far
  * @param sequenceNr the last event, 0 before the first
  * @param head the digest of the last envelope, {@link Envelope#GENESIS} before the first
  * @param writer the writer of the last envelope, 0 before the first

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why an event happened.
  *
- * @param principal who asked: a person, a node ({@code node:<id>}) or a part of the core
- * @param command what was asked, for example {@code install}
+ * @param principal the requester: a person, a node ({@code node:<id>}) or a part of the core
+ * @param command the request, for example {@code install}
  * @param task the task on whose behalf; null for none
  * @param trace joins everything that follows from one request; empty for none
  */
@@ -27,12 +27,12 @@ public record Cause(String principal, String command, @Nullable TaskId task, Str
     return new Cause(principal, command, null, "");
   }
 
-  /** The same request, one step further on. */
+  /** A copy for a later command of the same request. */
   public Cause withCommand(String next) {
     return new Cause(principal, next, task, trace);
   }
 
-  /** The same request on behalf of a task. */
+  /** A copy on behalf of a task. */
   public Cause withTask(TaskId onBehalfOf) {
     return new Cause(principal, command, onBehalfOf, trace);
   }

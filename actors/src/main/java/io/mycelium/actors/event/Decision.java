@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What an entity makes of a command: events that are stored together, and what is done once they
- * are. Nothing is done if they could not be stored.
+ * An entity's response to a command: events that are stored together, and the actions that follow.
+ * No action runs if the events could not be stored.
  */
 public sealed interface Decision<E, S> {
 
@@ -16,7 +16,7 @@ public sealed interface Decision<E, S> {
    *
    * @param events stored all or none; may be empty
    * @param actions run in order with the state after the events, at most once
-   * @param next what the entity does after that
+   * @param next the entity's next step
    */
   record Proceed<E, S>(List<E> events, List<Consumer<? super S>> actions, Next next)
       implements Decision<E, S> {
@@ -44,7 +44,7 @@ public sealed interface Decision<E, S> {
       return new Proceed<>(events, actions, Next.STOP);
     }
 
-    /** Also takes up the stashed commands. */
+    /** Also unstashes all commands. */
     public Proceed<E, S> thenUnstashAll() {
       return new Proceed<>(events, actions, Next.UNSTASH);
     }
@@ -53,13 +53,13 @@ public sealed interface Decision<E, S> {
   /** Keeps the command for later. */
   record Stash<E, S>() implements Decision<E, S> {}
 
-  /** What an entity does after it acted. */
+  /** The entity's next step after its actions. */
   enum Next {
     /** Waits for the next command. */
     CONTINUE,
     /** Stops. */
     STOP,
-    /** Takes up the stashed commands. */
+    /** Unstashes all commands. */
     UNSTASH
   }
 

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** How entities are reached, wherever they live; delivery is at most once. */
+/** The port for sending messages to entities on any node; delivery is at most once. */
 public interface Entities {
   /** Sends and forgets. */
   <M> void tell(EntityTypeKey<M> key, String id, M message);

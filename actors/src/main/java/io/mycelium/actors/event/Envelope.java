@@ -4,8 +4,8 @@ import io.mycelium.distribution.Digest;
 import java.util.Arrays;
 
 /**
- * One stored event with everything an auditor asks: what, when, who, why, and what came before. It
- * keeps the bytes it was encoded to or read from; its digest covers those.
+ * One stored event with its audit data: time, writer, cause and predecessor. The envelope keeps the
+ * bytes that it was encoded to or read from, and its digest covers those bytes.
  */
 public final class Envelope {
   /** The digest that the first envelope of an entity names as its predecessor. */
@@ -16,14 +16,14 @@ public final class Envelope {
   private final Digest digest;
 
   /**
-   * What an envelope says.
+   * The fields of an envelope.
    *
    * @param persistenceId the entity
    * @param sequenceNr from 1, without gaps
    * @param payload the event
    * @param time grows from envelope to envelope of one entity
    * @param writer grows with each recovery of the entity
-   * @param cause why it happened
+   * @param cause the cause of the event
    * @param previous the digest of the envelope before
    */
   public record Content(
@@ -37,7 +37,7 @@ public final class Envelope {
     /** The longest persistence id, in characters. */
     public static final int MAX_ID_LENGTH = 255;
 
-    /** Refuses what is beyond the limits. */
+    /** Refuses values beyond the limits. */
     public Content {
       if (persistenceId.isEmpty() || persistenceId.length() > MAX_ID_LENGTH) {
         throw new EventFormatException(
@@ -68,7 +68,7 @@ public final class Envelope {
     return new Envelope(content, EnvelopeCbor.encode(content));
   }
 
-  /** Reads stored bytes; refuses what {@link #seal} would not have written. */
+  /** Reads stored bytes; refuses any that {@link #seal} would not have written. */
   public static Envelope decode(byte[] stored) {
     Content content = EnvelopeCbor.decodeContent(stored);
     if (!Arrays.equals(stored, EnvelopeCbor.encode(content))) {
@@ -89,7 +89,7 @@ public final class Envelope {
     return digest;
   }
 
-  /** What it says. */
+  /** The decoded fields. */
   public Content content() {
     return content;
   }
@@ -109,17 +109,17 @@ public final class Envelope {
     return content.payload;
   }
 
-  /** When it happened. */
+  /** The time of the event. */
   public HybridTime time() {
     return content.time;
   }
 
-  /** Which recovery of the entity wrote it. */
+  /** The writer number, which identifies the recovery of the entity that wrote the event. */
   public long writer() {
     return content.writer;
   }
 
-  /** Why it happened. */
+  /** The cause of the event. */
   public Cause cause() {
     return content.cause;
   }

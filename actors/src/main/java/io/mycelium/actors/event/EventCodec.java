@@ -22,7 +22,7 @@ public final class EventCodec<E> {
 
   private record Step(String name, int fromVersion) {}
 
-  /** How one record is stored; what writes and reads it is looked up once. */
+  /** The stored name and version of one record, with its cached writer and reader. */
   private record Form<E>(
       Class<? extends E> record,
       String name,
@@ -76,7 +76,7 @@ public final class EventCodec<E> {
     return new EventCodec<>(root, forms, byName, Map.of());
   }
 
-  /** The same codec, which also reads one older version by lifting it to the next. */
+  /** A copy that also reads one older version by converting it to the next. */
   public EventCodec<E> withUpcast(String name, int from, UnaryOperator<ObjectNode> toNext) {
     Map<Step, UnaryOperator<ObjectNode>> more = new HashMap<>(upcasts);
     more.put(new Step(name, from), toNext);
@@ -132,7 +132,7 @@ public final class EventCodec<E> {
         && state.version() <= form.record().getAnnotation(EventType.class).replayedUpTo();
   }
 
-  /** What an event of that stored type says of its entity. */
+  /** Whether an event of this stored type opens or closes its entity. */
   public Openness openness(Payload payload) {
     Form<E> form = byName.get(payload.type());
     return form == null ? Openness.UNCHANGED : form.openness();

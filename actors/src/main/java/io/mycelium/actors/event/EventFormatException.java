@@ -4,12 +4,12 @@ package io.mycelium.actors.event;
 public final class EventFormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Says what could not be read. */
+  /** Creates the exception. */
   public EventFormatException(String message) {
     super(message);
   }
 
-  /** Says what could not be read, and why. */
+  /** Creates the exception with its cause. */
   public EventFormatException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -29,6 +29,6 @@ public @interface EventType {
    */
   int replayedUpTo() default 0;
 
-  /** Whether its entity has something to do from then on. */
+  /** Whether the event opens or closes its entity. */
   Openness openness() default Openness.UNCHANGED;
 }

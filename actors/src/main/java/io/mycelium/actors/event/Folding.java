@@ -1,6 +1,6 @@
 package io.mycelium.actors.event;
 
-/** A state that knows what an event makes of it. */
+/** A state that computes its successor from an event. */
 public interface Folding<E, S> {
   /** The state after the event; no clock, no randomness, no I/O. */
   S after(E event);

@@ -5,16 +5,15 @@ import java.util.Collection;
 import java.util.Set;
 
 /**
- * What an event says of its entity: whether something is left to do from then on. An open entity is
- * woken after a death or a stop, without anybody asking for it. The journal is told by a tag of the
- * event.
+ * Whether an event leaves its entity with work to do. An open entity is woken automatically after a
+ * node's death or stop. The journal gets this value as a tag of the event.
  */
 public enum Openness {
-  /** What it said before still holds. */
+  /** The entity stays open or closed as before. */
   UNCHANGED(""),
-  /** Something is to be done. */
+  /** The entity has work to do. */
   OPENED("opened"),
-  /** Nothing is left to do. */
+  /** The entity has no work left. */
   CLOSED("closed");
 
   private final String tag;
@@ -27,7 +26,7 @@ public enum Openness {
     return tag.isEmpty() ? Set.of() : Set.of(tag);
   }
 
-  /** What the tags of an event say. */
+  /** The value in an event's tags. */
   public static Openness of(Collection<String> tags) {
     return Arrays.stream(values())
         .filter(each -> tags.contains(each.tag))

@@ -19,7 +19,7 @@ public record Payload(String type, int version, byte[] bytes) {
   /** The most bytes of a state. The largest, that of a full key-value store, has 12 MB. */
   public static final int MAX_STATE_BYTES = 15_000_000;
 
-  /** Refuses what is beyond the limits. */
+  /** Refuses values beyond the limits. */
   public Payload {
     if (type.isEmpty() || type.length() > MAX_TYPE_LENGTH || version < 1) {
       throw new EventFormatException(

@@ -45,7 +45,7 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
           "it has run for %d s, and mycelium.promotion.min-uptime is %d s; wait"
               .formatted(vitals.uptimeMs() / 1000, settings.minUptime().toSeconds()));
     }
-    // While a node preloads, its free memory already lacks what is not yet listed as loaded.
+    // While a node preloads, its free memory already excludes components not yet listed as loaded.
     boolean loadsTheRole =
         state.sclerotia().contains(node)
             || (state.roles().promotion() != null && state.roles().promotion().node().equals(node));

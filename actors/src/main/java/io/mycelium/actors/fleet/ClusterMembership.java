@@ -18,7 +18,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
 
 /** The members of the cluster of one actor; a member carries its node id as a role. */
 public final class ClusterMembership implements Membership {
-  /** What the role that carries the node id starts with. */
+  /** The prefix of the cluster role that carries the node id. */
   public static final String NODE_ROLE_PREFIX = "node-";
 
   private final Cluster cluster;

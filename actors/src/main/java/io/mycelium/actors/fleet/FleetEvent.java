@@ -63,7 +63,7 @@ public sealed interface FleetEvent {
    *
    * @param term identifies this promotion; the role is granted under a later one
    * @param replaces the sclerotium that loses the role at the grant; null if there is a vacancy
-   * @param detail the facts behind the reason, for people
+   * @param detail the human-readable facts behind the reason
    * @param deadlineMs when the promotion is reverted, in milliseconds since 1970
    */
   @EventType(name = "fleet.promotion-started")

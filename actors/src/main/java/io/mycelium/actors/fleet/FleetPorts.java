@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * What the supervisor needs of the world.
+ * The collaborators of the supervisor.
  *
- * @param entities how the entities of nodes are reached
- * @param membership who is a member, as the supervisor's own actor sees it
+ * @param entities reaches the entities of nodes
+ * @param membership creates the view of the cluster's members for the supervisor's actor
  * @param clock the time that is written into events
  * @param nanos a monotonic clock
- * @param pace how fast it works
- * @param roles what promotion needs
+ * @param pace the supervisor's intervals
+ * @param roles the ports for promotions
  * @param workers is given the incarnations of the present workers each time that nodes are told,
  *     and reports the lost ones with {@link FleetCommand.WorkerGone}
  */
@@ -44,7 +44,7 @@ public record FleetPorts(
   }
 
   /**
-   * What promotion needs.
+   * The settings and ports for promotions.
    *
    * @param used the release log as far as this node uses it
    * @param verified the release log as far as this node has verified it, witnessed or not
@@ -53,19 +53,20 @@ public record FleetPorts(
       PromotionSettings settings, Supplier<ReleaseLog> used, Supplier<ReleaseLog> verified) {}
 
   /**
-   * How fast the supervisor works.
+   * The intervals and limits of the supervisor's periodic work.
    *
-   * @param tellEvery how often it tells nodes what they have not acknowledged
-   * @param tellAtMost how many nodes it tells each time
-   * @param sweepEvery how often it compares the nodes that it believes in with the members
-   * @param missingFor how long a node may be no member before it is lost, for a removal unseen
+   * @param tellEvery how often unacknowledged changes are resent
+   * @param tellAtMost how many nodes are told each time
+   * @param sweepEvery how often the recorded nodes are compared with the members
+   * @param missingFor how long a node may be no member before it counts as lost, in case its
+   *     removal was missed
    */
   public record Pace(Duration tellEvery, int tellAtMost, Duration sweepEvery, Duration missingFor) {
-    /** What a node uses. */
+    /** The values that nodes use. */
     public static final Pace DEFAULTS =
         new Pace(Duration.ofSeconds(1), 8, Duration.ofSeconds(10), Duration.ofSeconds(30));
 
-    /** Refuses what is not positive. */
+    /** Refuses values that are not positive. */
     public Pace {
       if (!tellEvery.isPositive()
           || tellAtMost < 1

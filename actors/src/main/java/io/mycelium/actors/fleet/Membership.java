@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The port through which the supervisor sees who is a member of the cluster. */
+/** The port through which the supervisor sees the members of the cluster. */
 public interface Membership {
 
   /** One process of a node. */
@@ -16,7 +16,7 @@ public interface Membership {
   /** Calls back on any thread for each process that has been removed, until closed. */
   Subscription subscribe(Consumer<ClusterMember> removed);
 
-  /** Ends by being closed. */
+  /** A subscription, which ends when it is closed. */
   @FunctionalInterface
   interface Subscription extends AutoCloseable {
     @Override

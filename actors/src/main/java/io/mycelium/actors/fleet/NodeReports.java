@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The supervisor's memory of what nodes have reported, and of how long sclerotia are lost. */
+/** The nodes' latest reports, and how long each lost sclerotium has been lost. */
 final class NodeReports {
   /** A node that reports each second counts as silent after this time. */
   private static final Duration MAX_AGE = Duration.ofSeconds(5);
@@ -62,7 +62,7 @@ final class NodeReports {
     }
   }
 
-  /** A node's entity has said how the node's last start ended. */
+  /** Records how a node's last incarnation ended, according to its {@code NodeActor}. */
   void described(NodeId node, NodeState state) {
     if (state.lost() && !state.stopped().contains(state.incarnation())) {
       crashed.put(node, state.incarnation());

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What the supervisor sees of the fleet at one moment, beyond its events.
+ * The supervisor's observation of the fleet at one moment, beyond its stored state.
  *
  * @param nowMs milliseconds since 1970
  * @param heard the present nodes that have reported in the last seconds

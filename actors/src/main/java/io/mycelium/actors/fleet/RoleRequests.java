@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the supervisor answers when an operator promotes, demotes or asks. */
+/** Decides an operator's requests to promote, demote or describe nodes. */
 final class RoleRequests {
   private final FleetState state;
   private final Observation seen;

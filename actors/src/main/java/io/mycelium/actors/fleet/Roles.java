@@ -9,11 +9,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the supervisor remembers about the role of sclerotium, besides the kind of each node.
+ * The supervisor's state for the role of sclerotium, besides the kind of each node.
  *
  * @param wanted how many sclerotia the fleet keeps
  * @param promotion the one promotion under way; null for none
- * @param candidacies of the nodes that a role event has named
+ * @param candidacies the candidacy of each node that a role event has named
  */
 public record Roles(
     int wanted,
@@ -23,7 +23,7 @@ public record Roles(
   /** With the term of a promotion, the task id under which it holds leases. No such task exists. */
   public static final String PRELOAD_HOLDER = "fleet.promotion-";
 
-  /** Those of a new fleet. */
+  /** The roles of a new fleet. */
   public static final Roles EMPTY =
       new Roles(FleetState.MAX_DEDICATED, null, Map.of(), WitnessChain.EMPTY);
 
@@ -36,11 +36,11 @@ public record Roles(
   public enum Preference {
     /** The supervisor chooses freely. */
     NONE,
-    /** It takes the role back from a dynamic sclerotium when it returns. */
+    /** The node takes the role back from a dynamic sclerotium when it returns. */
     DEDICATED,
-    /** An operator promoted it, so it is not demoted for a better spread. */
+    /** An operator promoted the node, so it is not demoted for a better spread. */
     CHOSEN,
-    /** An operator took the role from it, so it is only the last resort after a loss. */
+    /** An operator demoted the node, so it is only the last resort after a loss. */
     EXCUSED
   }
 

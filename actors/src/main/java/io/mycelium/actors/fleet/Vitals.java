@@ -3,11 +3,11 @@ package io.mycelium.actors.fleet;
 import java.util.Objects;
 
 /**
- * What a node reports about its fitness for the role of sclerotium.
+ * A node's report on its fitness for the role of sclerotium.
  *
  * @param machine the host of its address
  * @param shortage why its resources are not enough for the role; empty if they are
- * @param pressure what it lacks, which may also be processor time; empty for nothing
+ * @param pressure the resource that it lacks, which may also be processor time; empty for none
  * @param steadyMs how long it has been under pressure, or free of it
  * @param noRoom why it could not also load the components of the role; empty if it could
  */

@@ -25,7 +25,7 @@ public interface AgentPort {
     return reported;
   }
 
-  /** The present start of that node; 0 before the node has told it. */
+  /** The current incarnation of that node; 0 until it is known. */
   long incarnation();
 
   /** The keys that the operator has set there for a component, each with where; no values. */

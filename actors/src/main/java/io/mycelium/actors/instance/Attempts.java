@@ -9,15 +9,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The highest attempt of each of the tasks that came last, at most {@value #MAX}. Never changes;
- * one with one attempt more shares almost all with the one it was made from. Stored as a list, the
- * oldest first.
+ * The highest attempt number of each of the latest tasks, at most {@value #MAX}. Immutable; adding
+ * an attempt shares almost all of the structure. Stored as a list, oldest first.
  */
 public final class Attempts {
   /** The most tasks that are remembered. */
   public static final int MAX = 2 * ComponentState.MAX_LEASES;
 
-  /** Of no task. */
+  /** The empty record. */
   public static final Attempts NONE = new Attempts(PersistentMap.empty(), PersistentMap.empty(), 0);
 
   private final PersistentMap<TaskId, Remembered> byTask;
@@ -33,7 +32,7 @@ public final class Attempts {
     this.next = next;
   }
 
-  /** These, the oldest first. */
+  /** The record of these attempts, given oldest first. */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static Attempts of(List<LeaseHolder> oldestFirst) {
     Attempts attempts = NONE;
@@ -43,7 +42,7 @@ public final class Attempts {
     return attempts;
   }
 
-  /** All, the oldest first. */
+  /** All attempts, oldest first. */
   @JsonValue
   public List<LeaseHolder> oldestFirst() {
     return byAge.values();
@@ -55,7 +54,7 @@ public final class Attempts {
     return known == null ? 0 : known.attempt();
   }
 
-  /** With an attempt that came now; the oldest is forgotten when there are too many. */
+  /** A copy with a new attempt; the oldest is forgotten when there are too many. */
   public Attempts with(LeaseHolder holder) {
     @Nullable Remembered known = byTask.get(holder.task());
     PersistentMap<Long, LeaseHolder> ages =

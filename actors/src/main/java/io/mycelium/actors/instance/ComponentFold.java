@@ -142,7 +142,7 @@ final class ComponentFold {
     deferrals.add(deferral);
   }
 
-  /** A slot that drains or is gone puts nothing off any more. */
+  /** Drops the deferrals of slots that are draining or gone. */
   private void forgetDeferrals() {
     deferrals.removeIf(
         deferral ->
@@ -252,12 +252,15 @@ final class ComponentFold {
     end(of, Slot.Phase.UNLOADED, because(proof, why));
   }
 
-  /** What has become of it, and why: that is asked when it is gone. */
+  /**
+   * Joins the outcome of an unload with its reason, which is still asked for after the slot is
+   * gone.
+   */
   private static String because(String what, String why) {
     return why.isEmpty() ? what : "%s; reason for the unload: %s".formatted(what, why);
   }
 
-  /** Only what the node's own JVM can't get rid of counts: a process that is left is no leak. */
+  /** Only a leak in the node's own JVM counts as a strike; a leftover process does not. */
   private void leaked(long of, String path) {
     slots.stream()
         .filter(slot -> slot.generation() == of && slot.isolation() == Isolation.LAYER)
@@ -294,7 +297,7 @@ final class ComponentFold {
     end(failed.generation(), Slot.Phase.UNLOADED, failed.reason());
     if (isInProcess(failed.generation())) {
       if (failed.stage() == AgentReport.Stage.LOAD && !failed.retryable()) {
-        // Only some attempt wanted it there: for all others the release is as good as before.
+        // Only some attempt asked for the process tier, so the release stays usable for all others.
         bundle(failed.version(), Bundle::used);
         return;
       }
@@ -338,7 +341,7 @@ final class ComponentFold {
     trim(refused, ComponentState.MAX_REMEMBERED_REFUSALS, any -> true);
   }
 
-  /** Drops the oldest that may go, until the list has at most this many. */
+  /** Drops the oldest removable elements until the list has at most {@code max}. */
   private static <T> void trim(List<T> list, int max, Predicate<T> mayGo) {
     for (int i = 0; i < list.size() && list.size() > max; ) {
       if (mayGo.test(list.get(i))) {

@@ -6,16 +6,16 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * What an instance needs of the node that it lives on.
+ * The collaborators of an instance, from the node that hosts its entity.
  *
- * @param hands of this JVM, which may be another node's than the instance's
+ * @param hands the node agent of this JVM, which may belong to another node than the instance
  * @param releases the release log as this node has verified it
- * @param entities how the node of the instance is reached
- * @param holders how tasks are reached
+ * @param entities reaches the instance's {@code NodeActor}
+ * @param holders reaches the tasks that hold leases
  * @param drains which nodes take no new tasks
  * @param clock stamps events and retries
- * @param nanos a monotonic clock that measures silence and idleness; it stands still while the
- *     event log can't be reached, for a holder that has to recover can't speak then
+ * @param nanos a monotonic clock for lease expiry and idleness; it pauses while the journal is
+ *     unreachable, because a holder that has to recover can't renew then
  */
 public record ComponentPorts(
     AgentPort hands,

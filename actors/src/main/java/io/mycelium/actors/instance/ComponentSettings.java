@@ -5,16 +5,16 @@ import io.mycelium.distribution.Backoff;
 import java.time.Duration;
 
 /**
- * How long an instance waits for what.
+ * The timeouts and intervals of an instance.
  *
- * @param leaseTtl how long a holder may be silent
- * @param idleGrace how long a slot that nobody holds stays in memory
- * @param sweepInterval how often both are looked at
- * @param drainDeadline how long a slot that takes no new lease works for those who hold it
- * @param unloadDeadline how long the hands may take to stop and unload a slot
- * @param retryMin after the first failure
- * @param retryMax after many failures
- * @param passivateAfter how long an instance with nothing to do stays awake
+ * @param leaseTtl how long a lease lasts without a renewal
+ * @param idleGrace how long a slot without leases stays in memory
+ * @param sweepInterval how often both limits are checked
+ * @param drainDeadline how long a draining slot keeps serving its leases
+ * @param unloadDeadline how long the node agent may take to stop and unload a slot
+ * @param retryMin the retry delay after the first failure
+ * @param retryMax the retry delay after many failures
+ * @param passivateAfter how long an idle instance waits before it is passivated
  */
 public record ComponentSettings(
     Duration leaseTtl,
@@ -52,7 +52,7 @@ public record ComponentSettings(
         config.getDuration(PATH + ".passivate-after"));
   }
 
-  /** How long a bundle is left alone after so many failures in a row. */
+  /** The delay before a bundle is retried after this many consecutive failures. */
   Duration retryAfter(int failures) {
     return new Backoff(retryMin, retryMax).after(failures);
   }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.source.SourceKind;
 
-/** Lifts older forms of what is stored. */
+/** The upcasts of an instance's older events and snapshots. */
 final class ComponentStateForms {
   private static final String PEER_PREFIX = "peer:";
 
@@ -37,7 +37,7 @@ final class ComponentStateForms {
     return cached;
   }
 
-  /** From version 1 of a removed bundle, which did not say why. */
+  /** From version 1 of a removed bundle, which had no reason. */
   static ObjectNode withWhy(ObjectNode removed) {
     return removed.put("why", "");
   }
@@ -48,7 +48,7 @@ final class ComponentStateForms {
     return state;
   }
 
-  /** From version 3, when each failure was one to wait for. */
+  /** From version 3, when every failure counted as transient. */
   static ObjectNode withPassingFailures(ObjectNode state) {
     for (JsonNode each : state.path("bundles")) {
       if (each instanceof ObjectNode bundle) {

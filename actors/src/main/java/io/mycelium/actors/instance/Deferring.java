@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Whether tasks go to a newer version yet, or whether the version in use has put that off. That it
- * has is stored; who may be asked, was asked and has agreed is in memory only, so after a recovery
- * it is asked again.
+ * Decides whether tasks move to a newer version yet, or the version in use defers that. Deferrals
+ * are stored. Which slots may be asked, were asked and have agreed is kept in memory only, so they
+ * are asked again after a recovery.
  */
 final class Deferring {
-  /** How long an answer is waited for; the hands answer for a slot that doesn't. */
+  /** How long to wait for an answer; the node agent answers for a slot that does not. */
   static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   private final LongSupplier nowEpochMs;
@@ -30,15 +30,15 @@ final class Deferring {
   /** A slot and the version that is to take its place. */
   record Replacement(long generation, Version to) {}
 
-  /** What is done about a replacement. */
+  /** The decision on a replacement. */
   sealed interface Verdict {
-    /** It takes place; the reason is for people, empty for the usual one. */
+    /** The slot is replaced; the reason is human-readable, and empty in the usual case. */
     record Go(String because) implements Verdict {}
 
     /** The slot is asked first, and nothing is done until it has answered. */
     record Ask(Slot slot, Version to) implements Verdict {}
 
-    /** The slot has put it off. */
+    /** The slot has deferred the replacement. */
     record Wait(Deferral deferral) implements Verdict {}
   }
 
@@ -55,8 +55,8 @@ final class Deferring {
   }
 
   /**
-   * What becomes of a new lease that would take a version that is not loaded. A version in use
-   * speaks for those tasks only that may have it themselves.
+   * Decides on a new lease that would take a version that is not loaded. A version in use can defer
+   * only for tasks whose range includes it.
    */
   Verdict ofLease(ComponentState state, VersionRange range, Releases.Choice.Take take) {
     Version to = take.release().version();
@@ -72,7 +72,7 @@ final class Deferring {
             .orElse(GO);
   }
 
-  /** What becomes of a slot that is held, and that its holders would not get today. */
+  /** Decides on a leased slot whose holders would get another version now. */
   Verdict ofSlot(ComponentState state, Slot slot, Releases.Choice.Take take) {
     Replacement replacement = new Replacement(slot.generation(), take.release().version());
     boolean isHeard =
@@ -88,16 +88,16 @@ final class Deferring {
   }
 
   /**
-   * What is known of a slot.
+   * A slot's answers so far.
    *
-   * @param mayDefer whether it wants to be asked
-   * @param agrees whether it has agreed to this replacement, or was silent when it was asked
+   * @param mayDefer whether the slot wants to be asked
+   * @param agrees whether the slot has agreed to this replacement, or did not answer
    */
   record Heard(boolean mayDefer, boolean agrees) {}
 
   /**
-   * Decides. Only to a newer version a replacement can be put off, so never a rollback, and never
-   * against a pin. A yanked version drains before anybody asks this.
+   * Decides on a replacement. Only an update to a newer version can be deferred, never a rollback
+   * or a pin. A yanked version drains before this is called.
    */
   static Verdict decide(
       Slot slot, Releases.Choice.Take take, Optional<Deferral> last, Heard heard, long nowEpochMs) {
@@ -115,7 +115,7 @@ final class Deferring {
                     Component.MAX_DEFER_TOTAL.toMillis()));
       }
       long leftMs = last.get().untilEpochMs() - nowEpochMs;
-      // More is left than one answer can give when the clock was set back.
+      // If the clock was set back, more time is left than one answer can grant.
       if (leftMs > 0 && leftMs <= Component.MAX_DEFER.toMillis()) {
         return new Verdict.Wait(last.get());
       }
@@ -123,14 +123,14 @@ final class Deferring {
     return heard.mayDefer() && !heard.agrees() ? new Verdict.Ask(slot, to) : GO;
   }
 
-  /** Whether the question is to be asked; not while its answer is waited for. */
+  /** Whether to send the question; false while its answer is awaited. */
   boolean asks(Verdict.Ask question) {
     return askedAtNanos.putIfAbsent(
             new Replacement(question.slot().generation(), question.to()), nanos.getAsLong())
         == null;
   }
 
-  /** A slot has answered; drafts that it puts its replacement off, if it does and still may. */
+  /** Takes a slot's answer, and drafts the deferral if the slot asks for one and still may. */
   void answered(PendingEvents draft, AgentReport.DeferAnswered answer) {
     Replacement replacement = new Replacement(answer.generation(), answer.next());
     ComponentState state = draft.state();

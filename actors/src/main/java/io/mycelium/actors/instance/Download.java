@@ -5,16 +5,16 @@ import io.mycelium.distribution.download.DownloadReport;
 import java.util.List;
 
 /**
- * How far the download of a bundle is, and who gives what.
+ * The progress of a bundle's download, by source.
  *
  * @param version its release
- * @param doneBytes what is verified and on disk
- * @param totalBytes what it has
- * @param elapsedMs since it began
- * @param boundMs in which its sources together would have given what they gave, each at the rate
- *     that it had
- * @param duplicateBytes what came twice
- * @param sources what each gave
+ * @param doneBytes the bytes that are verified and on disk
+ * @param totalBytes the size of the bundle
+ * @param elapsedMs the time since the download began
+ * @param boundMs the time that all sources together would have needed for these bytes, each at its
+ *     measured rate
+ * @param duplicateBytes the bytes that were received twice
+ * @param sources the bytes from each source
  */
 public record Download(
     Version version,
@@ -29,12 +29,12 @@ public record Download(
     sources = List.copyOf(sources);
   }
 
-  /** One that has only begun. */
+  /** A download that has just begun. */
   public static Download begun(Version version, long totalBytes, List<SourceBytes> sources) {
     return new Download(version, 0, totalBytes, 0, 0, 0, sources);
   }
 
-  /** One that has ended well. */
+  /** A download that has succeeded. */
   static Download ended(Version version, AgentReport.BundleEvidence evidence) {
     return new Download(
         version,
@@ -46,18 +46,18 @@ public record Download(
         evidence.sources());
   }
 
-  /** What came from sources each second. */
+  /** The average rate of the bytes received from sources. */
   public long bytesPerSecond() {
     long came = sources.stream().mapToLong(SourceBytes::transferredBytes).sum();
     return came * 1000 / Math.max(1, elapsedMs);
   }
 
-  /** How much of what its sources could give was used, in percent. */
+  /** The share of the sources' combined rate that was used, in percent. */
   public int efficiencyPercent() {
     return DownloadReport.efficiencyPercent(boundMs, elapsedMs);
   }
 
-  /** One line for people. */
+  /** A human-readable line. */
   @Override
   public String toString() {
     long peers = giving(true);
@@ -68,7 +68,7 @@ public record Download(
             doneBytes, totalBytes, bytesPerSecond() >> 10, peers, others, efficiencyPercent());
   }
 
-  /** How many peers, or else trusted sources, gave something. */
+  /** How many peers, or else trusted sources, have delivered bytes. */
   public long giving(boolean peers) {
     return sources.stream()
         .filter(source -> source.transferredBytes() > 0)

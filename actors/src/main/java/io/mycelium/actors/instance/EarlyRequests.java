@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Requests that came before the node listed the instance and the hands told what they hold. */
+/**
+ * Lease requests that arrived before the instance had its registration and the agent's inventory.
+ */
 final class EarlyRequests {
   private final ComponentId component;
   private final List<ComponentCommand.Acquire> requests = new ArrayList<>();
@@ -18,7 +20,7 @@ final class EarlyRequests {
     return requests.size();
   }
 
-  /** Keeps a request and says so to who made it. */
+  /** Keeps a request, and tells its sender to wait. */
   void keep(ComponentCommand.Acquire acquire) {
     requests.add(acquire);
     acquire.replyTo().tell(LeaseReply.Preparing.of(asked(acquire), "waiting for the node"));
@@ -28,7 +30,7 @@ final class EarlyRequests {
     return new LeaseReply.Asked(component, acquire.holder());
   }
 
-  /** Makes all requests again, in their order. */
+  /** Resends all kept requests to the instance, in their order. */
   void takeUp(ActorRef<ComponentCommand> instance) {
     List<ComponentCommand.Acquire> now = List.copyOf(requests);
     requests.clear();

@@ -7,15 +7,15 @@ import io.mycelium.distribution.bundle.Isolation;
  * How a release has behaved in one instance.
  *
  * @param version the release
- * @param strikes how often it leaked, stalled or ended the JVM, in the JVM of the node
- * @param deaths how often its process ended by itself since a slot of it last ended in good order,
- *     or worked for longer than any death is waited for
- * @param isolation what the instance asks for at least
+ * @param strikes how often it leaked, stalled or terminated the JVM while it ran in the node's JVM
+ * @param deaths how often its process has died since one of its slots last ended cleanly, or ran
+ *     for longer than the longest retry delay
+ * @param isolation the minimum isolation that the instance asks for
  * @param evidence why the instance asks for more than a layer; empty when it does not
  */
 public record FailureHistory(
     Version version, int strikes, int deaths, Isolation isolation, String evidence) {
-  /** As often as this it may do that before it gets a process of its own. */
+  /** The number of strikes after which a release gets a process of its own. */
   public static final int MAX_STRIKES = 2;
 
   static FailureHistory unknown(Version version) {

@@ -1,20 +1,21 @@
 package io.mycelium.actors.instance;
 
-/** The way back to the tasks that hold leases. */
+/** The port through which an instance notifies the tasks that hold its leases. */
 @FunctionalInterface
 public interface Holders {
   /** Tells the task that its lease has ended, and why; may be told twice. */
   void lost(Lease lease, String reason);
 
-  /** The same, when the node has ended under which the lease was granted. */
+  /** Like {@link #lost}, when the incarnation under which the lease was granted has ended. */
   default void lostWithNode(Lease lease, String reason) {
     lost(lease, reason);
   }
 
   /**
-   * Tells the task that the leased version drains, or that the rules take another and one works
-   * beside it. Whether that will do only the task knows; who does not listen keeps what it has.
-   * Also sent when only the runner renews the lease, so that a task that has ended releases it.
+   * Tells the task that the leased version is draining, or that the rules now choose another
+   * version that is running. Only the task knows whether that version suits it; a task that ignores
+   * this keeps its lease. Also sent when only the runner renews the lease, so that an ended task
+   * releases it.
    */
   default void outdated(Lease lease) {}
 }

@@ -11,11 +11,11 @@ import io.mycelium.distribution.bundle.Isolation;
 import java.time.Duration;
 import java.util.function.IntFunction;
 
-/** What misconduct of a component means for where it is loaded next, and when. */
+/** The rules by which a component's misbehavior raises its isolation and delays its next load. */
 final class IsolationDecisions {
   private IsolationDecisions() {}
 
-  /** The slot is kept further from the node than by a layer. */
+  /** Records that a slot has a stronger isolation than a module layer. */
   static void isolated(PendingEvents draft, AgentReport.Isolated report) {
     LoadDecisions.expectLoading(draft, "isolated", report.generation())
         .filter(slot -> slot.isolation() != report.isolation())
@@ -24,7 +24,7 @@ final class IsolationDecisions {
                 draft.add(new SlotIsolated(report.generation(), report.isolation(), report.why())));
   }
 
-  /** The component did not end its start in time. */
+  /** Records that the component did not start in time. */
   static void stalled(PendingEvents draft, long generation, String evidence) {
     LoadDecisions.expectLoading(draft, "stalled", generation)
         .filter(slot -> slot.isolation() == Isolation.LAYER)
@@ -36,8 +36,8 @@ final class IsolationDecisions {
   }
 
   /**
-   * The component ended the JVM of the node. The slot is gone since the next start of the node; its
-   * generation must be one that the instance has ordered.
+   * Records that the component terminated the node's JVM. The slot has been gone since the node's
+   * restart; its generation must be one that the instance has ordered.
    */
   static void endedNode(PendingEvents draft, AgentReport.EndedNode report) {
     if (report.generation() > draft.state().generation()) {
@@ -49,7 +49,7 @@ final class IsolationDecisions {
     raise(draft, report.version(), "terminated the node: " + report.evidence());
   }
 
-  /** After a leak, whose event is drafted already. */
+  /** Applies the consequences of a leak, whose event is already drafted. */
   static void leaked(PendingEvents draft, Slot slot, String path) {
     if (slot.isolation() == Isolation.LAYER) {
       raise(draft, slot.version(), "leaked: " + path);
@@ -69,7 +69,10 @@ final class IsolationDecisions {
     }
   }
 
-  /** A slot works; after more than the longest wait nothing of before is held against it. */
+  /**
+   * Clears a release's earlier deaths once its slot has run for longer than the longest retry
+   * delay.
+   */
   static void works(PendingEvents draft, Slot slot, long workedMs, ComponentSettings settings) {
     if (workedMs > settings.retryMax().toMillis()
         && draft.state().conduct(slot.version()).deaths() > 0) {
@@ -77,9 +80,7 @@ final class IsolationDecisions {
     }
   }
 
-  /**
-   * The process of a slot has ended by itself: its leases end, and it is left alone for a while.
-   */
+  /** Records the death of a slot's process: its leases end, and its next load is delayed. */
   static void died(
       PendingEvents draft,
       AgentReport.Died report,

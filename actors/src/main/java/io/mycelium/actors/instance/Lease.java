@@ -10,11 +10,11 @@ import io.mycelium.api.Version;
  *
  * @param task the task
  * @param attempt its attempt
- * @param node where the slot is
- * @param component what is loaded there
+ * @param node the node of the slot
+ * @param component the component in the slot
  * @param version the release that is loaded
- * @param generation the load of that release
- * @param incarnation the start of the node under which it was granted
+ * @param generation the slot's generation
+ * @param incarnation the node's incarnation at the grant
  * @param logIndex the last entry of the release log that the grant saw
  */
 public record Lease(
@@ -26,7 +26,7 @@ public record Lease(
     long generation,
     long incarnation,
     long logIndex) {
-  /** Who holds it. */
+  /** The attempt that holds the lease. */
   public LeaseHolder holder() {
     return new LeaseHolder(task, attempt);
   }

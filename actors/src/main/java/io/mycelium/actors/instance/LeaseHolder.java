@@ -3,14 +3,16 @@ package io.mycelium.actors.instance;
 import io.mycelium.api.TaskId;
 
 /**
- * Who holds a lease: one attempt of one task.
+ * The holder of a lease: one attempt of one task.
  *
  * @param task the task
  * @param attempt from 1; a higher attempt of the same task ends the leases of the lower
  */
 public record LeaseHolder(TaskId task, long attempt) {
 
-  /** Begins the ids under which a node itself holds security-services. No such tasks exist. */
+  /**
+   * The prefix of the ids under which a node itself leases security-services; no such tasks exist.
+   */
   public static final String OF_CORE = "fleet.security-";
 
   /** Refuses an attempt below 1. */

@@ -2,7 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.api.VersionRange;
 
-/** What is asked for, without the way back. */
+/** A request for a lease, without its reply address. */
 record LeaseRequest(
     VersionRange range, LeaseReply.Asked asked, long incarnation, String suspicion) {
   LeaseHolder holder() {

@@ -1,29 +1,29 @@
 package io.mycelium.actors.instance;
 
-/** What becomes of a request for a lease. */
+/** The decision on a request for a lease. */
 sealed interface LeaseVerdict {
-  /** It is granted; nothing is stored when it was granted before. */
+  /** The lease is granted; nothing is stored if it was granted before. */
   record Grant(Lease lease) implements LeaseVerdict {}
 
-  /** It waits for this load. */
+  /** The request waits for this load. */
   record Await(long generation) implements LeaseVerdict {}
 
   /** A version in use is asked first whether it may be replaced; the request is to come again. */
   record AskFirst(Deferring.Verdict.Ask question) implements LeaseVerdict {}
 
-  /** It is refused. */
+  /** The request is refused. */
   record Refuse(String reason, boolean retryable, LeaseReply.Kind kind) implements LeaseVerdict {
     Refuse(String reason, boolean retryable) {
       this(reason, retryable, LeaseReply.Kind.OTHER);
     }
 
-    /** Because a load has failed. */
+    /** A refusal because a load has failed. */
     static Refuse ofLoad(String reason, boolean retryable) {
       return new Refuse(
           reason, retryable, retryable ? LeaseReply.Kind.OTHER : LeaseReply.Kind.LOAD_FAILED);
     }
 
-    /** Because the start of the node has ended that the request names. */
+    /** A refusal because the incarnation that the request names has ended. */
     static Refuse nodeEnded(String reason) {
       return new Refuse(reason, false, LeaseReply.Kind.NODE_ENDED);
     }

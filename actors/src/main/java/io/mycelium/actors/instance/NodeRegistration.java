@@ -42,7 +42,7 @@ final class NodeRegistration {
     return early;
   }
 
-  /** Whether the state has been compared with the inventory of the node's present start. */
+  /** Whether the state has been compared with the inventory of the node's current incarnation. */
   boolean isReconciled() {
     return reconciled;
   }

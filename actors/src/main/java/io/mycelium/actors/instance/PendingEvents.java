@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Events being decided, and the state that they add up to. */
+/** The events drafted so far in one decision, and the state after them. */
 final class PendingEvents {
   private final List<ComponentEvent> events = new ArrayList<>();
   private ComponentState state;

@@ -7,7 +7,7 @@ import io.mycelium.api.Version;
 import java.util.List;
 import java.util.Optional;
 
-/** Bundles that are wanted on the node before anybody needs them: fetched, and not loaded. */
+/** The rules for preheated bundles, which are fetched ahead of their use and not loaded. */
 final class Preheating {
   private Preheating() {}
 
@@ -49,7 +49,7 @@ final class Preheating {
         draft.state().bundle(version).map(Bundle::phase).orElse(Bundle.Phase.DISCOVERING));
   }
 
-  /** Bytes arrive; only the first of these reports changes anything. */
+  /** Records the start of the download; later progress reports change nothing. */
   static void fetching(PendingEvents draft, Download download) {
     draft
         .state()
@@ -58,7 +58,7 @@ final class Preheating {
         .ifPresent(bundle -> draft.add(LoadDecisions.started(download)));
   }
 
-  /** The bundle is on disk; from now on it is kept for as long as any that nobody uses. */
+  /** Records the bundle as cached; from now on its retention is that of any unused bundle. */
   static void fetched(PendingEvents draft, AgentReport.Fetched report) {
     AgentReport.Holding holding = report.holding();
     draft
@@ -79,7 +79,7 @@ final class Preheating {
             });
   }
 
-  /** The bundle could not be had. */
+  /** Records a failed fetch. */
   static void failed(PendingEvents draft, AgentReport.FetchFailed report) {
     draft
         .state()
@@ -93,7 +93,7 @@ final class Preheating {
                         : new ComponentEvent.FetchFailed(report.version(), report.reason())));
   }
 
-  /** The bundles that are on their way for nobody's slot. */
+  /** The bundles that are being fetched without a slot. */
   static List<Bundle> open(ComponentState state) {
     return state.bundles().stream()
         .filter(Preheating::isUnderWay)

@@ -25,7 +25,7 @@ public interface Releases {
   }
 
   /**
-   * What a new lease takes; without update rules, the newest in the range.
+   * Chooses the release for a new lease; without update rules, the newest in the range.
    *
    * @param held the versions that are on the node already
    */
@@ -46,19 +46,19 @@ public interface Releases {
   }
 
   /**
-   * Whether by which rules to choose is still being asked.
+   * Whether the component's update rules are still being fetched.
    *
-   * @param known called once it is not, on another thread
+   * @param known called on another thread when the wait is over
    */
   default boolean awaits(ComponentId component, Runnable known) {
     return false;
   }
 
   /**
-   * A version was seen to work or to fail on this node; whoever tries it is told.
+   * Reports that a version has worked or failed on this node, for any rollout that is trying it.
    *
-   * @param holder whose attempt it was; null for none
-   * @param detail for people
+   * @param holder the attempt that used the version; null for none
+   * @param detail a human-readable explanation
    */
   default void observed(
       ComponentId component,
@@ -67,21 +67,21 @@ public interface Releases {
       @Nullable LeaseHolder holder,
       String detail) {}
 
-  /** What a new lease takes. */
+  /** The release chosen for a new lease, or the reason why there is none. */
   sealed interface Choice {
     /**
-     * This release.
+     * The chosen release.
      *
-     * @param because for people
-     * @param only whether no older one will do while this one can't be had
+     * @param because the human-readable reason
+     * @param only whether no older release may be used while this one is unavailable
      */
     record Take(Release release, String because, boolean only) implements Choice {}
 
     /**
-     * None.
+     * No release can be used.
      *
-     * @param reason for people
-     * @param retryable whether it may be another later
+     * @param reason the human-readable reason
+     * @param retryable whether a later choice may succeed
      */
     record None(String reason, boolean retryable) implements Choice {}
   }
@@ -89,11 +89,11 @@ public interface Releases {
   /**
    * A release.
    *
-   * @param root of its content
+   * @param root the root digest of its content
    * @param envelope the digest of its signed manifest
-   * @param logIndex where it was published
+   * @param logIndex its index in the release log
    * @param yanked whether no new use of it may begin
-   * @param revoked whether what runs of it must end at once; then it is yanked, too
+   * @param revoked whether its running slots must end at once; a revoked release is yanked too
    * @param foreign why this node can keep the bundle but not run it; empty if it can run it
    */
   record Release(

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Lets go of the versions that others have taken the place of. It knows which range each holder has
- * asked for; that is in memory only, and after a recovery holders say it again with their renewals.
- * Until all of a slot have, it is not replaced.
+ * Drains the slots of versions that others have replaced. It keeps the range that each holder has
+ * asked for, in memory only; after a recovery the holders repeat it with their renewals. A slot is
+ * not replaced until all of its holders have done so.
  */
 final class Replacing {
   private final ComponentId component;
@@ -38,12 +38,12 @@ final class Replacing {
   }
 
   /**
-   * Drains each slot that is held and that none of its holders would get today, unless it has put
-   * that off. A newer version takes its place once a new task has loaded it; an older one is loaded
-   * for that, because whoever went back to it wants nobody on the newer.
+   * Drains each leased slot that none of its holders would get now, unless it has deferred that. A
+   * newer version replaces it once a new task has loaded that version. An older version is loaded
+   * for the purpose, because a rollback must leave no task on the newer one.
    *
    * @param load loads a release that nobody has asked for
-   * @param ask hears who is to be asked first
+   * @param ask receives the slots that must be asked first
    */
   void drainReplaced(
       PendingEvents draft, Consumer<Releases.Release> load, Consumer<Deferring.Verdict.Ask> ask) {
@@ -89,7 +89,7 @@ final class Replacing {
     }
   }
 
-  /** By what a slot is replaced; empty if it isn't, for one of its holders at least. */
+  /** The replacements of a slot; empty unless each of its holders would get one. */
   private List<Releases.Choice.Take> replacements(
       ComponentState state, Slot slot, Set<Version> working) {
     List<Lease> holders = state.leasesOf(slot.generation());
@@ -111,10 +111,10 @@ final class Replacing {
   }
 
   /**
-   * Whether the holder of a lease is to look for another version: the leased one drains, or the
-   * rules take another, one works beside it, and it has not put that off.
+   * Whether the holder of a lease should look for another version: the leased one is draining, or
+   * the rules choose another that is already running, and the leased one has not deferred that.
    *
-   * @param ask hears who is to be asked first
+   * @param ask receives the slots that must be asked first
    */
   boolean isOutdated(ComponentState state, Lease lease, Consumer<Deferring.Verdict.Ask> ask) {
     Optional<Slot> leased = state.slot(lease.generation());

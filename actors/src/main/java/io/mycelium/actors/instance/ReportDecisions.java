@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** What an instance makes of what its hands report, other than of their inventory. */
+/** Decides an instance's response to the node agent's reports, except for its inventory. */
 final class ReportDecisions {
   private final ComponentSettings settings;
   private final LongSupplier nowMs;
@@ -16,7 +16,7 @@ final class ReportDecisions {
   private final InstanceEffects aftermath;
   private final Deferring deferring;
 
-  /** What was heard last of the download of each bundle. */
+  /** The latest reported progress of each bundle's download. */
   private final Map<Version, Download> downloads = new TreeMap<>();
 
   ReportDecisions(
@@ -32,7 +32,7 @@ final class ReportDecisions {
     this.deferring = deferring;
   }
 
-  /** Drafts the events of a report; what is returned follows once they are stored. */
+  /** Drafts the events of a report; returns the action to run once they are stored. */
   Consumer<ComponentState> heard(PendingEvents draft, AgentReport report) {
     switch (report) {
       case AgentReport.Downloading downloading -> {
@@ -76,7 +76,7 @@ final class ReportDecisions {
       case AgentReport.DeferAnswered answer -> deferring.answered(draft, answer);
       case AgentReport.LoadFailed failed -> {
         LoadDecisions.failed(draft, failed, retryAt(draft, failed));
-        // What does not fit is tried on another node, not in another version.
+        // A load that lacks memory is retried on another node, not with another version.
         if (failed.stage() != AgentReport.Stage.MEMORY) {
           return instead(
               draft,
@@ -105,7 +105,7 @@ final class ReportDecisions {
     return after -> {};
   }
 
-  /** How the bundles came that are here or on their way, as far as it was heard. */
+  /** The reported downloads of the bundles that are on disk or being fetched. */
   List<Download> downloads(ComponentState state) {
     downloads
         .keySet()
@@ -132,8 +132,8 @@ final class ReportDecisions {
             .orElse(0);
     if (failed.stage() == AgentReport.Stage.MEMORY
         || LoadDecisions.isOfNode(failed.stage(), failed.reason())) {
-      // Nothing is wrong with the bundle: who asks when memory is free, or a key is here, shall not
-      // wait.
+      // Nothing is wrong with the bundle, so the retry delay stays minimal: memory may become free,
+      // or a key may arrive.
       return nowMs.getAsLong() + settings.retryMin().toMillis();
     }
     return nowMs.getAsLong()
@@ -166,7 +166,7 @@ final class ReportDecisions {
     };
   }
 
-  /** Whoever waited for a load that failed gets another version, if one will do. */
+  /** Gives the requests that waited for a failed load another version, if one fits. */
   private Consumer<ComponentState> instead(
       PendingEvents draft, long generation, LeaseVerdict.Refuse failure) {
     List<Answer> answers = decideAgain(draft, generation);
@@ -176,7 +176,7 @@ final class ReportDecisions {
             .forEach(this::give);
   }
 
-  /** What becomes of a request that has waited. */
+  /** The verdict on a request that has waited. */
   private record Answer(Waiting.Entry entry, LeaseVerdict verdict) {
     Answer with(LeaseVerdict other) {
       return new Answer(entry, other);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the holder of a lease asks of the runner of its slot. */
+/** The commands from the holder of a lease to the runner of its slot. */
 public sealed interface RunnerCommand extends WireMessage {
   /** The most attempts that one slot runs at once; more wait for their turn. */
   int MAX_RUNNING = 256;
@@ -15,7 +15,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * Runs an operation under a lease. The same attempt again changes nothing and is answered like
    * {@link Watch}.
    *
-   * @param beside what else the attempt has leased on the node
+   * @param beside the attempt's other leases on the node
    * @param operation the operation's name
    * @param input its input, at most 64 KiB; not copied, so nobody writes to it
    * @param continueMs how long the attempt continues when its node is cut off
@@ -94,7 +94,7 @@ public sealed interface RunnerCommand extends WireMessage {
     }
   }
 
-  /** The attempt has something else leased beside from now on. */
+  /** The attempt's other leases have changed. */
   record Rebound(TaskId task, long attempt, List<Lease> beside) implements RunnerCommand {
     /** Copies the list. */
     public Rebound {
@@ -106,14 +106,14 @@ public sealed interface RunnerCommand extends WireMessage {
   record Cancel(TaskId task, long attempt) implements RunnerCommand {}
 
   /**
-   * Sends the reports of the attempt here from now on, first the last one again.
+   * Sends the attempt's reports to this recipient from now on, starting with the latest one.
    *
    * @param giveBack whether to end the attempt if it still waits for room; a node before version
    *     0.3.0 keeps it
    */
   record Watch(TaskId task, long attempt, ActorRef<RunnerReport> replyTo, boolean giveBack)
       implements RunnerCommand {
-    /** Leaves the attempt where it is. */
+    /** A watch that does not give the attempt back. */
     public Watch(TaskId task, long attempt, ActorRef<RunnerReport> replyTo) {
       this(task, attempt, replyTo, false);
     }

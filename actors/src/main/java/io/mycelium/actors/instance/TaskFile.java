@@ -16,7 +16,7 @@ public record TaskFile(String name, long sizeBytes, Digest digest) {
     return new TaskFile(name, content.sizeBytes(), content.digest());
   }
 
-  /** Its content in the store. */
+  /** The file's content in the store. */
   public StoredFile content() {
     return new StoredFile(digest, sizeBytes);
   }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Since when, on a monotonic clock, something has been as it is. */
+/** The time at which each key was marked, on a monotonic clock. */
 final class Timestamps<K> {
   private final Map<K, Long> nanosByKey = new HashMap<>();
 
@@ -36,7 +36,7 @@ final class Timestamps<K> {
     return due;
   }
 
-  /** How long, 0 for a key that is not marked. */
+  /** The time since the key was marked; 0 for a key that is not marked. */
   long nanos(K key, long nowNanos) {
     return nowNanos - nanosByKey.getOrDefault(key, nowNanos);
   }

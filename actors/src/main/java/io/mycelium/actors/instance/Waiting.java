@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The requests that wait for a load; they live in memory and are repeated by who asked. */
+/** The requests that wait for a load. They are kept in memory only; their senders repeat them. */
 final class Waiting {
   /** The most requests of one instance that wait. */
   static final int MAX_WAITING = 256;
@@ -19,7 +19,7 @@ final class Waiting {
     return entries.size();
   }
 
-  /** Waits; a repeated request of the same holder takes the place of the one before. */
+  /** Adds a request; a repetition by the same holder replaces the earlier one. */
   void add(Entry entry) {
     entries.removeIf(
         is ->

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a request means for a store. */
+/** The rules of {@link KeyValueActor}, as pure functions. */
 final class KeyValueDecisions {
   /** The most bytes of all values of one component. */
   static final long MAX_TOTAL_BYTES = 8L * 1024 * 1024;
@@ -15,7 +15,7 @@ final class KeyValueDecisions {
 
   private KeyValueDecisions() {}
 
-  /** Events to store, and the answer once they are. */
+  /** The events to store, and the reply that follows. */
   record Outcome(List<KeyValueEvent> events, KeyValueReply reply) {
     /** Copies the list. */
     Outcome {
@@ -35,8 +35,8 @@ final class KeyValueDecisions {
   }
 
   /**
-   * What a write comes to. The first write under a new start of a node is remembered with it, and a
-   * write under an older start than one that has written is refused, and recorded once.
+   * Decides a write. The first write of a node's new incarnation records that incarnation. A write
+   * of an older incarnation than a recorded one is refused, and the refusal is recorded once.
    */
   static Outcome write(KeyValueState state, KeyValueCommand.Write write) {
     long known = state.incarnation(write.by().node());
@@ -73,7 +73,7 @@ final class KeyValueDecisions {
         : Outcome.unchanged(new KeyValueReply.Conflict(version));
   }
 
-  /** A key that is not there stays so, without a new version. */
+  /** Deleting an absent key changes nothing, not even its version. */
   static Outcome delete(KeyValueState state, String key, long expectedVersion) {
     Optional<KeyValueEntry> entry = state.entry(key);
     long version = entry.map(KeyValueEntry::version).orElse(0L);
@@ -87,7 +87,7 @@ final class KeyValueDecisions {
             new KeyValueReply.Written(version + 1));
   }
 
-  /** The live entries under the prefix behind a key, as many as fit in a message. */
+  /** The live entries under the prefix after a key, as many as fit in a message. */
   static KeyValueReply page(KeyValueState state, String prefix, String after) {
     List<KeyValueEntry> page = new ArrayList<>();
     long bytes = 0;
@@ -109,7 +109,10 @@ final class KeyValueDecisions {
             : null);
   }
 
-  /** All that changed since, in messages that fit; one empty message when nothing did. */
+  /**
+   * The changes after a revision, split into messages that fit; one empty message if there are
+   * none.
+   */
   static List<KeyValuePush.Changes> changes(KeyValueState state, String prefix, long since) {
     List<KeyValuePush.Changes> messages = new ArrayList<>();
     List<KeyValueEntry> batch = new ArrayList<>();

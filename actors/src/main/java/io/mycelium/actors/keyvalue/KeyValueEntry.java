@@ -8,7 +8,7 @@ import java.util.Arrays;
  * @param key its name
  * @param value the bytes; empty when deleted
  * @param version from 1, up by one with each change of the key
- * @param revision of the store when it changed last
+ * @param revision the store's revision at the key's last change
  * @param deleted whether the last change removed it
  */
 public record KeyValueEntry(
@@ -28,7 +28,7 @@ public record KeyValueEntry(
     return key.hashCode() * 31 + Long.hashCode(revision);
   }
 
-  /** What it takes in a message, about. */
+  /** The approximate size of the entry in a message. */
   int sizeBytes() {
     return key.length() + value.length;
   }

@@ -3,14 +3,14 @@ package io.mycelium.actors.keyvalue;
 import io.mycelium.actors.event.WireMessage;
 import java.util.List;
 
-/** What a watcher hears. */
+/** The messages from a store to a watcher. */
 public sealed interface KeyValuePush extends WireMessage {
   /**
-   * What changed under the prefix, in the order of the changes. A watcher that knows less than
-   * {@code since} has missed something and watches again.
+   * The changes under the prefix, in their order. A watcher whose revision is below {@code since}
+   * has missed changes and must watch again.
    *
-   * @param since the revision before the first of these
-   * @param revision up to which the watcher knows everything with these
+   * @param since the revision before the first of these changes
+   * @param revision the revision up to which the watcher now has all changes
    */
   record Changes(String prefix, List<KeyValueEntry> entries, long since, long revision)
       implements KeyValuePush {
@@ -20,6 +20,6 @@ public sealed interface KeyValuePush extends WireMessage {
     }
   }
 
-  /** It is not watched; the reason is for people. */
+  /** The watch is refused; the reason is human-readable. */
   record NotWatched(String prefix, String reason) implements KeyValuePush {}
 }

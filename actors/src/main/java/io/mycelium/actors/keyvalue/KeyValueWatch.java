@@ -8,8 +8,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One watch on a store. It is repeated well before the store forgets it, which also brings what was
- * missed while the owner of the store moved.
+ * One watch on a store. It is repeated well before it expires, which also delivers the changes that
+ * were missed while the store's entity moved.
  */
 public final class KeyValueWatch {
   /** Three tries before the store forgets the watcher. */
@@ -46,7 +46,7 @@ public final class KeyValueWatch {
   /**
    * A watch.
    *
-   * @param listener hears of each change, on the thread of the actor; must not block
+   * @param listener receives each change, on the actor's thread; must not block
    */
   public static Behavior<Command> create(
       Consumer<KeyValueCommand> store, String prefix, Consumer<KeyValueEntry> listener) {

@@ -3,10 +3,10 @@ package io.mycelium.actors.keyvalue;
 import io.mycelium.api.NodeId;
 
 /**
- * Who writes: a node under one of its starts. A start that a newer one has replaced may still have
- * writes on their way; they are refused.
+ * The writer of a change: one incarnation of a node. A replaced incarnation may still have writes
+ * in flight; they are refused.
  *
- * @param node whose component writes
- * @param incarnation under which start, from 1
+ * @param node the node on which the component runs
+ * @param incarnation the node's incarnation, from 1
  */
 public record KeyValueWriter(NodeId node, long incarnation) {}

@@ -1,11 +1,11 @@
 package io.mycelium.actors.node;
 
 /**
- * What a node can give.
+ * The resources that a node offers.
  *
- * @param processors that the process may use
- * @param memoryBytes that components may use
- * @param diskBytes that bundles and data may use
+ * @param processors the processors that the process may use
+ * @param memoryBytes the memory that components may use
+ * @param diskBytes the disk space that bundles and data may use
  */
 public record Capacity(int processors, long memoryBytes, long diskBytes) {
   /** Refuses no processor and negative sizes. */

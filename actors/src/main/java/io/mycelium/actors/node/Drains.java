@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which nodes take no new tasks, as their entities of this process have written it down. A node and
- * its instances live in one process, so an instance that asks here knows of a drain as soon as who
- * ordered it is answered; cards tell the rest of the fleet some seconds later.
+ * The drained nodes, as recorded by the {@code NodeActor}s in this process. A node and its
+ * instances live in one process, so an instance knows of a drain as soon as the request for it is
+ * answered. The rest of the fleet learns of it from the cards some seconds later.
  */
 public final class Drains {
   private final Set<NodeId> drained = ConcurrentHashMap.newKeySet();
@@ -17,7 +17,7 @@ public final class Drains {
     return drained.contains(node);
   }
 
-  /** The node takes new tasks or does not. */
+  /** Records whether the node is drained. */
   void set(NodeId node, boolean nowDrained) {
     if (nowDrained) {
       drained.add(node);

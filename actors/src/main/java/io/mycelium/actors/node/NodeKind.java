@@ -1,17 +1,17 @@
 package io.mycelium.actors.node;
 
-/** What a node is in the fleet: a fact that changes, never a role of the cluster. */
+/** The kind of a node in the fleet. It can change, so it is never a role of the Pekko cluster. */
 public enum NodeKind {
   /** A client of the HTTP API; not a member, runs nothing. */
   HYPHA,
-  /** A node that takes what it is given. */
+  /** An ordinary member, which runs the tasks that are placed on it. */
   RHIZOMORPH,
-  /** A node that was promoted to the backbone for as long as it is needed. */
+  /** A member that was promoted to coordinate for as long as it is needed. */
   DYNAMIC_SCLEROTIUM,
-  /** A permanent part of the backbone. */
+  /** A member that coordinates permanently. */
   DEDICATED_SCLEROTIUM;
 
-  /** Whether nodes of this kind host what must not be lost. */
+  /** Whether nodes of this kind coordinate, and so host the fleet's entities. */
   public boolean isSclerotium() {
     return this == DYNAMIC_SCLEROTIUM || this == DEDICATED_SCLEROTIUM;
   }

@@ -50,7 +50,7 @@ public final class Reservations<T> {
   }
 
   /**
-   * Those that have been reserved since before the waiter came. While they alone keep it waiting,
+   * The thousandths that were reserved before the waiter came. While they alone keep it waiting,
    * others may pass it: their holders may never end.
    */
   public long before(T waiter) {

@@ -11,20 +11,20 @@ import java.util.NavigableMap;
 import java.util.function.Function;
 
 /**
- * What of the log that was verified may be used: what was used before in any case, and what is new
- * once enough witnesses have signed it of late. What is used is written down before.
+ * Decides how much of the verified release log may be used: the entries used before in any case,
+ * and new ones once enough witnesses have recently signed them. The position is stored before use.
  */
 final class Admission {
   private final SeenHead seen;
   private final Function<ReleaseLog, List<HeadWitnesses>> witnesses;
   private final InstantSource clock;
 
-  /** What came of it. */
+  /** The result of an admission check. */
   sealed interface Result {
     /** Use this log. */
     record Use(ReleaseLog log) implements Result {}
 
-    /** Use nothing new, and why. */
+    /** No new entry may be used, for this reason. */
     record Wait(HeadWitnesses.Verdict.Refused why) implements Result {}
   }
 
@@ -36,9 +36,9 @@ final class Admission {
   }
 
   /**
-   * Judges logs that each go on from the one before. Blocks.
+   * Judges logs of which each extends the previous one. Blocks.
    *
-   * @param verified by their last index, longer than what is used now; at least one
+   * @param verified the logs by their last index, all longer than the one in use; at least one
    */
   Result judge(NavigableMap<Long, ReleaseLog> verified) {
     SeenHead.Floor floor = seen.floor();
@@ -77,7 +77,7 @@ final class Admission {
     return all(log, floor.witnessed());
   }
 
-  /** What all groups of witnesses agree on: the log as far as each of them has signed it. */
+  /** The joint verdict of all groups of witnesses: the log as far as each group has signed it. */
   private HeadWitnesses.Verdict all(ReleaseLog log, Instant floor) {
     Instant now = clock.instant();
     long index = log.head().lastIndex();

@@ -7,29 +7,29 @@ import io.mycelium.distribution.release.TreeHead;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Judges a page of the release log that somebody handed out. Pure, but slow: it verifies. */
+/** Judges a page of the release log from an untrusted source. Pure, but slow: it verifies. */
 final class CatchUp {
   private CatchUp() {}
 
   /**
-   * What a page is worth. The log after each of its statements is handed back, for witnesses may
-   * have signed any of these. They share what they have in common.
+   * The verdict on a page. It includes the log after each of the page's statements, since witnesses
+   * may have signed any of these. The logs share their common entries.
    */
   sealed interface Verdict {
     /** The log has grown, and there is more to read. */
     record Behind(ReleaseLog log, List<ReleaseLog> steps) implements Verdict {}
 
-    /** The log is as long as the one that was handed out, and the same. */
+    /** The log is as long as the source's, and identical to it. */
     record Current(ReleaseLog log, List<ReleaseLog> steps) implements Verdict {}
 
-    /** What was handed out is no continuation of the log that is known. */
+    /** The page does not continue the known log. */
     record Refused(LogFault fault, String reason) implements Verdict {}
   }
 
   /**
    * Judges a page.
    *
-   * @param known what came before it
+   * @param known the log before the page
    * @param seen the furthest head that witnesses have ever vouched for here
    */
   static Verdict judge(ReleaseLog known, ReleaseReads.Page page, TreeHead seen) {

@@ -16,62 +16,61 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Who vouches for the release log, and with what: one group of witnesses. Each node signs in its
- * card how far it has verified the log, which is never less than it has signed before. The
- * witnesses are those of the {@link WitnessSet}, whatever cards claim; more than half of them must
- * agree. The root of the fleet may name others outside of it, of whom as many must agree as it
- * says.
+ * One group of witnesses of the release log, with their signatures. Each node signs in its card how
+ * far it has verified the log, never less than before. The witnesses are the nodes of the {@link
+ * WitnessSet}, whatever cards claim, and more than half of them must agree. The fleet's root may
+ * also name external witnesses, and how many of those must agree.
  *
- * @param who what they are called
- * @param count how many there are; a member of which nothing was heard may be one
+ * @param who the group's name in messages
+ * @param count the number of witnesses, which may include a member that was never heard
  * @param needed how many must agree
- * @param maxAge the longest time for which what one of them has signed counts
- * @param vouches what those said of whom something was heard
+ * @param maxAge how long a witness's signature counts
+ * @param vouches the signatures of the witnesses that were heard
  */
 public record HeadWitnesses(
     String who, int count, int needed, Duration maxAge, List<Vouch> vouches) {
   /** For members; a card is renewed each minute. */
   public static final Duration MAX_AGE = Duration.ofMinutes(3);
 
-  /** For witnesses outside of the fleet, which sign when somebody has them do it. */
+  /** The limit for external witnesses, which sign only when they are run. */
   public static final Duration MAX_AGE_OUTSIDE = Duration.ofDays(1);
 
   /** How far the clock of a witness may be ahead of this node's. */
   public static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
-  /** Why nothing new of the log is used. The names are stable. */
+  /** Why no new entry of the log is used. The names are stable. */
   public enum Reason {
-    /** None of them has been heard of. */
+    /** No witness has been heard. */
     NO_WITNESSES,
-    /** Too few have signed anything of late: they are away, or somebody holds the news back. */
+    /** Too few witnesses have signed recently: they are down, or their signatures are withheld. */
     STALE_WITNESSES,
-    /** They sign times that have not come yet here: this node's clock is behind. */
+    /** The witnesses sign times in this node's future: its clock is behind. */
     CLOCK_BEHIND,
-    /** They sign another log than the one that this node was handed. */
+    /** The witnesses sign another log than the one that this node has read. */
     ANOTHER_LOG,
-    /** They have not signed what is new, or are ahead of what was read here. */
+    /** The witnesses have not signed the new entries, or are ahead of this node. */
     NOT_WITNESSED_YET
   }
 
   /**
-   * What a witness signed.
+   * The head that one witness has signed.
    *
    * @param witness the id of its key
    * @param head how far it has verified the log
-   * @param at when, by its clock
+   * @param at the time of the signature, by the witness's clock
    */
   public record Vouch(String witness, LogHead head, Instant at) {}
 
-  /** What the witnesses are worth together. */
+  /** The joint verdict of the witnesses. */
   public sealed interface Verdict {
     /**
      * The log may be used up to an index.
      *
-     * @param at the time that enough of them have signed
+     * @param at the time that enough witnesses have signed
      */
     record Vouched(long index, Instant at) implements Verdict {}
 
-    /** Nothing new may be used; the text is for people. */
+    /** No new entry may be used; the text is human-readable. */
     record Refused(Reason reason, String text) implements Verdict {
       @Override
       public String toString() {
@@ -91,9 +90,9 @@ public record HeadWitnesses(
   }
 
   /**
-   * Those outside of the fleet.
+   * The group of external witnesses.
    *
-   * @param named by the root of the fleet
+   * @param named the keys that the fleet's root has named
    */
   public static HeadWitnesses outside(KeyGroup named, List<WitnessedHead> heard) {
     return new HeadWitnesses(
@@ -133,11 +132,11 @@ public record HeadWitnesses(
   }
 
   /**
-   * Up to where a log that was verified here may be used.
+   * Decides how far a log that was verified here may be used.
    *
    * @param now by this node's clock
-   * @param floor the latest time that was ever witnessed here: a clock that was set back revives
-   *     nothing old
+   * @param floor the latest time that was ever witnessed here, so that setting the clock back does
+   *     not revive old signatures
    */
   public Verdict judge(ReleaseLog log, Instant now, Instant floor) {
     if (vouches.isEmpty()) {
@@ -163,7 +162,10 @@ public record HeadWitnesses(
     return agreeing.size() < needed ? disagreeing(timely, agreeing, last) : vouched(agreeing);
   }
 
-  /** At least one of so many is honest, and it has signed no less and no later than this. */
+  /**
+   * The verdict of a quorum: at least one witness is honest, and has signed this index and time or
+   * later ones.
+   */
   private Verdict vouched(List<Vouch> agreeing) {
     return new Verdict.Vouched(
         least(agreeing, Comparator.comparingLong(vouch -> vouch.head().size())).head().size(),

@@ -1,13 +1,13 @@
 package io.mycelium.actors.registry;
 
-/** Why a release log that somebody hands out is refused as a whole. The names are stable. */
+/** Why a release log from a source is refused as a whole. The names are stable. */
 public enum LogFault {
-  /** It ends before what this node has seen in an earlier start. */
+  /** The log is shorter than one that this node saw in an earlier incarnation. */
   LOG_ROLLED_BACK,
-  /** It has become shorter while this node was reading. */
+  /** The log became shorter while this node was reading it. */
   LOG_SHRANK,
-  /** It says other things than the log that this node has seen, or than its own head. */
+  /** The log contradicts the one that this node has seen, or its own head. */
   LOG_FORKED,
-  /** One of its statements is not to be believed, or is missing. */
+  /** A statement of the log is invalid or missing. */
   LOG_REFUSED
 }

@@ -33,11 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The releases as tasks are placed by them: each node takes what the update rules allow there, for
- * what a task names and for what that needs.
+ * The releases as placement sees them: on each node the versions that the update rules allow there,
+ * both for the components that a task names and for their dependencies.
  */
 public final class PolicedReleaseView implements FleetView.ReleaseView {
-  /** The most releases whose needs are remembered; one more, and all are found anew. */
+  /** The most releases whose dependencies are cached; beyond that the cache is cleared. */
   static final int MAX_REMEMBERED = 1_024;
 
   private static final Logger LOG = LoggerFactory.getLogger(PolicedReleaseView.class);
@@ -49,14 +49,14 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
 
   private record Asked(ComponentId component, Version version) {}
 
-  /** What a release needs, and what this rests on: on most nodes the bounds are the same. */
+  /** A release's cached dependencies with their inputs; most nodes have the same bounds. */
   private record Answer(
       ReleaseLog log,
       CompatibilityMatrix matrix,
       Map<ComponentId, VersionBound> bounds,
       Besides besides) {}
 
-  /** A view of a log by rules. */
+  /** Creates the view of a log under the update rules. */
   public PolicedReleaseView(ComponentRegistry registry, PolicyCache policies) {
     this.registry = registry;
     this.policies = policies;
@@ -85,7 +85,8 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
       return newest;
     }
     VersionChoice.Ask ask = new VersionChoice.Ask(newest.component(), range, node, Set.of());
-    // What can't be taken is placed as it is: the instance says why to whoever asks for a lease.
+    // A task with no allowed version is placed anyway: the instance refuses its lease with the
+    // reason.
     return VersionChoice.of(ask, rules, true, ComponentVersionRegistry.of(registry.log()), matrix)
             instanceof VersionChoice.Take(Version version, var because, boolean only)
         ? registry
@@ -138,7 +139,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
     return select(node, asked, log, versions);
   }
 
-  /** Rules only take away: what no version of it can have without them is missing for good. */
+  /** Resolves without rules. Rules only exclude versions, so a failure here is final. */
   private Besides withoutRules(ComponentId component, ComponentVersionRegistry versions) {
     return new DependencyResolver(
                     versions, policies.matrix(), any -> VersionBound.NONE, Component.API_VERSION)
@@ -173,7 +174,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
             versions,
             matrix,
             component -> {
-              // What the task names is chosen already, maybe by name and above its bound.
+              // The task's own component is already chosen, perhaps explicitly and above its bound.
               if (component.equals(asked.component())) {
                 return VersionBound.NONE;
               }
@@ -185,7 +186,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
             Component.API_VERSION);
     Resolution resolution =
         resolver.resolve(asked.component(), VersionRange.exactly(asked.version()));
-    // Rules only take away, so what can't be had without them can't be had at all.
+    // Rules only exclude versions, so a resolution that fails without them fails with them too.
     if (resolution instanceof Resolution.Selected && !unheard.isEmpty()) {
       return awaited(unheard);
     }
@@ -218,7 +219,9 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
         "the update rules of %s are still being fetched".formatted(new TreeSet<>(components)));
   }
 
-  /** Whether the first answer is still worth waiting for; who listens is called once it is here. */
+  /**
+   * Whether the first update rules are still awaited; the listeners are called when they arrive.
+   */
   private boolean awaits(ComponentId component) {
     boolean isFirst = awaited.add(component);
     boolean awaits =

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The releases of the log as the instances of one node may take them: by the update rules. */
+/** The releases that the update rules allow for the instances of one node. */
 public final class PolicedReleases implements Releases {
   private final NodeId node;
   private final ComponentRegistry registry;
@@ -27,7 +27,7 @@ public final class PolicedReleases implements Releases {
   /**
    * The releases for the instances of a node.
    *
-   * @param witness hears what was seen of a version that is rolled out
+   * @param witness signs and sends the observations of versions that are rolled out
    */
   public PolicedReleases(
       NodeId node,
@@ -81,7 +81,7 @@ public final class PolicedReleases implements Releases {
             holder == null ? null : holder.task(),
             holder == null ? 0 : holder.attempt(),
             detail);
-    // What ended the node is told right after its start, when no rules have been heard yet.
+    // A crash of the node is reported right after its start, before any rules have arrived.
     if (!policies.awaits(component, () -> tell(seen))) {
       tell(seen);
     }

@@ -7,7 +7,7 @@ import io.mycelium.actors.release.ReleaseLogReply;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Reads from the owner of the release log, wherever it lives. */
+/** Reads the release log from its entity, on any node. */
 public final class ReleaseLogReads implements ReleaseReads {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 

@@ -4,7 +4,7 @@ import io.mycelium.distribution.Digest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The port to whoever hands out the release log; nothing that comes from it is believed. */
+/** The port to the source of the release log. The source is not trusted. */
 @FunctionalInterface
 public interface ReleaseReads {
   /** The statements from an index on, at most so many. */
@@ -13,9 +13,9 @@ public interface ReleaseReads {
   /**
    * A part of the log.
    *
-   * @param statements signed, in order
-   * @param lastIndex of the whole log
-   * @param treeHead over the whole log
+   * @param statements the signed statements, in order
+   * @param lastIndex the last index of the whole log
+   * @param treeHead the Merkle root of the whole log
    */
   record Page(List<byte[]> statements, long lastIndex, Digest treeHead) {
     /** Copies the list. */

@@ -5,31 +5,32 @@ import java.io.IOException;
 import java.time.Instant;
 
 /**
- * How far this node has ever been in the release log, over all its starts. It is what tells a log
- * that was rolled back or forked from one that has always been so (TUF, rollback and freeze
- * attacks).
+ * The furthest position that this node has ever reached in the release log, across restarts. It
+ * exposes a log that was rolled back or forked (see TUF's rollback and freeze attacks).
  */
 public interface SeenHead {
-  /** The furthest so far; the empty log and the beginning of time before the first. */
+  /** The furthest position so far; initially the empty log and the earliest time. */
   Floor floor();
 
   /**
-   * Keeps what is further than before; when this returns it outlives a power loss. Blocks.
+   * Stores a position that is further than before; it survives a power loss once this returns.
+   * Blocks.
    *
-   * @throws IOException if it can't be kept; then the log that has it must not be used
+   * @throws IOException if the position can't be stored; the log up to it must then not be used
    */
   void keep(Floor further) throws IOException;
 
   /**
-   * What nothing may fall behind.
+   * The lower bounds for any later log.
    *
-   * @param signed the furthest that this node has signed in its card: it signs no log that does not
-   *     go on from there, until the witnesses have vouched for one that is as long
-   * @param used the furthest that the witnesses have vouched for: no other log is believed
+   * @param signed the furthest head that this node has signed in its card; it signs no log that
+   *     does not extend this head, until the witnesses have vouched for one that is as long
+   * @param used the furthest head that the witnesses have vouched for; a log that does not extend
+   *     it is refused
    * @param witnessed the latest time that enough witnesses have signed
    */
   record Floor(TreeHead signed, TreeHead used, Instant witnessed) {
-    /** What the witnesses have vouched for may be signed, whatever was signed before. */
+    /** A head that the witnesses have vouched for may be signed, whatever was signed before. */
     public Floor {
       signed = used.lastIndex() >= signed.lastIndex() ? used : signed;
     }
@@ -39,7 +40,7 @@ public interface SeenHead {
       return new Floor(empty, empty, Instant.EPOCH);
     }
 
-    /** The further of two in each respect; a longer used log brings its own witnessed time. */
+    /** The maximum of two floors in each field; a longer used log brings its own witnessed time. */
     public Floor and(Floor other) {
       return new Floor(
           other.signed.lastIndex() > signed.lastIndex() ? other.signed : signed,

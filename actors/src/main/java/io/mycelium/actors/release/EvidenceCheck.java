@@ -11,21 +11,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Whether evidence that somebody has sent is to be believed. */
+/** Verifies the signed observations that nodes send about a rollout. */
 public final class EvidenceCheck {
   /**
-   * How far the clock of a node may be from that of the owner. It is shorter than a rollback, so
-   * what was seen in one rollout is too old for the next one.
+   * How far the clock of a node may be from that of the entity. It is shorter than a rollback, so
+   * an observation from one rollout is too old for the next one.
    */
   static final Duration MAX_SKEW = Duration.ofSeconds(60);
 
-  /** Why evidence is not believed. */
+  /** Why an observation is refused. */
   public enum Reason {
-    /** It is no evidence in its one form. */
+    /** The bytes are not an observation in its canonical form. */
     MALFORMED,
-    /** It is about another component. */
+    /** The observation is about another component. */
     OTHER_COMPONENT,
-    /** It was signed for another fleet. */
+    /** The observation was signed for another fleet. */
     OTHER_FLEET,
     /** The fleet's authority has not certified the key, or not at that time. */
     NOT_CERTIFIED,
@@ -35,21 +35,21 @@ public final class EvidenceCheck {
     NOT_SIGNED,
     /** The node is not a member of the fleet. */
     NOT_A_MEMBER,
-    /** It is from before the rollout, or from the future. */
+    /** The observation is from before the rollout, or from the future. */
     NOT_IN_TIME,
-    /** The node has said this, or something after it, before. */
+    /** The node has already sent this observation, or a later one. */
     REPLAYED
   }
 
-  /** What becomes of evidence. */
+  /** The verdict on an observation. */
   sealed interface Verdict {
-    /** It counts. */
+    /** The observation counts. */
     record Believed(VersionObservation sighting) implements Verdict {}
 
-    /** It says nothing about the rollout, true or not. */
+    /** The observation does not concern the rollout, and is ignored without verification. */
     record NotHeard() implements Verdict {}
 
-    /** It is not believed; the text is for people. */
+    /** The observation is refused; the text is human-readable. */
     record Refused(Reason reason, String text) implements Verdict {}
   }
 
@@ -61,7 +61,7 @@ public final class EvidenceCheck {
     this.keys = keys;
   }
 
-  /** Judges what was sent; the costly questions come after those that cost nothing. */
+  /** Judges a signed observation; the cheap checks come before the costly ones. */
   Verdict judge(ReleaseState state, byte[] signed, Instant now) {
     SightingCodec.Signed read;
     try {
@@ -87,9 +87,9 @@ public final class EvidenceCheck {
   }
 
   /**
-   * Why signed bytes are not what the node that they name has said, as a reason and a text; empty
-   * if they are. It needs no more than the fleet's authority, so an auditor can ask it of the log
-   * at any time later.
+   * Why the bytes are not an authentic observation of the node that they name, as a reason and a
+   * text; empty if they are. This needs only the fleet's authority, so an auditor can check the
+   * event log at any later time.
    */
   public static Optional<String> audit(byte[] signed, FleetKeys keys) {
     try {

@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the owners of releases what this node has seen of them, signed by the node. One for each
- * process, because it counts.
+ * Signs this node's observations of versions and sends them to the {@link ReleaseActor}s. There is
+ * one for each process, because it numbers the observations.
  */
 public final class ObservationSigner {
-  /** The most that waits for the incarnation; what comes after that is lost. */
+  /** The most observations that wait for the incarnation; further ones are dropped. */
   static final int MAX_EARLY = 256;
 
   private final Self self;
@@ -35,30 +35,30 @@ public final class ObservationSigner {
   private record Told(Seen seen, long atEpochMs) {}
 
   /**
-   * Who says it.
+   * The identity of the signing node.
    *
    * @param fleet the fleet of the node
    * @param signer the node's key
-   * @param certificate what the fleet's authority has given that key, X.509 in DER; renewal changes
-   *     it
+   * @param certificate the key's certificate from the fleet's authority, X.509 in DER; a renewal
+   *     changes it
    */
   public record Self(String fleet, CardSigner signer, Supplier<byte[]> certificate) {
-    /** With a certificate that stays. */
+    /** An identity whose certificate never changes. */
     public Self(String fleet, CardSigner signer, byte[] certificate) {
       this(fleet, signer, () -> certificate);
     }
   }
 
   /**
-   * What was seen on this node.
+   * An observation on this node, before it is signed.
    *
-   * @param component whose version
-   * @param version which
-   * @param beside the version that it was tried beside; null when it was alone, or beside several
+   * @param component the observed component
+   * @param version its version
+   * @param beside the version that it ran with; null if it ran alone, or with several
    * @param passed whether it worked
-   * @param task whose attempt it was; null for none
-   * @param attempt which attempt; 0 for none
-   * @param detail for people; what is too long is cut
+   * @param task the task of the attempt; null for none
+   * @param attempt the attempt's number; 0 for none
+   * @param detail a human-readable explanation, which is cut if it is too long
    */
   public record Seen(
       ComponentId component,
@@ -74,7 +74,7 @@ public final class ObservationSigner {
     static final Beside CORE = new Beside(Evidence.CORE, Component.API_VERSION);
   }
 
-  /** The witness of this node, which signs nothing before it knows its incarnation. */
+  /** Creates the signer of this node, which signs nothing before it knows its incarnation. */
   public ObservationSigner(Self self, InstantSource clock, Entities entities) {
     this.self = self;
     this.clock = clock;
@@ -82,10 +82,11 @@ public final class ObservationSigner {
   }
 
   /**
-   * Signs what it was told so far, and from now on at once. Under a lower incarnation than the last
-   * one it would be a replay, and what ended the node before this start is told early.
+   * Signs the waiting observations, and later ones at once. A crash of the previous process is
+   * reported before the incarnation is known, and under a lower incarnation than the last one it
+   * would count as a replay.
    *
-   * @param started the present start of the node
+   * @param started the node's current incarnation
    */
   public synchronized void begin(long started) {
     incarnation = started;
@@ -94,8 +95,8 @@ public final class ObservationSigner {
   }
 
   /**
-   * Signs and sends; delivery is at most once. The lock keeps what is sent in the order of its
-   * numbers: the owner takes what comes late for a replay.
+   * Signs and sends; delivery is at most once. The lock keeps observations in the order of their
+   * numbers, since the entity takes a late one for a replay.
    */
   public synchronized void tell(Seen seen) {
     Told told = new Told(seen, clock.millis());

@@ -14,21 +14,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The update rules of the components that this node uses, and what nodes have seen of them, as
- * their owners said last. Answers from memory and asks again in the background; safe for use by
- * several threads.
+ * Caches the update rules and observations of the components that this node uses, as last reported
+ * by their {@code ReleaseActor}s. Answers from memory and refreshes in the background. Thread-safe.
  */
 public final class PolicyCache {
   /** The most components that are remembered; the one not used for longest is forgotten. */
   public static final int MAX_COMPONENTS = 4_096;
 
-  /** How old an answer may be before the owner is asked again. */
+  /** How old an answer may be before the entity is asked again. */
   public static final Duration ASK_EVERY = Duration.ofSeconds(5);
 
-  /** How old an answer may be before nothing is updated by it. */
+  /** The age from which cached rules no longer cause an update. */
   public static final Duration MAX_AGE = Duration.ofSeconds(60);
 
-  /** How long an answer is waited for when there is none, or only an old one. */
+  /** How long to wait for an answer when the cache has none, or only an old one. */
   public static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
@@ -39,9 +38,9 @@ public final class PolicyCache {
   private volatile CompatibilityMatrix matrix = CompatibilityMatrix.EMPTY;
 
   /**
-   * Rules that were heard.
+   * The cached rules of a component.
    *
-   * @param rules what the owner said last, or no rules if it has not said anything yet
+   * @param rules the entity's last answer, or no rules if it has not answered yet
    * @param fresh whether that is not older than {@link #MAX_AGE}
    */
   public record Heard(UpdateRules rules, boolean fresh) {}
@@ -82,14 +81,15 @@ public final class PolicyCache {
     }
   }
 
-  /** What nodes have seen of all these components; another one only when there is more to say. */
+  /** The observations of all cached components; the same object until they change. */
   public CompatibilityMatrix matrix() {
     return matrix;
   }
 
   /**
-   * Whether it is worth waiting: nothing was heard lately, and somebody has wanted to know for less
-   * than {@link #FIRST_ANSWER}. Who has not used a component for long would go by what held then.
+   * Whether to wait for the rules: there is no recent answer, and the wait has lasted less than
+   * {@link #FIRST_ANSWER}. Without it, a node that has not used a component for long would apply
+   * outdated rules.
    *
    * @param heard called once the answer is here, on another thread; must not block
    */
@@ -140,7 +140,7 @@ public final class PolicyCache {
     synchronized (this) {
       entry.asking = false;
       if (!(reply instanceof ReleaseReply.Description(var component, var state))) {
-        // The next who wants to know asks at once.
+        // The next caller asks again at once.
         entry.askedAt = nanos.getAsLong() - ASK_EVERY.toNanos();
         return;
       }

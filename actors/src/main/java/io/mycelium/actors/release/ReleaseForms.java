@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Earlier stored forms of events and states of releases, as the present ones. */
+/** The upcasts of the older events and snapshots of {@link ReleaseActor}. */
 final class ReleaseForms {
   private ReleaseForms() {}
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What is done about the rollout of one component. */
+/** The rules of {@link ReleaseActor} for the rollout of one component. */
 final class RolloutDecisions {
   private final ComponentId component;
   private final ComponentVersionRegistry registry;
@@ -96,7 +96,7 @@ final class RolloutDecisions {
         : List.of(new ReleaseEvent.RolloutAbortRequested());
   }
 
-  /** What follows from something that was seen and is believed. */
+  /** The events that follow from a verified observation. */
   static List<ReleaseEvent> observed(
       ReleaseState state, VersionObservation sighting, byte[] signed) {
     Rollout rollout = state.rollout();
@@ -129,7 +129,7 @@ final class RolloutDecisions {
   /**
    * The next move.
    *
-   * @param failure what went wrong just now; empty for nothing
+   * @param failure the failure that was just observed; empty for none
    */
   private Optional<ReleaseEvent> next(ReleaseState state, String failure, Instant now) {
     Rollout rollout = state.rollout();

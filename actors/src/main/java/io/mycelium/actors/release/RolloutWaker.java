@@ -12,12 +12,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the owners of the rollouts that are under way: sharding moves an entity and starts none,
- * and the deadlines of a rollout hold whoever dies. Each node wakes all of them; they are few, and
- * one that is awake is not disturbed.
+ * Wakes the {@link ReleaseActor}s with a rollout under way, since sharding starts no entity by
+ * itself and a rollout's deadlines must hold when nodes die. Each node wakes all of them: they are
+ * few, and waking a running one has no effect.
  */
 public final class RolloutWaker {
-  /** The most rollouts that one look at the journal wakes. */
+  /** The most rollouts that one query of the journal wakes. */
   public static final int MAX_WOKEN = 500;
 
   private sealed interface Command {}
@@ -45,8 +45,8 @@ public final class RolloutWaker {
   /**
    * The waker of this node.
    *
-   * @param open the components of which a rollout is under way, as the journal has it
-   * @param every how often it looks
+   * @param open the components with a rollout under way, according to the journal
+   * @param every how often the journal is queried
    */
   public static Behavior<Void> create(
       Entities entities, Supplier<CompletionStage<List<ComponentId>>> open, Duration every) {

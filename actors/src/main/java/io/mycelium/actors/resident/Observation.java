@@ -64,12 +64,12 @@ public record Observation(
     return isRunning() && (health == null || health.healthy());
   }
 
-  /** Whether it has been healthy for {@link #STEADY_AFTER}. */
+  /** Whether the task has been healthy for {@link #STEADY_AFTER}. */
   public boolean isSteady(Duration now) {
     return isHealthy() && hasLasted(STEADY_AFTER, now);
   }
 
-  /** Why it is not healthy. */
+  /** Why the task is not healthy. */
   public String problem() {
     if (isRunning() && health != null && health.port() != 0) {
       return health.problem();
@@ -82,7 +82,7 @@ public record Observation(
     return phase == Phase.SUCCEEDED || phase == Phase.FAILED || phase == Phase.CANCELLED;
   }
 
-  /** Whether it has been as it is for this time. */
+  /** Whether the phase and health have been unchanged for this time. */
   public boolean hasLasted(Duration time, Duration now) {
     return now.minus(since).compareTo(time) >= 0;
   }

@@ -85,7 +85,7 @@ public final class OwnedTasks {
     tell(task, new TaskCommand.AwaitEnd(replyTo));
   }
 
-  /** Repeats what may have been lost, and asks the tasks how they are. */
+  /** Repeats the commands that may have been lost, and asks the tasks for their status. */
   public void poll(List<Owned> tasks, Duration now) {
     round++;
     withdrawn.clear();

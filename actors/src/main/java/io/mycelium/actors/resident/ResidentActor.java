@@ -150,7 +150,7 @@ public final class ResidentActor
         .thenRun(after -> tasks.carryOut(owned(state), owned(after)));
   }
 
-  @SuppressWarnings("ReferenceEquality") // Comparing the content would cost what this saves.
+  @SuppressWarnings("ReferenceEquality") // Comparing the content would cost as much as it saves.
   private List<OwnedTasks.Owned> owned(ResidentState state) {
     if (state != ownedOf) {
       ownedOf = state;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells how a resident is, and why it does not run. */
+/** Describes a resident's status, and why it does not run. */
 final class ResidentDescriptions {
   private ResidentDescriptions() {}
 

@@ -14,10 +14,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What residents and services need of their node.
+ * The ports of residents and services to their node.
  *
  * @param rulesKnown whether the update rules of a component were heard lately
- * @param ranges the range that a task gets which asks for this one
+ * @param ranges maps a requested range to the one that a task gets
  * @param nanos a monotonic clock
  * @param tick how often a resident compares its tasks with its rule
  */
@@ -30,7 +30,9 @@ public record ResidentPorts(
     LongSupplier nanos,
     Duration tick) {
 
-  /** What a rule asks of each member; an earlier choice has seen the log up to {@code logIndex}. */
+  /**
+   * The rule's target on each member; an earlier choice has seen the log up to {@code logIndex}.
+   */
   public Map<NodeId, Target> targets(ResidentRule rule, FleetView view, long logIndex) {
     // A node that is behind would choose an older version, or one that the rules forbid.
     boolean current = rulesKnown.test(rule.component()) && view.releases().logIndex() >= logIndex;

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a resident runs, and where.
+ * The component and work that a resident runs, and its nodes.
  *
  * @param work the template of its tasks; it names neither a node nor a zone
  * @param batch how many tasks an update replaces at once; null for one
@@ -58,7 +58,7 @@ public record ResidentRule(
     return task(node, version, Scheduling.NONE);
   }
 
-  /** The same with scheduling options. */
+  /** The body of the task on one node, with scheduling options. */
   public NetworkTask task(NodeId node, Version version, Scheduling options) {
     Work.Requirements wanted = work.requirements();
     return new NetworkTask.RunComponent(

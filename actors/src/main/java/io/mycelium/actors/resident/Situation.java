@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a resident knows besides its state.
+ * The inputs of a resident's decisions, besides its state.
  *
  * @param targets one for each member of the fleet
- * @param observations of the tasks that have answered
+ * @param observations the last answer of each task that has answered
  * @param logIndex how far the release log is known
  * @param now the monotonic clock
  */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What a rule asks of one node now. */
+/** The current target of a rule on one node. */
 public sealed interface Target {
   /** The node runs this version. */
   record Wanted(Version version) implements Target {}

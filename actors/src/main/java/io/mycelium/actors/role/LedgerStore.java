@@ -3,11 +3,11 @@ package io.mycelium.actors.role;
 import io.mycelium.actors.witness.WitnessLedger;
 import java.io.IOException;
 
-/** Where a node keeps its ledger of witnesses over all its starts. */
+/** Stores a node's ledger of witnesses across restarts. */
 public interface LedgerStore {
-  /** The ledger that was kept last; never blocks. */
+  /** The ledger that was stored last; never blocks. */
   WitnessLedger ledger();
 
-  /** Keeps a ledger; when this returns, it outlives a power loss. Blocks. */
+  /** Stores a ledger, which survives a power loss once this returns. Blocks. */
   void keep(WitnessLedger next) throws IOException;
 }

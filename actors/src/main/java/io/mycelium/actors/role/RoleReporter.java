@@ -37,14 +37,14 @@ public final class RoleReporter {
   private static final Duration EVERY = Duration.ofSeconds(1);
 
   /**
-   * What the reporter works with.
+   * The collaborators of the reporter.
    *
    * @param board has the node's card, and is given the verified witnesses
    * @param verified the release log, for the root's appointments
    * @param restarting the nodes that the warden of this machine is starting; may block
    * @param memberUid this process in the cluster
    * @param uptimeMs how long this process has run
-   * @param needs what the node with these facts still needs for the role
+   * @param needs the resources that a node with these facts still needs for the role
    */
   public record Ports(
       Entities entities,
@@ -150,7 +150,7 @@ public final class RoleReporter {
   }
 
   /**
-   * A node whose disk fails still follows the witnesses, but signs nothing that it has not kept.
+   * A node whose disk fails still follows the witnesses, but signs nothing that it has not stored.
    */
   private void advance(WitnessLedger next) {
     if (!next.set().equals(ledger.set())) {

@@ -2,7 +2,7 @@ package io.mycelium.actors.schedule;
 
 import io.mycelium.actors.job.JobPlan;
 
-/** When a schedule runs which tasks. */
+/** The times and the tasks of a schedule. */
 public record ScheduleRule(
     String cron, String timeZone, Overlap overlap, Missed missed, JobPlan plan) {
   /** The fate of a run that is due while an earlier one is open. */

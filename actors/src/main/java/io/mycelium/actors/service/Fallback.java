@@ -12,7 +12,7 @@ import java.util.function.Function;
 /**
  * The revision that takes the place of a rejected one.
  *
- * @param targets what it asks of each member
+ * @param targets its target on each member
  */
 record Fallback(Revision revision, Map<NodeId, Target> targets) {
   /** Empty if no usable revision has worked, or if nothing has failed or was rejected. */

@@ -13,7 +13,7 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
   /** A replica that waits this long for room on its node tries another. */
   static final Duration ROOM_LIMIT = Duration.ofSeconds(20);
 
-  /** The same for the download and the load of its bundle. */
+  /** The limit for the download and the load of a replica's bundle. */
   private static final Duration LOAD_LIMIT = Duration.ofMinutes(2);
 
   /** A replica that was healthy this long starts the count of failures anew. */
@@ -70,7 +70,7 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
         : Optional.empty();
   }
 
-  /** Without one, a successor would only lose the replica's place in the queue. */
+  /** Without such a node, a successor would only lose the replica's place in the queue. */
   private boolean hasUntriedNode(Replica replica) {
     List<NodeId> tried = failures(replica).map(Revisions.Failures::nodes).orElse(List.of());
     return situation.nodes().values().stream()
@@ -111,7 +111,7 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
         : stop(replica, "its task was cancelled");
   }
 
-  /** A new revision may be what has ended its node. */
+  /** A new revision may have crashed the replica's node. */
   private Optional<ServiceEvent> lost(Replica replica, String reason) {
     return state.revisions().isProven(replica.revision())
         ? stop(replica, reason)

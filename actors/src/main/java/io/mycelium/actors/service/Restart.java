@@ -4,8 +4,8 @@ package io.mycelium.actors.service;
  * The last restart of a service.
  *
  * @param request the trace of its command, by which a repetition is known
- * @param upTo it replaces the replicas with this number or a lower one
- * @param faults how many of their successors have failed
+ * @param upTo the restart replaces the replicas with this number or a lower one
+ * @param faults how many of the new replicas have failed
  * @param reason of the last such failure
  * @param abandoned whether the remaining old replicas stay
  */

@@ -3,7 +3,7 @@ package io.mycelium.actors.service;
 import io.mycelium.api.Version;
 
 /**
- * What a replica runs.
+ * The template and version that a replica runs.
  *
  * @param template counts the rules that have changed the component or the work
  */

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service has learned about the revisions that it has run.
+ * The history of the revisions that a service has run.
  *
  * @param template the number of the present rule's template
  * @param worked the revisions that all endpoints have run, the latest last
@@ -51,7 +51,7 @@ public record Revisions(
   /**
    * The failures in a row of one revision.
    *
-   * @param faults those of them in which the replica did more than wait
+   * @param faults the failures in which the replica did more than wait
    * @param nodes where a replica did not become healthy, the latest last
    * @param reason of the last failure
    */

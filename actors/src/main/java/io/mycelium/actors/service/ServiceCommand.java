@@ -32,7 +32,7 @@ public sealed interface ServiceCommand extends WireMessage {
   record RollBack(Revision to, Cause cause, ActorRef<ServiceReply> replyTo)
       implements ServiceCommand {}
 
-  /** Ends the rollback of what the rule asks for. */
+  /** Ends the rollback of the revisions that the rule asks for. */
   record Update(Cause cause, ActorRef<ServiceReply> replyTo) implements ServiceCommand {}
 
   /** Asks for the status. */

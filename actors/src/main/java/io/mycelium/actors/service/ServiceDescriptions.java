@@ -6,7 +6,7 @@ import io.mycelium.actors.service.ServiceReply.Status;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells how a service is, and why it does not run as its rule asks. */
+/** Describes a service's status, and why it does not run as its rule asks. */
 record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
   private record Finding(Status status, String reason) {}
 

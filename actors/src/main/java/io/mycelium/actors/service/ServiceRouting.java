@@ -13,8 +13,8 @@ public sealed interface ServiceRouting extends WireMessage {
   ServiceKey<ServiceRouting> KEY = ServiceKey.create(ServiceRouting.class, "service-routing");
 
   /**
-   * Where new connections go. The member answers each, also a repeated one, with a {@link
-   * ServiceCommand.Report}.
+   * The endpoints for new connections. The member answers each table, also a repeated one, with a
+   * {@link ServiceCommand.Report}.
    *
    * @param serial grows with each change, also across a removal; a member ignores a lower one
    * @param port 0 if the service is removed or being removed, so that the member stops listening

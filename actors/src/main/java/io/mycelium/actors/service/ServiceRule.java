@@ -4,7 +4,7 @@ import io.mycelium.actors.resident.ResidentRule;
 import java.time.Duration;
 
 /**
- * What a service runs, how often, and on which port.
+ * A service's template, number of replicas and port.
  *
  * @param tasks the template of its replicas, and the nodes that may run them
  * @param port the port on which members accept its connections

@@ -16,12 +16,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service knows besides its state.
+ * The inputs of a service's decisions, besides its state.
  *
  * @param nodes the members of the fleet
- * @param targets what the rule asks of each member
+ * @param targets the rule's target on each member
  * @param fallback null without one
- * @param observations of the tasks that have answered
+ * @param observations the last answer of each task that has answered
  * @param reports the last of each reachable member
  * @param logIndex how far the release log is known
  */
@@ -89,7 +89,7 @@ record ServiceSituation(
         : asked(state, node).filter(revision -> state.rejection(revision).isEmpty());
   }
 
-  /** The rollback that holds on the node: the rule asks for what was rejected, or for nothing. */
+  /** The rollback that holds on the node: the rule asks for a rejected revision, or for nothing. */
   Optional<Rejection> rejection(ServiceState state, NodeId node) {
     return targets.get(node) instanceof Target.Undecided
         ? state.revisions().rejections().latest()

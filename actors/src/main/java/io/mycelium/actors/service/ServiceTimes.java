@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a service has seen things happen, by the monotonic clock. Not stored, so a recovery starts
- * each wait anew.
+ * The times of a service's observations, by the monotonic clock. They are not stored, so a recovery
+ * restarts each wait.
  */
 final class ServiceTimes {
   private final Map<TaskId, Duration> draining = new HashMap<>();
@@ -23,7 +23,7 @@ final class ServiceTimes {
   private Duration failedAt = Duration.ZERO;
   private Duration now = Duration.ZERO;
 
-  /** Notes what has changed since the last call. */
+  /** Records the changes since the last call. */
   @SuppressWarnings("ReferenceEquality") // Two failures may be equal.
   void advance(ServiceState state, long connections, Duration time) {
     now = time;

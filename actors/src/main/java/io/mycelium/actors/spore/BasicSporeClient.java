@@ -19,28 +19,31 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's ear and mouth for spores: gossips its card, and shows what it hears on a {@link
- * SporeBoard}. Silent until the node knows its incarnation.
+ * The actor that gossips this node's card, and publishes the received cards on a {@link
+ * SporeBoard}. It sends nothing until the node knows its incarnation.
  */
 public final class BasicSporeClient {
   private static final Duration RESTART_MIN = Duration.ofMillis(200);
   private static final Duration RESTART_MAX = Duration.ofSeconds(10);
   private static final double RESTART_JITTER = 0.2;
 
-  // To every node at once: quicker than gossip, and fewer bytes, as nobody is sent the same twice.
-  // Whom it does not reach hears it by gossip, so that nobody minds whether it timed out.
+  // Writes to all nodes at once: faster than gossip, and fewer bytes, since no node gets a card
+  // twice. Gossip reaches the nodes that miss the write, so its timeout does not matter.
   private static final Replicator.WriteConsistency PUSHED =
       new Replicator.WriteAll(Duration.ofSeconds(3));
 
-  /** What the client understands. */
+  /** The commands of the client. */
   public sealed interface Command {
-    /** The node says this of itself from now on; of several changes only the sum is sent. */
+    /** Changes the facts on the node's card; several changes are sent as one card. */
     record Describe(UnaryOperator<CardFacts> change) implements Command {}
 
     /** The node has started under this incarnation. */
     record Incarnated(long incarnation) implements Command {}
 
-    /** This node is the first to have verified the release log so far: all nodes hear it now. */
+    /**
+     * This node is the first to have verified the release log up to this head, and tells all nodes
+     * now.
+     */
     record Announce(LogHead head) implements Command {}
   }
 
@@ -52,14 +55,14 @@ public final class BasicSporeClient {
   private record Written() implements Command {}
 
   /**
-   * What the client works with.
+   * The collaborators of the client.
    *
    * @param signer the node's key
-   * @param board where it shows what it hears
-   * @param drops where it counts what it does not believe
+   * @param board receives the verified cards
+   * @param drops counts the dropped cards
    * @param clock for the age of cards
    * @param nanos a monotonic clock, for the pace
-   * @param pace how often it writes
+   * @param pace how often the card is written
    */
   public record Ports(
       CardSigner signer,
@@ -122,7 +125,7 @@ public final class BasicSporeClient {
         LogHead before = facts.releases();
         facts = change.apply(facts);
         if (!facts.releases().equals(before)) {
-          // Others wait for this signature before they use what is new.
+          // Other nodes wait for this signature before they use the new entries.
           write();
         }
       }
@@ -161,13 +164,12 @@ public final class BasicSporeClient {
   }
 
   private void write(Duration early) {
-    // The clock alone, also after it was set back: the counter says which card is the newer one,
-    // and
-    // a time that has not come yet counts nowhere.
+    // Uses the wall clock even after it was set back: the counter orders the cards, and a time in
+    // the future would count nowhere.
     long nowMs = ports.clock().millis();
     boolean changed = !facts.equals(written);
-    // By the monotonic clock: one that is set back must not silence the node until it has caught
-    // up.
+    // Uses the monotonic clock: a wall clock that is set back must not silence the node until it
+    // has caught up.
     Duration since = Duration.ofNanos(ports.nanos().getAsLong() - writtenNanos).plus(early);
     if (incarnation == 0
         || (written != null && !first && !ports.pace().isDue(since, changed, isWitness()))) {
@@ -210,7 +212,7 @@ public final class BasicSporeClient {
     ports.board().show(new SporeView(cards));
   }
 
-  // A client that was started anew goes on counting behind the card that others still have.
+  // A restarted client continues counting after the card that other nodes still have.
   private void continueAfter(@Nullable NodeCard own) {
     if (own != null && own.incarnation() == incarnation) {
       counter = Math.max(counter, own.version().counter());

@@ -6,21 +6,21 @@ import java.time.InstantSource;
 import java.util.function.Predicate;
 
 /**
- * Which genuine cards are taken from the wire. A bucket keeps those that were written last, and
- * anybody can make keys and sign cards with them. So whoever is no member may only bring what is
- * older than the card of any living node, and pushes out nobody's. A member that has left is taken
- * again after that time, so that all nodes have the same buckets in the end.
+ * Decides which authentic cards are accepted from the wire. A bucket keeps the latest cards, and
+ * anybody can make keys and sign cards. So a non-member's card is accepted only if it is older than
+ * that of any live node, and displaces none. A former member's card is accepted again after that
+ * time, so that the buckets of all nodes converge.
  *
- * @param clock of this node
+ * @param clock this node's clock
  * @param members whether a node is in the cluster
  */
 record CardBorder(InstantSource clock, Predicate<NodeId> members) {
-  /** A node that lives has written a card since. */
+  /** Every live node writes a card within this time. */
   static final Duration SILENCE = PublishPace.DEFAULT.longest().multipliedBy(2);
 
   /**
-   * How far the clock of a member may be ahead. Far more than a witness may be, for a node that is
-   * not heard gets no work: this much only ends what a node has left behind that is no member.
+   * How far a member's clock may be ahead. This is far more than for a witness, since a node whose
+   * card is refused gets no work. The limit only bounds how long a former member's cards stay.
    */
   static final Duration MAX_AHEAD = Duration.ofDays(1);
 
@@ -29,7 +29,10 @@ record CardBorder(InstantSource clock, Predicate<NodeId> members) {
         || (!isFromTheFuture(card) && members.test(card.node()));
   }
 
-  /** Whether it is refused whoever wrote it; where that is each card, this clock is wrong. */
+  /**
+   * Whether the card is refused for its time, whoever wrote it; if all cards are, this node's clock
+   * is wrong.
+   */
   boolean isFromTheFuture(NodeCard card) {
     return aheadMs(card) > MAX_AHEAD.toMillis();
   }

@@ -52,7 +52,7 @@ public final class CardBucket extends AbstractReplicatedData<CardBucket> impleme
     return KEYS;
   }
 
-  /** Where the card of a node is kept. */
+  /** The bucket of a node's card. */
   public static Key<CardBucket> keyOf(NodeId node) {
     return KEYS.get(Integer.parseInt(node.value(), 0, 2, 16) % BUCKETS);
   }

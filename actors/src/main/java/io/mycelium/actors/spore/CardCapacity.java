@@ -1,7 +1,7 @@
 package io.mycelium.actors.spore;
 
 /**
- * What a node has left, in whole numbers so that equal facts give equal bytes.
+ * The free resources of a node, in whole numbers so that equal facts give equal bytes.
  *
  * @param cpuIdlePermille the idle part of all processors, from 0 to {@value #FULL_PERMILLE}
  * @param memoryFreeBytes memory that components and tasks may still take
@@ -13,10 +13,10 @@ public record CardCapacity(
   /** All processors idle. */
   public static final int FULL_PERMILLE = 1000;
 
-  /** A node that has nothing to give. */
+  /** No free resources. */
   public static final CardCapacity NONE = new CardCapacity(0, 0, 0, 0);
 
-  /** Refuses parts that cannot be. */
+  /** Refuses impossible values. */
   public CardCapacity {
     require("cpuIdlePermille", cpuIdlePermille, FULL_PERMILLE);
     require("memoryFreeBytes", memoryFreeBytes, memoryTotalBytes);

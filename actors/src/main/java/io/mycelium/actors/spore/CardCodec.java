@@ -16,8 +16,8 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * Signed cards as bytes: a CBOR array of the payload and its Ed25519 signature. Both are in the one
- * form of deterministic CBOR (RFC 8949, 4.2.1), and any other is refused. {@code
+ * Signed cards as bytes: a CBOR array of the payload and its Ed25519 signature. Both are in the
+ * canonical form of deterministic CBOR (RFC 8949, 4.2.1), and any other is refused. {@code
  * docs/reference/data-plane.md#node-cards} says what each byte means.
  */
 public final class CardCodec {
@@ -31,7 +31,7 @@ public final class CardCodec {
 
   private CardCodec() {}
 
-  /** Signs what a node says of itself; refuses a card over the limit. */
+  /** Signs a node's facts; refuses a card over the size limit. */
   public static NodeCard sign(CardSigner signer, CardVersion version, CardFacts facts) {
     byte[] payload = payload(signer.publicKey(), version, facts);
     byte[] signature = signer.sign(message(payload));
@@ -47,7 +47,7 @@ public final class CardCodec {
   /**
    * Reads and verifies a card.
    *
-   * @throws CardRefusedException if it is none, or its node has not signed it
+   * @throws CardRefusedException if the card is malformed, or not signed by its node
    */
   public static NodeCard verify(byte[] signed) {
     if (signed.length > NodeCard.MAX_BYTES) {

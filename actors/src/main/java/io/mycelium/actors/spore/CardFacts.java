@@ -3,15 +3,15 @@ package io.mycelium.actors.spore;
 import io.mycelium.actors.node.NodeKind;
 
 /**
- * What a node says of itself.
+ * The facts that a node publishes on its card.
  *
  * @param fleet the fleet that it belongs to
- * @param kind what it is in the fleet
- * @param zone where it stands; nodes of a zone may fail together
- * @param host where its data plane listens
+ * @param kind its kind
+ * @param zone its zone; nodes of a zone may fail together
+ * @param host the host of its data plane
  * @param dataPort the port of its data plane; 0 for a worker, which has none
  * @param http the base address of its HTTP API; empty for none
- * @param capacity what it has left
+ * @param capacity its free resources
  * @param holdings which bundles it has
  * @param drained whether it takes no new tasks
  * @param releases how far it has verified the release log; never less than it has said before
@@ -35,7 +35,7 @@ public record CardFacts(
 
   private static final int MAX_PORT = 65_535;
 
-  /** Refuses names that are too long for a card and ports that cannot be. */
+  /** Refuses names that are too long for a card and invalid ports. */
   public CardFacts {
     require("fleet", fleet, 1, MAX_NAME_LENGTH);
     require("zone", zone, 0, MAX_NAME_LENGTH);
@@ -63,7 +63,7 @@ public record CardFacts(
         fleet, kind, zone, host, dataPort, address, capacity, holdings, drained, releases);
   }
 
-  /** The same node in another place in the fleet. */
+  /** The same node with another kind and drain status. */
   public CardFacts withStanding(NodeKind nowKind, boolean nowDrained) {
     return new CardFacts(
         fleet, nowKind, zone, host, dataPort, http, capacity, holdings, nowDrained, releases);

@@ -2,7 +2,7 @@ package io.mycelium.actors.spore;
 
 import org.jspecify.annotations.Nullable;
 
-/** A card that must not be believed; the message says why. */
+/** A card is refused; the message says why. */
 public final class CardRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

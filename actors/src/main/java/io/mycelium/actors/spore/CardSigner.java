@@ -15,7 +15,7 @@ public interface CardSigner {
   /** Signs with Ed25519. */
   byte[] sign(byte[] message);
 
-  /** Whose key it is. */
+  /** The node that owns the key. */
   default NodeId node() {
     return new NodeId(Digest.of(publicKey()).hex());
   }

@@ -3,11 +3,12 @@ package io.mycelium.actors.spore;
 import java.util.Comparator;
 
 /**
- * Which of two cards of a node is the newer one.
+ * The version of a card, which orders the cards of one node.
  *
- * @param incarnation the start of the node
- * @param counter of the cards of that start, from 1
- * @param writtenAtMs when it was written, for telling the living from the gone; never for order
+ * @param incarnation the node's incarnation
+ * @param counter the card's number within that incarnation, from 1
+ * @param writtenAtMs the time of writing, which tells live nodes from gone ones; never used for
+ *     ordering
  */
 public record CardVersion(long incarnation, long counter, long writtenAtMs)
     implements Comparable<CardVersion> {
@@ -16,7 +17,7 @@ public record CardVersion(long incarnation, long counter, long writtenAtMs)
           .thenComparingLong(CardVersion::counter)
           .thenComparingLong(CardVersion::writtenAtMs);
 
-  /** Refuses what was never counted. */
+  /** Refuses a counter below 1, and negative values. */
   public CardVersion {
     if (incarnation < 0 || counter < 1 || writtenAtMs < 0) {
       throw new IllegalArgumentException(

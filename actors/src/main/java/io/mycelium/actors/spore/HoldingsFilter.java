@@ -9,14 +9,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which bundles a node has, as a Bloom filter: it may say yes wrongly, never no. Roots are digests
- * and so already evenly spread: their own bits are the hash functions. One who forges roots can
- * only make a filter say yes too often.
+ * A node's bundles as a Bloom filter, with false positives but no false negatives. Roots are
+ * digests and so evenly spread: their own bits serve as the hash functions. Forged roots can only
+ * raise the rate of false positives.
  */
 public final class HoldingsFilter {
   /**
-   * The largest filter: under 1 % wrong answers up to 170 bundles, under 16 % up to 500, 92 % with
-   * 2,000.
+   * The largest filter: under 1 % false positives up to 170 bundles, under 16 % up to 500, 92 %
+   * with 2,000.
    */
   public static final int MAX_BYTES = 256;
 
@@ -69,7 +69,7 @@ public final class HoldingsFilter {
     return true;
   }
 
-  /** How often it says yes to what the node does not have, from 0 to 1. */
+  /** The rate of false positives, from 0 to 1. */
   public double wrongYes() {
     double full = (double) BitSet.valueOf(bits).cardinality() / (bits.length * Byte.SIZE);
     return Math.pow(full, HASHES);

@@ -4,9 +4,9 @@ import io.mycelium.distribution.Digest;
 import java.util.Comparator;
 
 /**
- * The head of the release log, as somebody said: a reason to read the log, never to believe it.
+ * A claimed head of the release log: a reason to read the log, never to trust it.
  *
- * @param size how many entries
+ * @param size the number of entries
  * @param treeHead the root of the tree over them
  */
 public record LogHead(long size, Digest treeHead) implements Comparable<LogHead> {

@@ -3,8 +3,8 @@ package io.mycelium.actors.spore;
 import io.mycelium.api.NodeId;
 
 /**
- * What a node says of itself, proven to come from it. Only {@link CardCodec} makes one: the type is
- * the proof of the signature, never of the truth of what is said.
+ * A node's signed description of itself. Only {@link CardCodec} creates one, so the type proves the
+ * signature, but not that the facts are true.
  */
 public final class NodeCard {
   /** The most bytes of a signed card. */
@@ -22,22 +22,22 @@ public final class NodeCard {
     this.signed = signed.clone();
   }
 
-  /** Whose card it is. */
+  /** The node that signed the card. */
   public NodeId node() {
     return node;
   }
 
-  /** Its place among the cards of its node. */
+  /** The card's position among the cards of its node. */
   public CardVersion version() {
     return version;
   }
 
-  /** The start of the node under which it was written. */
+  /** The node's incarnation when the card was written. */
   public long incarnation() {
     return version.incarnation();
   }
 
-  /** What it says. */
+  /** The facts on the card. */
   public CardFacts facts() {
     return facts;
   }

@@ -5,17 +5,17 @@ import java.time.Duration;
 /**
  * How often a card may and must be written.
  *
- * @param shortest between two cards, however often the facts change
- * @param witness the longest between two cards of a witness, even if nothing changes: others go by
- *     its clock and its signature
- * @param longest the same for all others
+ * @param shortest the shortest time between two cards, however often the facts change
+ * @param witness the longest time between two cards of a witness, even if nothing changes: other
+ *     nodes rely on its clock and its signature
+ * @param longest the longest time between two cards of any other node
  */
 public record PublishPace(Duration shortest, Duration witness, Duration longest) {
   /** At most once a second; at least once a minute, or every five minutes. */
   public static final PublishPace DEFAULT =
       new PublishPace(Duration.ofSeconds(1), Duration.ofMinutes(1), Duration.ofMinutes(5));
 
-  /** Refuses a pace that nobody can keep. */
+  /** Refuses intervals that contradict each other or are not positive. */
   public PublishPace {
     if (!shortest.isPositive()
         || witness.compareTo(shortest) < 0

@@ -33,13 +33,13 @@ public final class ReplicatorWire implements AutoCloseable {
   private static final int HEADER_BYTES = 32;
   private static final int DIGEST_BYTES = 20;
 
-  /** Who waits for an answer is new each time, so Artery writes out its address. */
+  /** The actor that awaits an answer is new each time, so Artery writes out its address. */
   private static final int ANSWER_BYTES =
       HEADER_BYTES
           + "pekko://mycelium@192.168.100.100:17355/system/ddataReplicator/$aB#-1234567890"
               .length();
 
-  /** It does nothing but encode, of which nobody needs to read. */
+  /** The actor system only encodes, so it logs nothing. */
   private static final Config SILENT =
       ConfigFactory.parseString(
           "pekko { use-slf4j = off, loggers = [], loglevel = OFF, stdout-loglevel = OFF }");
@@ -54,7 +54,7 @@ public final class ReplicatorWire implements AutoCloseable {
       ActorSystem.create("simulation", SILENT.withFallback(ConfigFactory.defaultReference()));
   private final Serialization serialization = SerializationExtension.get(system);
 
-  /** What one node has of these keys, as digests. */
+  /** The size of a status message with one node's digests of these keys. */
   public int status(Collection<String> keys) {
     Map<String, ByteString> digests =
         keys.stream()
@@ -63,7 +63,7 @@ public final class ReplicatorWire implements AutoCloseable {
     return toReplicator(new Replicator$Internal$Status(scala(digests), 0, 1, UID, UID));
   }
 
-  /** Values, compressed. */
+  /** The size of a gossip message with these values, compressed. */
   public int gossip(Map<String, ? extends ReplicatedData> values, boolean sendBack) {
     Map<String, Replicator$Internal$DataEnvelope> envelopes =
         values.entrySet().stream()
@@ -72,12 +72,12 @@ public final class ReplicatorWire implements AutoCloseable {
         + bytes(new Replicator$Internal$Gossip(scala(envelopes), sendBack, UID, UID));
   }
 
-  /** One value for a node that is to answer. */
+  /** The size of a write of one value. */
   public int write(String key, ReplicatedData value) {
     return toReplicator(new Replicator$Internal$Write(key, envelope(value), Option.apply(NODE)));
   }
 
-  /** The answer. */
+  /** The size of the acknowledgement of a write. */
   public int written() {
     return ANSWER_BYTES;
   }

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where the spore client hangs up what it has heard, for all threads of this JVM. */
+/** The cards that the spore client has received, shared with all threads of this JVM. */
 public final class SporeBoard {
   private static final Logger LOG = LoggerFactory.getLogger(SporeBoard.class);
 
@@ -27,13 +27,13 @@ public final class SporeBoard {
   /**
    * A board that leaves some cards out.
    *
-   * @param refused whose cards are not shown; asked with each change
+   * @param refused the nodes whose cards are hidden; asked at each change
    */
   public SporeBoard(Predicate<NodeId> refused) {
     this.refused = refused;
   }
 
-  /** What is known now. */
+  /** The current view of the cards. */
   public SporeView current() {
     return current;
   }
@@ -76,7 +76,7 @@ public final class SporeBoard {
     }
   }
 
-  /** Ends by being closed. */
+  /** The registration of a listener; closing it removes the listener. */
   @FunctionalInterface
   public interface Listening extends AutoCloseable {
     @Override

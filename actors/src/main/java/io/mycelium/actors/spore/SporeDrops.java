@@ -5,7 +5,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
-/** Counts the cards that were not believed. */
+/** Counts the dropped cards. */
 public final class SporeDrops implements Extension {
   /** One count for each actor system. */
   public static final AbstractExtensionId<SporeDrops> ID = new Id();

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spores on the wire. The border: a card that does not verify, or that could push out those of
- * members, never becomes part of a bucket, so that it can't win a merge against a true one.
+ * Serializes spores, and checks them on receipt. A card that is invalid, or could displace those of
+ * members, never enters a bucket, so it can't win a merge against a valid one.
  */
 public final class SporeSerializer extends SerializerWithStringManifest {
   private static final Logger LOG = LoggerFactory.getLogger(SporeSerializer.class);

@@ -9,12 +9,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What this node has heard by gossip at one moment.
+ * The cards that this node has received by gossip, at one moment.
  *
  * @param cards the newest verified card of each node of the fleet, this one included
  */
 public record SporeView(Map<NodeId, NodeCard> cards) {
-  /** Nothing yet. */
+  /** The view without cards. */
   public static final SporeView EMPTY = new SporeView(Map.of());
 
   /** Copies the map. */
@@ -22,7 +22,7 @@ public record SporeView(Map<NodeId, NodeCard> cards) {
     cards = Map.copyOf(cards);
   }
 
-  /** The same without the cards of some nodes. */
+  /** A copy without the cards of some nodes. */
   SporeView without(Predicate<NodeId> refused) {
     return cards.keySet().stream().noneMatch(refused)
         ? this
@@ -38,7 +38,7 @@ public record SporeView(Map<NodeId, NodeCard> cards) {
         .collect(Collectors.toUnmodifiableMap(NodeCard::node, card -> card.facts().releases()));
   }
 
-  /** Who may have the bundle, without the one who asks; the least busy first. */
+  /** The nodes other than the asker that may have the bundle, least busy first. */
   public List<NodeCard> holdersOf(Digest root, NodeId asker) {
     Collection<NodeCard> all = cards.values();
     return all.stream()

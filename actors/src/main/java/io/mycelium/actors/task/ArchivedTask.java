@@ -29,7 +29,7 @@ public record ArchivedTask(
     String file) {
   static final String TYPE = "task.archived";
 
-  /** How it is stored. */
+  /** The codec of the stub. */
   public static final EventCodec<ArchivedTask> CODEC =
       EventCodec.of(ArchivedTask.class).withUpcast(TYPE, 1, Work.Requirements::withEmptyLists);
 

@@ -90,7 +90,7 @@ final class AttemptProgress {
     return granted != null && need.isMetBy(granted.lease());
   }
 
-  /** A lease that can be had again is gone; false if that is known. */
+  /** Records the loss of a replaceable lease; false if the loss is already known. */
   boolean lost(Lease lease, String why, long nowNanos) {
     grants.values().removeIf(granted -> granted.lease().equals(lease));
     return lost.add(lease, why, nowNanos);
@@ -122,7 +122,7 @@ final class AttemptProgress {
     return answered;
   }
 
-  /** How it is, for people; what it lacks goes before what it says itself. */
+  /** The human-readable status; a missing lease takes precedence over the attempt's own message. */
   String detail() {
     return lost.isEmpty() ? detail : "without " + lost;
   }
@@ -203,7 +203,7 @@ final class AttemptProgress {
     return List.copyOf(log);
   }
 
-  /** How many lines came before those that are kept. */
+  /** The number of log lines before the kept ones. */
   long linesBefore() {
     return linesBefore;
   }

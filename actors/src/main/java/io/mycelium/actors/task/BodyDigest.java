@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The digest by which the same task is told from another: over the fields in a fixed order, each
- * with its length, so that no two bodies share a form.
+ * The digest that tells a repeated submission from another task. It covers the fields in a fixed
+ * order, each with its length, so that no two bodies have the same encoding.
  */
 final class BodyDigest {
   private static final String ABSENT = "";

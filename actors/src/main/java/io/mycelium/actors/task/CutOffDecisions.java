@@ -22,7 +22,7 @@ final class CutOffDecisions {
         : Duration.ZERO;
   }
 
-  /** Why the task's wish can't be met; empty if it can. */
+  /** Why the task's {@code on-cut-off} is refused; empty if it is not. */
   static Optional<String> refusal(NetworkTask body) {
     return body.work().onCutOff() instanceof Work.OnCutOff.Continue(Duration ttl)
             && (ttl.compareTo(MIN_CONTINUATION) < 0 || ttl.compareTo(MAX_CONTINUATION) > 0)

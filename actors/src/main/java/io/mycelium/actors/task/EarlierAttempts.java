@@ -72,7 +72,7 @@ final class EarlierAttempts {
     return stopped.add(attempt) && waitsSinceNanos != null;
   }
 
-  /** The same, if the report says so. */
+  /** Like {@link #stopped(long)}, if the report says that the attempt has stopped. */
   boolean stopped(RunnerReport report) {
     return !(report instanceof RunnerReport.Progress || report instanceof RunnerReport.LogLines)
         && stopped(report.attempt());

@@ -113,7 +113,7 @@ public record FleetView(
     }
   }
 
-  /** The same view, in which a start of a node that is known to have ended is unreachable. */
+  /** A copy in which a node's ended incarnation is unreachable. */
   FleetView without(TaskState.NodeStart ended) {
     return new FleetView(
         nodes.stream().map(node -> node.unless(ended)).toList(), releases, load, capabilities);
@@ -161,7 +161,7 @@ public record FleetView(
   public record Capacity(
       double cpuIdle, long memoryFreeBytes, long memoryTotalBytes, long diskFreeBytes) {}
 
-  /** Which bundles a node has on disk; may say yes wrongly, never no. */
+  /** The bundles on a node's disk, with false positives but no false negatives. */
   @FunctionalInterface
   public interface Holdings {
     /** Whether the node may hold the bundle. */
@@ -176,7 +176,9 @@ public record FleetView(
     /** The newest usable release in the range; empty for none. */
     Optional<ReleaseFacts> resolve(ComponentId component, VersionRange range);
 
-    /** Why none of the releases in the range is usable, for people; empty if there are none. */
+    /**
+     * The human-readable reason why no release in the range is usable; empty if the range has none.
+     */
     Optional<String> whyNone(ComponentId component, VersionRange range);
 
     /**
@@ -204,7 +206,7 @@ public record FleetView(
     /** The usual release, which needs nothing. */
     Besides NOTHING = new Found(List.of());
 
-    /** These releases, each after all that it needs itself. */
+    /** These releases, each after its own dependencies. */
     record Found(List<ReleaseFacts> releases) implements Besides {
       /** Copies the list. */
       public Found {
@@ -215,7 +217,9 @@ public record FleetView(
     /** A dependency is missing; the text is the chain from the release to it. */
     record Missing(String text) implements Besides {}
 
-    /** By which rules to choose is still being asked; who listens to the view hears of it. */
+    /**
+     * The update rules are still being fetched; the view's subscribers are told when they arrive.
+     */
     record Awaited(String text) implements Besides {}
   }
 

@@ -27,7 +27,7 @@ public interface FleetViews {
     return false;
   }
 
-  /** Ends by being closed. */
+  /** A subscription, which ends when it is closed. */
   @FunctionalInterface
   interface Subscription extends AutoCloseable {
     @Override

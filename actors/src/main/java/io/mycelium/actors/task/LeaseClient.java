@@ -37,10 +37,10 @@ final class LeaseClient {
   private final Set<LeaseReply.Asked> unanswered = new HashSet<>();
 
   /**
-   * The talk of one task.
+   * Creates the client of one task.
    *
-   * @param answers hears what instances answer, to earlier attempts too, so that a lease granted
-   *     too late is given back
+   * @param answers receives the instances' replies, also to earlier attempts, so that a late grant
+   *     is released
    */
   LeaseClient(TaskId task, TaskPorts ports, ActorRef<LeaseReply> answers) {
     this.task = task;
@@ -49,14 +49,15 @@ final class LeaseClient {
     this.answers = answers;
   }
 
-  /** Whether the lease is one of this task, be it of another attempt. */
+  /** Whether the lease belongs to this task, in any attempt. */
   boolean isOurs(Lease lease) {
     return lease.task().equals(task);
   }
 
   /**
-   * Asks for leases of the attempt that are not granted; may be repeated. What others need is asked
-   * for first, one after the other: it must work when they are loaded. What runs is loaded.
+   * Asks for the attempt's missing leases; may be repeated. Providers are requested first, one
+   * after the other, since they must run when their consumers load. A running attempt's own
+   * components are loaded already.
    */
   void acquire(TaskState.Attempting current, AttemptProgress memory, Cause cause) {
     List<NetworkTask.Need> missing =

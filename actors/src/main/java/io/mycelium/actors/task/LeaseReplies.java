@@ -11,8 +11,8 @@ import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Decides what the replies of instances, and the losses of leases, mean for a task. It is made for
- * one command, with the entity's parts as they are then.
+ * Decides a task's response to the replies of instances and to lost leases. It is created for one
+ * command, with the entity's current parts.
  */
 record LeaseReplies(
     TaskId task,

@@ -12,10 +12,10 @@ import java.util.Optional;
 /** The releases that a task loads on one node, by the rules of the fleet for that node. */
 sealed interface Loads {
   /**
-   * These.
+   * The task can load these releases.
    *
-   * @param releases all of them
-   * @param besides those that the task does not name, each after all that it needs itself
+   * @param releases all releases to load
+   * @param besides the dependencies that the task does not name, each after its own dependencies
    */
   record These(List<ReleaseFacts> releases, List<Need> besides) implements Loads {
     /** Copies the lists. */
@@ -28,17 +28,17 @@ sealed interface Loads {
   /**
    * The task can't load them.
    *
-   * @param awaited whether that is only not known yet
+   * @param awaited whether the answer is only not known yet
    */
   record Not(String text, boolean awaited) implements Loads {}
 
-  /** A node that will do, what the task loads there, and how busy it is. */
+  /** An eligible node, with the task's releases there and the node's load. */
   record Fit(FleetView.NodeFacts node, These loads, FleetView.Usage usage) {}
 
   /**
-   * On a node.
+   * The releases that the task would load on a node.
    *
-   * @param newest what the task names, as far as the log goes; in the order of the task
+   * @param newest the newest releases of the components that the task names, in the task's order
    */
   static Loads on(
       NodeId node, NetworkTask body, List<ReleaseFacts> newest, FleetView.ReleaseView view) {
@@ -49,7 +49,7 @@ sealed interface Loads {
     return of(node, named, view);
   }
 
-  /** With these releases on a node. */
+  /** These releases on a node, with their dependencies. */
   static Loads of(NodeId node, List<ReleaseFacts> named, FleetView.ReleaseView view) {
     List<ReleaseFacts> releases = new ArrayList<>(named);
     List<Need> besides = new ArrayList<>();
@@ -69,7 +69,8 @@ sealed interface Loads {
   }
 
   /**
-   * The same with the node's own bundles. It is awaited if another node may have what this lacks.
+   * These releases with the bundles for the node's platform. A missing bundle is awaited if another
+   * node may have one.
    */
   default Loads forPlatformOf(NodeId node, FleetView view) {
     if (!(this instanceof These(List<ReleaseFacts> releases, List<Need> besides))) {
@@ -91,7 +92,7 @@ sealed interface Loads {
     return new These(releases.stream().map(each -> view.bundleOn(node, each)).toList(), besides);
   }
 
-  /** Adds what is not there yet, in exactly the version that was found to fit. */
+  /** Adds a release unless it is listed, in exactly the version that was found to fit. */
   private static void add(ReleaseFacts one, List<ReleaseFacts> releases, List<Need> besides) {
     if (releases.stream().noneMatch(other -> other.component().equals(one.component()))) {
       releases.add(one);

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The leases of an attempt that are gone and have nothing in their place yet. */
+/** The lost leases of an attempt that have no replacement yet. */
 final class LostLeases {
   private final Map<Lease, Loss> losses = new LinkedHashMap<>();
 
   private record Loss(String why, long atNanos) {}
 
-  /** A lease is gone; false if that is known. */
+  /** Records a lost lease; false if the loss is already known. */
   boolean add(Lease lease, String why, long nowNanos) {
     return losses.putIfAbsent(lease, new Loss(why, nowNanos)) == null;
   }
@@ -32,7 +32,7 @@ final class LostLeases {
     losses.keySet().removeIf(lease -> lease.component().equals(component));
   }
 
-  /** Only these leases concern the attempt still. */
+  /** Forgets all losses except those of these leases. */
   void retain(Collection<Lease> leases) {
     losses.keySet().retainAll(leases);
   }

@@ -38,7 +38,7 @@ public sealed interface NetworkTask {
 
   /** A component in a range of versions. */
   record Need(ComponentId component, VersionRange range) {
-    /** Whether the lease is on what is needed. */
+    /** Whether the lease meets this need. */
     boolean isMetBy(Lease lease) {
       return lease.component().equals(component) && range.contains(lease.version());
     }

@@ -10,7 +10,7 @@ import java.util.Objects;
  *
  * @param attempt that of the task if the run began with a link, and else above {@link #BASE}
  * @param fromMs by the worker's clock, like {@code untilMs}
- * @param outcome how it ended, in words
+ * @param outcome how the run ended, in words
  */
 public record OfflineRun(
     TaskId task, long attempt, Version version, long fromMs, long untilMs, String outcome) {

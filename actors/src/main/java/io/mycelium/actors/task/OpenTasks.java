@@ -4,7 +4,7 @@ import io.mycelium.api.TaskId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The port to what the journal knows of tasks that have not ended. */
+/** The port to the journal's list of tasks that have not ended. */
 @FunctionalInterface
 public interface OpenTasks {
   /**

@@ -44,7 +44,7 @@ final class QueueClient {
                     load.on(node, component, milliCpus).having(bytes.getOrDefault(node, 0L)));
   }
 
-  /** Whether placement has all it needs of the inputs; if not, the task is woken when it has. */
+  /** Whether placement knows the holders of the inputs; if not, the task is woken when it does. */
   boolean knowsHolders(TaskState.Waiting waiting) {
     Work work = waiting.order().body().work();
     if (!askedForHolders && Placement.weighsInputs(work)) {

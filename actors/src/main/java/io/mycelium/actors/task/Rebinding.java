@@ -22,7 +22,7 @@ final class Rebinding {
             : current.attempt() == lease.attempt());
   }
 
-  /** Selects anew what the running versions need; nothing follows while that can't be said. */
+  /** Selects the dependencies of the running versions again; no event while that is undecided. */
   static List<TaskEvent> selected(TaskState state, FleetView view) {
     if (!(state instanceof TaskState.Running running)) {
       return List.of();

@@ -17,9 +17,9 @@ final class RunnerClient {
   private long unconfirmed;
 
   /**
-   * The talk of one task.
+   * Creates the client of one task.
    *
-   * @param reports hears what runners answer
+   * @param reports receives the runners' reports
    * @param content decrypts the stored input
    */
   RunnerClient(TaskId task, ActorRef<RunnerReport> reports, TaskContent content) {
@@ -62,7 +62,7 @@ final class RunnerClient {
     unconfirmed = 0;
   }
 
-  /** Says what the attempt has leased beside from now on. */
+  /** Tells the runner the attempt's current other leases. */
   void rebound(TaskState.Running running, AttemptProgress memory) {
     ActorRef<RunnerCommand> runner = memory.runner(running.order().body());
     if (runner != null) {
@@ -72,7 +72,7 @@ final class RunnerClient {
   }
 
   /**
-   * Asks how the attempt is, and repeats a start or a stop that may have been lost.
+   * Asks for the attempt's status, and repeats a start or a stop that may have been lost.
    *
    * @param giveBack whether the node is to give the attempt back, unless it has started
    */

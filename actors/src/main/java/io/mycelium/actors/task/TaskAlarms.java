@@ -63,7 +63,7 @@ final class TaskAlarms {
     return leftNanos <= 0;
   }
 
-  /** The task looks again after this time, and needs no news of the fleet until then. */
+  /** The task wakes after this time, and ignores changes of the fleet until then. */
   void sleep(Duration time) {
     ignoreView();
     timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), time);
@@ -91,7 +91,7 @@ final class TaskAlarms {
     timers.startTimerWithFixedDelay(TICK_TIMER, new TaskCommand.Tick(), ports.settings().tick());
   }
 
-  /** A lease was lost that can be had again. */
+  /** A replaceable lease was lost. */
   void leaseLost() {
     timers.startSingleTimer(LEASE_TIMER, new TaskCommand.Tick(), ports.settings().leaseAgain());
   }
@@ -120,7 +120,7 @@ final class TaskAlarms {
     timers.startSingleTimer(IDLE_TIMER, new TaskCommand.Idle(), ABSENT_IDLE);
   }
 
-  /** Nobody is to be told any more. */
+  /** Unsubscribes from changes of the fleet. */
   void ignoreView() {
     if (view != null) {
       view.close();

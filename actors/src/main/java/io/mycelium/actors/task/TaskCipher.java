@@ -103,7 +103,7 @@ public final class TaskCipher {
     };
   }
 
-  /** A stored event without the ciphertext in its reason, for those who show it. */
+  /** A stored event without the ciphertext in its reason, for display. */
   public static TaskEvent withoutMessage(TaskEvent event) {
     return withReason(event, (_, reason) -> withoutMessage(reason));
   }

@@ -18,7 +18,7 @@ public sealed interface TaskCommand extends WireMessage {
   /** Submits the task; repeating it with the same body changes nothing. */
   record Submit(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo, boolean erasable)
       implements TaskCommand {
-    /** The submission of a task whose content is stored in plain. */
+    /** The submission of a task whose content is stored unencrypted. */
     public Submit(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo) {
       this(body, cause, replyTo, false);
     }

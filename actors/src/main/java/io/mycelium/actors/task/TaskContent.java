@@ -58,7 +58,7 @@ final class TaskContent {
     status = Key.UNKNOWN;
   }
 
-  /** Whether the command must wait; the store is then asked for what it needs. */
+  /** Whether the command must wait; the request for its key then goes to the store. */
   boolean holdsBack(TaskState state, boolean archived, TaskCommand command) {
     boolean create =
         state instanceof TaskState.Absent

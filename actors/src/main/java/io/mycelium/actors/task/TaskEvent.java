@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The events of {@link TaskActor}.
  *
- * <p>Those that end an attempt have up to two fields that are stored only once every node runs
+ * <p>The events that end an attempt have up to two fields that are stored only once every node runs
  * version 0.3.0: {@code code} as in {@link TaskFailure#of(String, String)}, and {@code givenUp},
  * which is true if the attempt may still have been running, and null otherwise.
  */
@@ -39,7 +39,7 @@ public sealed interface TaskEvent {
       Cause cause,
       @Added byte @Nullable [] encryption)
       implements TaskEvent, Extensible {
-    /** The same in plain. */
+    /** A submission without encryption. */
     public Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {
       this(task, body, bodyDigest, cause, null);
     }
@@ -100,7 +100,7 @@ public sealed interface TaskEvent {
   @EventType(name = "task.attempt-lost", version = 3, baseVersion = 2)
   record AttemptLost(long attempt, String reason, boolean orderly, @Added @Nullable Boolean givenUp)
       implements TaskEvent, Extensible {
-    /** The same without {@code givenUp}, which a loss that counts implies. */
+    /** A loss without {@code givenUp}, which a loss that counts implies. */
     public AttemptLost(long attempt, String reason, boolean orderly) {
       this(attempt, reason, orderly, null);
     }
@@ -126,7 +126,7 @@ public sealed interface TaskEvent {
       @Added @Nullable String code,
       @Added @Nullable Boolean givenUp)
       implements TaskEvent, Extensible {
-    /** The same without a code. */
+    /** A failure without a code. */
     public AttemptFailed(long attempt, String reason, int retry, Duration backoff) {
       this(attempt, reason, retry, backoff, null, null);
     }
@@ -209,7 +209,7 @@ public sealed interface TaskEvent {
   @EventType(name = "task.succeeded", version = 2, baseVersion = 1, openness = Openness.CLOSED)
   record Succeeded(long attempt, byte[] result, @Added @Nullable AttemptFiles files)
       implements Outcome {
-    /** The same without files. */
+    /** A success without files. */
     public Succeeded(long attempt, byte[] result) {
       this(attempt, result, null);
     }
@@ -224,12 +224,12 @@ public sealed interface TaskEvent {
       @Added @Nullable String code,
       @Added @Nullable Boolean givenUp)
       implements Outcome {
-    /** The same without a code. */
+    /** A failure without a code. */
     public Failed(long attempt, String reason, @Nullable AttemptFiles files) {
       this(attempt, reason, files, null, null);
     }
 
-    /** The same without files. */
+    /** A failure without files. */
     public Failed(long attempt, String reason) {
       this(attempt, reason, null);
     }
@@ -248,12 +248,12 @@ public sealed interface TaskEvent {
       @Added @Nullable AttemptFiles files,
       @Added @Nullable Boolean givenUp)
       implements Outcome {
-    /** The same for an attempt that is known not to run. */
+    /** The cancellation of an attempt that is known not to run. */
     public Cancelled(long attempt, String reason, @Nullable AttemptFiles files) {
       this(attempt, reason, files, null);
     }
 
-    /** The same without files. */
+    /** A cancellation without files. */
     public Cancelled(long attempt, String reason) {
       this(attempt, reason, null);
     }

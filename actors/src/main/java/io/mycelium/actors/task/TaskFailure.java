@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * they are the same for live and replayed tasks.
  *
  * @param code lower case with hyphens; a {@link FailureCode}, or that of the reason's mark
- * @param message for people, without exception classes and stack frames
+ * @param message the human-readable text, without exception classes and stack frames
  */
 public record TaskFailure(String code, String message) {
   /** The frames and causes after the message; the stored text may end within the first. */

@@ -10,13 +10,13 @@ import java.util.function.UnaryOperator;
 /**
  * The ports of a task entity.
  *
- * @param entities how instances are reached
- * @param fleet what is believed of the nodes
+ * @param entities reaches the instances
+ * @param fleet the view of the nodes
  * @param queue the open tasks of this node
  * @param clock the time that is written into events
  * @param nanos a monotonic clock, for limits
- * @param settings how long things may take
- * @param recovering hears the persistence id of a task that is about to recover
+ * @param settings the task's intervals and time limits
+ * @param recovering receives the persistence id of a task that is about to recover
  * @param observer follows the task's states
  * @param runners gives a grant on a worker the runner through which this member reaches it
  * @param keys the keys of erasable tasks

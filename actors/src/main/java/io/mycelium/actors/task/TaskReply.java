@@ -169,7 +169,7 @@ public sealed interface TaskReply extends WireMessage {
       return phase == Phase.SUCCEEDED || phase == Phase.FAILED || phase == Phase.CANCELLED;
     }
 
-    /** The same with a status, a past, and the files and the release that the state has. */
+    /** A copy with a status, a past, and the state's files and release. */
     public Description with(TaskState.Known state, String status, @Nullable Past past) {
       return with(state, status, past, null);
     }
@@ -199,7 +199,7 @@ public sealed interface TaskReply extends WireMessage {
           ended == null ? null : ended.code());
     }
 
-    /** The same with other content. */
+    /** A copy with other content. */
     Description with(Work work, String reason, byte @Nullable [] outcome, Content kind) {
       return new Description(
           task,
@@ -240,7 +240,7 @@ public sealed interface TaskReply extends WireMessage {
   enum Content {
     /** The key exists, and the reply has the decrypted content. */
     ERASABLE,
-    /** Its key is destroyed. */
+    /** The task's key is destroyed. */
     ERASED,
     /** The reader has no key. */
     ENCRYPTED

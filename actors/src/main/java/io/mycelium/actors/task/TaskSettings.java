@@ -3,14 +3,14 @@ package io.mycelium.actors.task;
 import java.time.Duration;
 
 /**
- * How long things may take in the life of a task.
+ * The intervals and time limits of tasks.
  *
  * @param tick how often leases are renewed, missing answers asked for again and limits checked
  * @param placeRetry how often a waiting task looks for a node when the view does not change
- * @param leaseAgain how soon a lost lease is asked for again; an instance leaves alone for a second
- *     what has died, and a call waits longer than that for its provider
+ * @param leaseAgain how soon a lost lease is asked for again; an instance waits a second before it
+ *     reloads a slot that has died, and a call waits longer than that for its provider
  * @param prepareLimit how long an attempt may fetch, verify and load its components; that is also
- *     how long it may run without one that it needs
+ *     how long it may run without one of its dependencies
  * @param cancelGrace how long an attempt may take to stop when it is cancelled
  * @param idle how long an ended task stays in memory if it still awaits a lease or holds log lines
  */
@@ -31,7 +31,7 @@ public record TaskSettings(
           Duration.ofSeconds(30),
           Duration.ofMinutes(1));
 
-  /** Refuses what is not positive. */
+  /** Refuses values that are not positive. */
   public TaskSettings {
     require("tick", tick);
     require("placeRetry", placeRetry);

@@ -43,7 +43,7 @@ public record Work(
   /** The longest name of a zone, in characters. */
   public static final int MAX_ZONE_LENGTH = 64;
 
-  /** Refuses what is beyond the limits. */
+  /** Refuses values beyond the limits. */
   public Work {
     if (operation.isBlank() || operation.length() > MAX_OPERATION_LENGTH) {
       throw new IllegalArgumentException(
@@ -89,7 +89,7 @@ public record Work(
     this(operation, input, requirements, onCutOff, timeLimit, List.of());
   }
 
-  /** Its scheduling options. */
+  /** The scheduling options; never null. */
   public Scheduling options() {
     return scheduling == null ? Scheduling.NONE : scheduling;
   }
@@ -178,7 +178,7 @@ public record Work(
     @EventType(name = "Continue")
     record Continue(Duration ttl) implements OnCutOff {}
 
-    /** A worker runs and restarts it by itself for this long; on a member it stops. */
+    /** A worker runs and restarts the attempt by itself for this long; on a member it stops. */
     @EventType(name = "Offline")
     record Offline(Duration limit) implements OnCutOff {}
   }

@@ -24,7 +24,7 @@ public sealed interface TokenEvent {
       components = List.copyOf(Objects.requireNonNullElse(components, List.of()));
     }
 
-    /** The same without limits. */
+    /** A token without limits. */
     public Created(String name, String role, String sha256) {
       this(name, role, sha256, List.of(), null);
     }

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which versions were seen to work beside which, as nodes have signed it. Immutable; symmetric. It
- * orders choices: what has failed is avoided while anything else will do, and never forbidden, for
- * one bad task is enough to make a failure.
+ * The versions that were seen to work or fail together, from the nodes' signed observations.
+ * Immutable and symmetric. It only ranks choices: a failed pair is avoided while there is an
+ * alternative, but never forbidden, since one bad task is enough to cause a failure.
  */
 public final class CompatibilityMatrix {
-  /** Nothing was seen. */
+  /** The matrix without observations. */
   public static final CompatibilityMatrix EMPTY = of(List.of());
 
   private final Map<Set<Name>, Seen> pairs;
@@ -30,13 +30,13 @@ public final class CompatibilityMatrix {
     }
   }
 
-  /** What is known of a pair. */
+  /** The verdict on a pair of versions. */
   public enum Verdict {
-    /** Nobody has tried it. */
+    /** No node has tried the pair. */
     UNKNOWN,
-    /** It worked wherever it was tried last. */
+    /** The pair worked at its latest try on every node. */
     PROVEN,
-    /** It failed where it was tried last, on at least one node. */
+    /** The pair failed at its latest try on at least one node. */
     FAILED
   }
 
@@ -48,7 +48,7 @@ public final class CompatibilityMatrix {
     this.pairs = Map.copyOf(pairs);
   }
 
-  /** What evidence adds up to; of each node the last word on a pair counts. */
+  /** Builds the matrix; only each node's latest observation of a pair counts. */
   public static CompatibilityMatrix of(Collection<Evidence> oldestFirst) {
     Map<Place, Boolean> last = new LinkedHashMap<>();
     for (Evidence seen : oldestFirst) {
@@ -75,24 +75,24 @@ public final class CompatibilityMatrix {
     return Set.copyOf(pair);
   }
 
-  /** Whether nothing was seen. */
+  /** Whether there are no observations. */
   public boolean isEmpty() {
     return pairs.isEmpty();
   }
 
-  /** What is known of two versions of different components. */
+  /** The verdict on two versions of different components. */
   public Verdict verdict(
       ComponentId component, Version version, ComponentId with, Version withVersion) {
     Seen seen = pairs.get(pair(new Name(component, version), new Name(with, withVersion)));
     return seen == null ? Verdict.UNKNOWN : seen.verdict();
   }
 
-  /** That a version has failed by itself on nodes with this component API; empty if it has not. */
+  /** Describes a version's failure on its own with this component API; empty if there is none. */
   public Optional<String> objection(ComponentId component, Version version, Version core) {
     return objection(new Name(component, version), new Name(Evidence.CORE, core));
   }
 
-  /** That a version has failed beside one of others; empty if it has not. */
+  /** Describes a version's failure together with one of the others; empty if there is none. */
   Optional<String> objection(PublishedVersion candidate, Collection<PublishedVersion> beside) {
     return beside.stream()
         .flatMap(other -> objection(Name.of(candidate), Name.of(other)).stream())
@@ -115,8 +115,8 @@ public final class CompatibilityMatrix {
   }
 
   /**
-   * How much speaks for a version beside others: the number of proven pairs, or the negative number
-   * of failed ones if there is any.
+   * The rank of a version beside others: the number of proven pairs, or the negative number of
+   * failed ones if there are any.
    */
   int rank(PublishedVersion candidate, Version core, Collection<PublishedVersion> beside) {
     int proven = 0;

@@ -5,14 +5,14 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 
 /**
- * A newer version of something that is in use, and what is done about it.
+ * An available update of a component in use, and how it is handled.
  *
- * @param node where it is in use
- * @param component what is in use
- * @param fromVersion in which version
- * @param toVersion which version there is
- * @param updateType what is done
- * @param reason why, for people
+ * @param node the node that uses the component
+ * @param component the component in use
+ * @param fromVersion the version in use
+ * @param toVersion the available version
+ * @param updateType how the update is handled
+ * @param reason the human-readable reason
  */
 public record ComponentUpdate(
     NodeId node,
@@ -22,13 +22,13 @@ public record ComponentUpdate(
     UpdateType updateType,
     String reason) {
 
-  /** What is done about a newer version. */
+  /** How an update is handled. */
   public enum UpdateType {
-    /** The next task on that node takes it. */
+    /** The next task on that node gets the new version. */
     AUTOMATIC,
-    /** It is taken once a maintenance window opens. */
+    /** The update waits for a maintenance window. */
     WAITING,
-    /** It is not taken until somebody asks for it. */
+    /** The update happens only on request. */
     HELD
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What there is to update, and what becomes of it: a function of log, rules and time. */
+/** Lists the available updates and their handling, as a function of log, rules and time. */
 public final class ComponentVersionManager {
   private final ComponentVersionRegistry versionRegistry;
   private final Map<ComponentId, UpdateRules> updatePolicies;
@@ -24,10 +24,10 @@ public final class ComponentVersionManager {
   public record InUse(NodeId node, ComponentId component, Version version) {}
 
   /**
-   * A manager over what is known now.
+   * Creates a manager over the current releases and rules.
    *
-   * @param updatePolicies the rules of the components in use; for one without there are none
-   * @param lastRollouts the last rollout of each that had one
+   * @param updatePolicies the rules of the components in use; a missing entry means no rules
+   * @param lastRollouts the last rollout of each component that had one
    */
   public ComponentVersionManager(
       ComponentVersionRegistry versionRegistry,
@@ -40,7 +40,10 @@ public final class ComponentVersionManager {
     this.compatibilityMatrix = compatibilityMatrix;
   }
 
-  /** For each version in use that the rules or the log leave behind: what is done, and why. */
+  /**
+   * The update, with its handling and reason, of each version in use that the rules or the log have
+   * superseded.
+   */
   public List<ComponentUpdate> checkForUpdates(Collection<InUse> inUse, Instant now) {
     return inUse.stream().flatMap(is -> update(is, now).stream()).toList();
   }
@@ -71,7 +74,7 @@ public final class ComponentVersionManager {
         .map(newest -> later(is, newest, rules, now));
   }
 
-  /** What becomes of a version that the rules do not take now. */
+  /** The handling of an update that the rules do not apply now. */
   private ComponentUpdate later(InUse is, Version newest, UpdateRules rules, Instant now) {
     Optional<Version> pin = rules.pinOn(is.node());
     if (pin.isPresent()) {

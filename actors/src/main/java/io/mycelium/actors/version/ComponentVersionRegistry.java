@@ -66,8 +66,8 @@ public interface ComponentVersionRegistry {
   }
 
   /**
-   * The versions of the log that is used here. It may be older than the one that was verified, and
-   * what was barred then may be allowed by now: only what both say was taken back.
+   * The versions of the log that is in effect here. That log may be older than the verified one,
+   * which may allow a barred version again, so a version counts as withdrawn only if both agree.
    */
   static ComponentVersionRegistry of(ReleaseLog used, ReleaseLog verified) {
     return new LogVersions(used, verified);

@@ -5,15 +5,15 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import java.util.List;
 
-/** Who needs a component: by its name, or because of a service that it offers. */
+/** Finds the components that need a component, by its name or for a service that it offers. */
 public final class Dependents {
   private Dependents() {}
 
   /**
-   * A line for people for each need that a version of the component meets, of the newest usable
-   * version of all others.
+   * A human-readable line for each need that a version of the component meets, among the newest
+   * usable versions of all other components.
    *
-   * @param to the version that it is to have; where that does not meet a need, the line says so
+   * @param to the component's intended version; a line says so if that does not meet its need
    */
   public static List<String> of(
       ComponentVersionRegistry registry, ComponentId component, Version to) {

@@ -5,15 +5,15 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 
 /**
- * That a version was seen to work, or not to work, beside another. It orders choices and allows
- * nothing. Who says so, and that it was the node itself, is in {@link VersionObservation}.
+ * An observation that a version worked or failed together with another. It ranks choices and grants
+ * nothing. Its author and signature are in {@link VersionObservation}.
  *
- * @param component whose version it is
+ * @param component the observed component
  * @param version the version that was tried
- * @param with what it was tried beside; {@link #CORE} for the component API of the node
- * @param withVersion the version of that
+ * @param with the component that it ran with; {@link #CORE} for the node's component API
+ * @param withVersion the version of that component
  * @param passed whether it worked
- * @param node where
+ * @param node the observing node
  */
 public record Evidence(
     ComponentId component,

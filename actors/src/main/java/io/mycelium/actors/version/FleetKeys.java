@@ -4,28 +4,28 @@ import io.mycelium.api.NodeId;
 import java.security.PublicKey;
 import java.time.Instant;
 
-/** Who belongs to this fleet, for those who judge what nodes have signed. */
+/** The fleet's authority and members, for verifying the signatures of nodes. */
 public interface FleetKeys {
   /** The id of the fleet. */
   String fleet();
 
   /**
-   * The key that the fleet's authority has certified with this.
+   * Verifies a certificate against the fleet's authority, and returns its key.
    *
    * @param certificate X.509, DER
-   * @param at when it has to be valid
+   * @param at the time at which the certificate must be valid
    */
   Certified certified(byte[] certificate, Instant at);
 
   /** Whether the node is a member now. */
   boolean isMember(NodeId node);
 
-  /** What a certificate is worth. */
+  /** The result of verifying a certificate. */
   sealed interface Certified {
-    /** It is of this fleet, for this key. */
+    /** The fleet's authority has certified this key. */
     record By(PublicKey key) implements Certified {}
 
-    /** It is not; the reason is for people. */
+    /** The certificate is refused; the reason is human-readable. */
     record Not(String reason) implements Certified {}
   }
 }

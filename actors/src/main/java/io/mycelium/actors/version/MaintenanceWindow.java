@@ -30,7 +30,7 @@ public record MaintenanceWindow(
   private static final int DAYS_OF_WEEK = 7;
   private static final int SHORT_NAME = 3;
 
-  /** Refuses a window that never opens or that no calendar knows. */
+  /** Refuses a window that never opens, or has an invalid time or zone. */
   public MaintenanceWindow {
     if (days.isEmpty()) {
       throw new IllegalArgumentException("a maintenance window needs a day, such as Mon-Fri");
@@ -114,7 +114,7 @@ public record MaintenanceWindow(
     return LocalTime.parse(text).toSecondOfDay() / 60;
   }
 
-  /** Whether it is open. */
+  /** Whether the window is open. */
   public boolean isOpen(Instant now) {
     ZonedDateTime local = now.atZone(ZoneId.of(zone));
     int minute = local.toLocalTime().toSecondOfDay() / 60;
@@ -126,7 +126,7 @@ public record MaintenanceWindow(
         || (days.contains(today.minus(1)) && minute < untilMinute);
   }
 
-  /** When it opens next, after now. */
+  /** The next time after now at which the window opens. */
   public Instant opensAfter(Instant now) {
     LocalDate today = now.atZone(ZoneId.of(zone)).toLocalDate();
     for (int ahead = 0; ahead <= DAYS_OF_WEEK; ahead++) {

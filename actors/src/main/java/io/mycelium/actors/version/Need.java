@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That something is needed, and by whom.
+ * A dependency, with the version that needs it.
  *
- * @param by the version that needs it; null for what was asked for
- * @param because why that version is there; null for what was asked for
- * @param what what is needed
+ * @param by the version that has the dependency; null for the requested component
+ * @param because the need for which that version was chosen; null for the requested component
+ * @param what the needed component or service
  */
 record Need(@Nullable PublishedVersion by, @Nullable Need because, What what) {
 
-  /** What can be needed. */
+  /** The target of a dependency. */
   sealed interface What {
     /** A component. */
     record OfComponent(ComponentId component, VersionRange range) implements What {
@@ -39,7 +39,7 @@ record Need(@Nullable PublishedVersion by, @Nullable Need because, What what) {
     return new Need(null, null, new What.OfComponent(component, range));
   }
 
-  /** What a version that was chosen for this need brings along. */
+  /** The dependencies of a version that was chosen for this need. */
   List<Need> of(PublishedVersion chosen) {
     List<Need> needs = new ArrayList<>();
     chosen
@@ -54,7 +54,7 @@ record Need(@Nullable PublishedVersion by, @Nullable Need because, What what) {
     return needs;
   }
 
-  /** Whether a version is what is needed. */
+  /** Whether a version meets this need. */
   boolean isMetBy(PublishedVersion version) {
     return switch (what) {
       case What.OfComponent(var component, var range) ->
@@ -63,10 +63,11 @@ record Need(@Nullable PublishedVersion by, @Nullable Need because, What what) {
     };
   }
 
-  /** The chain from what was asked for to this need. */
+  /** The chain of dependencies from the requested component to this need. */
   String chain() {
     String link = (by == null ? "the request is for " : by + " needs ") + what;
-    // What was asked for is known to who asked, unless nothing else is to be said.
+    // The requester knows the requested component, so it is named only if the chain has nothing
+    // else.
     return because == null || because.by() == null ? link : because.chain() + ", " + link;
   }
 }

@@ -10,11 +10,11 @@ import io.mycelium.distribution.release.Release;
 import java.util.List;
 
 /**
- * One release as far as choosing a version goes.
+ * The facts of a release that matter for choosing a version.
  *
  * @param component its name
  * @param version its version
- * @param logIndex where it was published
+ * @param logIndex its index in the release log
  * @param usable whether it was not yanked
  * @param api the versions of the component API that it runs on
  * @param dependencies the components that must be loaded before it
@@ -56,7 +56,7 @@ public record PublishedVersion(
     requires = List.copyOf(requires);
   }
 
-  /** What a release of the log says. */
+  /** The facts of a release in the log. */
   static PublishedVersion of(Release release) {
     Manifest manifest = release.verified().manifest();
     return new PublishedVersion(

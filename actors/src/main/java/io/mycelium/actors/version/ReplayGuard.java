@@ -2,5 +2,5 @@ package io.mycelium.actors.version;
 
 import io.mycelium.api.NodeId;
 
-/** The last that an owner has heard of a node; what is not after that is a replay. */
+/** A node's latest accepted observation; one that is not later than this is a replay. */
 public record ReplayGuard(NodeId node, VersionObservation.Moment last) {}

@@ -2,14 +2,14 @@ package io.mycelium.actors.version;
 
 import java.util.List;
 
-/** What became of a wish for a component with all that it needs. */
+/** The result of resolving a component with all its dependencies. */
 public sealed interface Resolution {
   /**
    * One version of each component that is needed.
    *
-   * @param loadOrder each after all that it needs, the wanted one last
-   * @param remarks what was avoided, or taken all the same, because of what nodes have seen; for
-   *     people
+   * @param loadOrder each version after its dependencies, the requested one last
+   * @param remarks human-readable notes on versions that were avoided, or chosen anyway, after
+   *     observed failures
    */
   record Selected(List<PublishedVersion> loadOrder, List<String> remarks) implements Resolution {
     /** Copies the lists. */
@@ -22,7 +22,8 @@ public sealed interface Resolution {
   /**
    * There is no such selection, or none was found within the limits.
    *
-   * @param reasons one for each way that was tried, a chain from what was wanted to what is missing
+   * @param reasons one for each alternative that was tried, as a chain from the requested component
+   *     to the missing dependency
    */
   record Refused(List<String> reasons) implements Resolution {
     /** Copies the list. */

@@ -12,22 +12,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a component from one version to another. It moves by what is seen and by time alone;
- * in each stage that is not the end, time alone leads on.
+ * The move of a component from one version to another. Only observations and time advance it, and
+ * every stage that is not final has a time limit.
  *
- * @param from where the fleet was
- * @param to where it goes
- * @param plan how
+ * @param from the fleet's version before the rollout
+ * @param to the target version
+ * @param plan the canaries and the limits
  * @param startedEpochMs when it was ordered
- * @param stage how far it is
+ * @param stage the current stage
  * @param sinceEpochMs when that stage began
- * @param canaryMs how long the canaries could take it before that; 0 if they could not yet
- * @param proven the canaries that have granted a lease on it
+ * @param canaryMs how long the canaries could take the version before that stage; 0 if they could
+ *     not yet
+ * @param proven the canaries that have granted a lease on the version
  * @param failures how many failures were seen
- * @param aborting whether somebody wanted it to end
- * @param reason why it is in this stage, for people
- * @param earlier the rollouts before it, the last one last
- * @param waves who follows the canaries before all others do
+ * @param aborting whether an abort was requested
+ * @param reason the human-readable reason for the stage
+ * @param earlier the earlier rollouts, oldest first
+ * @param waves the groups of nodes between the canaries and the rest of the fleet
  */
 public record Rollout(
     Version from,
@@ -43,10 +44,10 @@ public record Rollout(
     String reason,
     List<Course> earlier,
     Waves waves) {
-  /** How long a rollback takes: after that each node knows of it, or updates nothing. */
+  /** How long a rollback takes; after that, each node knows of it or has stopped updating. */
   public static final Duration ROLLBACK = Duration.ofSeconds(65);
 
-  /** The most rollouts before it that are remembered. */
+  /** The most earlier rollouts that are remembered. */
   static final int MAX_EARLIER = 32;
 
   /** The difference between the clocks of two nodes that is still plausible. */
@@ -57,34 +58,38 @@ public record Rollout(
   /** The stages of a rollout. */
   public enum Stage {
     /**
-     * It waits for a maintenance window; the canaries that have taken it in an earlier one keep it.
+     * The rollout waits for a maintenance window; canaries that took the version in an earlier one
+     * keep it.
      */
     PLANNED,
-    /** A window is open and the canaries take it, each at its next task. */
+    /** A window is open and the canaries take the version, each at its next task. */
     CANARY,
-    /** The canaries, and then each wave, are watched; after each it waits for a window again. */
+    /**
+     * The canaries, and then each wave, are watched; after each, the rollout waits for a window
+     * again.
+     */
     SOAK,
-    /** All nodes take it and are watched. */
+    /** All nodes take the version and are watched. */
     PROMOTING,
-    /** The fleet is at it. */
+    /** The fleet is on the new version. */
     DONE,
-    /** All nodes are told to go back. */
+    /** All nodes are told to return to the previous version. */
     ROLLING_BACK,
-    /** The fleet is where it was. */
+    /** The fleet is back on the previous version. */
     ROLLED_BACK,
-    /** Somebody has ended it, or no window opened; the fleet is where it was. */
+    /** The rollout was aborted, or no window opened; the fleet is on the previous version. */
     ABORTED;
 
-    /** Whether nothing more happens. */
+    /** Whether the rollout has ended. */
     public boolean isFinal() {
       return this == DONE || this == ROLLED_BACK || this == ABORTED;
     }
   }
 
-  /** That it goes on to a stage. */
+  /** A transition to a stage, with its reason. */
   public record Move(Stage stage, String reason) {}
 
-  /** Between which versions a rollout led, how far it came, and why. */
+  /** The summary of a rollout: its versions, its stage and the reason for that. */
   public record Course(Version from, Version to, Stage stage, String reason) {
     private boolean gaveUp(Version version) {
       return switch (stage) {
@@ -105,7 +110,7 @@ public record Rollout(
   /**
    * A rollout that begins.
    *
-   * @param earlier those before it, the last one last
+   * @param earlier the earlier rollouts, oldest first
    */
   public static Rollout planned(
       Version from, Version to, RolloutPlan plan, long nowEpochMs, List<Course> earlier) {
@@ -125,7 +130,7 @@ public record Rollout(
         Waves.NONE);
   }
 
-  /** The same with these waves. */
+  /** A copy with these waves. */
   public Rollout through(Waves others) {
     return new Rollout(
         from,
@@ -148,7 +153,7 @@ public record Rollout(
     return Stream.concat(plan.canaries().stream(), waves.admitted().stream()).distinct().toList();
   }
 
-  /** The last rollouts with this one as the last. */
+  /** The summaries of the latest rollouts, ending with this one. */
   public List<Course> courses() {
     List<Course> all = new ArrayList<>(earlier);
     all.add(new Course(from, to, stage, reason));
@@ -156,9 +161,9 @@ public record Rollout(
   }
 
   /**
-   * Why the last rollout that concerned a version has led away from it; empty if it has not. That
-   * is what was tried and taken back and, where it has gone down, what it has left above. No policy
-   * goes there by itself after it.
+   * Why the last rollout that concerned a version gave it up; empty if it did not. A version is
+   * given up if it was tried and rolled back, or if a downgrade went below it. No policy updates to
+   * it automatically afterwards.
    */
   public Optional<String> whyGivenUp(Version version) {
     return courses().reversed().stream()
@@ -168,15 +173,15 @@ public record Rollout(
         .map(Course::reason);
   }
 
-  /** Whether it is not decided yet if the fleet goes to the version. */
+  /** Whether the rollout is trying this version and is still undecided. */
   boolean isTrying(Version version) {
     return !stage.isFinal() && version.equals(to);
   }
 
   /**
-   * What nodes are told of it: who takes the version before all others do now. Null while nobody is
-   * to have it, and once nobody has to look at it. While no window is open, a canary that has not
-   * taken it is told nothing else than the rest of the fleet.
+   * The trial that nodes are told of: the version, and the nodes that take it first. Null while no
+   * node is to have the version, and once it needs no more watching. While no window is open, a
+   * canary that has not taken it is treated like the rest of the fleet.
    */
   public @Nullable Trial trial() {
     return switch (stage) {
@@ -191,7 +196,7 @@ public record Rollout(
     return stage != Stage.PLANNED || canaryMs != 0;
   }
 
-  /** Whether what was seen says anything about it. */
+  /** Whether an observation concerns this rollout. */
   public boolean concerns(Evidence seen) {
     boolean isCanary = plan.canaries().contains(seen.node());
     return seen.version().equals(to)
@@ -201,7 +206,7 @@ public record Rollout(
             : admitted().contains(seen.node()) || stage == Stage.PROMOTING);
   }
 
-  /** After something was seen that concerns it. */
+  /** The rollout after an observation that concerns it. */
   public Rollout seen(Evidence evidence) {
     List<NodeId> more = new ArrayList<>(proven);
     if (evidence.passed()) {
@@ -211,13 +216,13 @@ public record Rollout(
     return with(stage, sinceEpochMs, more, broken, aborting, reason);
   }
 
-  /** In another stage; from one soak to another, in the next wave. */
+  /** The rollout in another stage; a move from one soak to another starts the next wave. */
   public Rollout moved(Stage next, long atEpochMs, String because) {
     Rollout moved = with(next, atEpochMs, proven, failures, aborting, because);
     return stage == Stage.SOAK && next == Stage.SOAK ? moved.through(waves.next()) : moved;
   }
 
-  /** Told to end. */
+  /** The rollout after a request to abort it. */
   public Rollout aborted() {
     return with(stage, sinceEpochMs, proven, failures, true, reason);
   }
@@ -242,11 +247,11 @@ public record Rollout(
   }
 
   /**
-   * Where it goes on to by now; empty if it stays.
+   * The transition that is due now; empty if there is none.
    *
    * @param rules the rules of the component
-   * @param usable whether the version it goes to may still be used
-   * @param failure what went wrong just now, for the reason when failures are too many; may be
+   * @param usable whether the target version may still be used
+   * @param failure the failure that was just observed, for the reason if there are too many; may be
    *     empty
    */
   public Optional<Move> next(UpdateRules rules, boolean usable, String failure, Instant now) {
@@ -289,7 +294,7 @@ public record Rollout(
         : after(past, plan.windowLimit(), back(), NO_WINDOW);
   }
 
-  /** Where it ends if it can't go on: what nobody could take needs no way back. */
+  /** The stage for giving up; no rollback is needed if no node could take the version. */
   private Stage back() {
     return hasBegun() ? Stage.ROLLING_BACK : Stage.ABORTED;
   }

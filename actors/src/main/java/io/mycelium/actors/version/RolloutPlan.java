@@ -8,7 +8,7 @@ import java.util.List;
  * How a version is rolled out. Every stage has a limit, so that each rollout ends.
  *
  * @param canaries the nodes that take it first
- * @param errorBudget how many failures are borne before it is rolled back
+ * @param errorBudget how many failures are tolerated before a rollback
  * @param windowLimit how long a maintenance window is waited for
  * @param canaryLimit how long each canary has to grant a lease on it
  * @param soak how long the canaries are watched after that

@@ -4,14 +4,14 @@ import java.util.Collection;
 import java.util.Comparator;
 
 /**
- * Evidence as its owner remembers it.
+ * An observation as the {@code ReleaseActor} stores it.
  *
- * @param evidence what was seen
- * @param signed whether the node that saw it has signed it; not so before nodes signed
+ * @param evidence the observation
+ * @param signed whether the observing node signed it; false for those from before nodes signed
  * @param atEpochMs when it was seen; 0 if it is not known
  */
 public record SeenEvidence(Evidence evidence, boolean signed, long atEpochMs) {
-  /** What evidence of any owners adds up to. */
+  /** The matrix of these observations, which may concern several components. */
   public static CompatibilityMatrix matrix(Collection<SeenEvidence> all) {
     return CompatibilityMatrix.of(
         all.stream()

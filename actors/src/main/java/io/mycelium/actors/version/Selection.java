@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What is chosen so far, why, and what is still needed. Never changed. */
+/** An immutable partial selection: the chosen versions, their reasons, and the open needs. */
 final class Selection {
   private final Map<ComponentId, Choice> choices;
   private final Map<ComponentId, Set<ComponentId>> uses;
@@ -41,7 +41,7 @@ final class Selection {
     return Optional.ofNullable(choices.get(component)).map(Choice::version);
   }
 
-  /** Why a component is there. */
+  /** The need for which a component was chosen. */
   Optional<Need> why(ComponentId component) {
     return Optional.ofNullable(choices.get(component)).map(Choice::need);
   }
@@ -94,7 +94,9 @@ final class Selection {
     return false;
   }
 
-  /** The first open need met by the candidate, which brings its own needs if it is new. */
+  /**
+   * The selection after the candidate has met the first open need; a new one adds its own needs.
+   */
   Selection with(Need need, PublishedVersion candidate) {
     List<Need> left = new ArrayList<>(open.subList(1, open.size()));
     Map<ComponentId, Choice> more = new LinkedHashMap<>(choices);

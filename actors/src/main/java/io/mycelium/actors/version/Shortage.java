@@ -45,7 +45,7 @@ record Shortage(ComponentVersionRegistry registry, VersionBound.OfComponents bou
                     + (bars ? ", because %s is %s".formatted(wanted.component(), bound) : "")));
   }
 
-  /** That the rules of the fleet allow none that is in the range, though there are some. */
+  /** Says that the fleet's rules allow none of the versions in the range, if that is so. */
   Optional<String> barred(Need.What.OfComponent wanted) {
     VersionBound bound = bounds.of(wanted.component());
     List<PublishedVersion> inRange = inRange(wanted);

@@ -35,7 +35,7 @@ import java.util.Arrays;
  * {@code mycelium://FLEET/NODE}, where NODE is the SHA-256 of its key.
  */
 public final class SightingCodec {
-  /** The most bytes of one. */
+  /** The most bytes of a signed sighting. */
   public static final int MAX_BYTES = 4_096;
 
   private static final int FORMAT = 1;
@@ -47,7 +47,7 @@ public final class SightingCodec {
 
   private SightingCodec() {}
 
-  /** A sighting as it was received; what it says is not to be believed yet. */
+  /** A received sighting, not yet verified. */
   public record Signed(
       VersionObservation sighting, byte[] payload, byte[] signature, byte[] certificate) {
     /** Whether the owner of the key has signed this content. */
@@ -75,9 +75,9 @@ public final class SightingCodec {
   }
 
   /**
-   * Reads and believes nothing.
+   * Parses a sighting without verifying it.
    *
-   * @throws IllegalArgumentException if that is no signed sighting in its one form
+   * @throws IllegalArgumentException if the bytes are not a signed sighting in canonical form
    */
   public static Signed read(byte[] signed) {
     if (signed.length > MAX_BYTES) {

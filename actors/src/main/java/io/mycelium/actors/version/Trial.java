@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A version that a rollout is trying.
  *
- * @param version which version
+ * @param version the version on trial
  * @param canaries the nodes that take it before all others do; none once all take it, and while no
  *     other may
  */

@@ -9,9 +9,11 @@ public enum UpdatePolicy {
   MANUAL,
   /** Within the same major and minor number. */
   PATCH,
-  /** To what is not breaking: within the same major number, below 1.0.0 as {@link #PATCH}. */
+  /**
+   * To versions that are not breaking: within the same major number, below 1.0.0 as {@link #PATCH}.
+   */
   MINOR,
-  /** To whatever is newest. */
+  /** To the newest version. */
   // The name under which it was stored first.
   @JsonProperty("NEWEST")
   ALWAYS;

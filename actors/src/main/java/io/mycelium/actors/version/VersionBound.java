@@ -5,12 +5,12 @@ import io.mycelium.api.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which versions of one component the rules of the fleet allow on one node. What a task names and
- * what that needs are both chosen by it.
+ * Which versions of one component the rules of the fleet allow on one node. The bound applies both
+ * to the components that a task names and to their dependencies.
  *
  * @param pin this version and no other; null for none
  * @param ceiling no version above this one; null for none
- * @param by what sets the bound, for people; empty for a pin of the whole fleet
+ * @param by the human-readable origin of the bound; empty for a pin of the whole fleet
  */
 public record VersionBound(@Nullable Version pin, @Nullable Version ceiling, String by) {
   /** Everything is allowed. */
@@ -22,7 +22,7 @@ public record VersionBound(@Nullable Version pin, @Nullable Version ceiling, Str
     /** Nothing is bounded. */
     OfComponents NONE = component -> VersionBound.NONE;
 
-    /** That of one component. */
+    /** The bound of one component. */
     VersionBound of(ComponentId component);
   }
 

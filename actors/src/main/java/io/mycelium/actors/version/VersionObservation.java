@@ -7,16 +7,16 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says that it has seen of a version; signed by that node, or not signed at all if it
- * was stored before nodes signed.
+ * A node's observation of a version. The node has signed it, unless it was stored before nodes
+ * signed.
  *
  * @param fleet the fleet of the node; empty if it is not known
- * @param evidence what was seen
+ * @param evidence the versions and the result
  * @param api the component API of the node
- * @param moment when
- * @param task whose attempt it was; null for none
- * @param attempt which attempt; 0 for none
- * @param detail for people
+ * @param moment the time and number of the observation
+ * @param task the task of the attempt; null for none
+ * @param attempt the attempt's number; 0 for none
+ * @param detail a human-readable explanation
  */
 public record VersionObservation(
     String fleet,
@@ -30,10 +30,10 @@ public record VersionObservation(
   public static final int MAX_DETAIL = 512;
 
   /**
-   * When a node has seen something. Moments of a node only grow, also over its restarts.
+   * The time and number of an observation. A node's moments only grow, also across restarts.
    *
-   * @param incarnation the start of the node
-   * @param counter of what that start has said
+   * @param incarnation the node's incarnation
+   * @param counter the observation's number within that incarnation
    * @param atEpochMs by the clock of the node; for judging age, never for order
    */
   public record Moment(long incarnation, long counter, long atEpochMs)
@@ -41,10 +41,10 @@ public record VersionObservation(
     private static final Comparator<Moment> ORDER =
         Comparator.comparingLong(Moment::incarnation).thenComparingLong(Moment::counter);
 
-    /** A moment that nobody has written down. */
+    /** The moment of an observation that was stored without one. */
     public static final Moment UNKNOWN = new Moment(0, 0, 0);
 
-    /** Refuses what cannot be. */
+    /** Refuses impossible values. */
     public Moment {
       if (incarnation < 0 || counter < 0 || atEpochMs < 0) {
         throw new IllegalArgumentException(
@@ -59,7 +59,7 @@ public record VersionObservation(
     }
   }
 
-  /** Refuses what no node would say. */
+  /** Refuses values that no node would send. */
   public VersionObservation {
     if (attempt < 0 || detail.length() > MAX_DETAIL) {
       throw new IllegalArgumentException(
@@ -68,7 +68,7 @@ public record VersionObservation(
     }
   }
 
-  /** Who has seen it. */
+  /** The observing node. */
   public NodeId node() {
     return evidence.node();
   }

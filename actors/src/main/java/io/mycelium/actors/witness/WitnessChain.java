@@ -33,7 +33,7 @@ public record WitnessChain(WitnessSet current, List<WitnessGrant> grants, List<N
     return new WitnessChain(set, List.of(), List.of());
   }
 
-  /** The same with a proposal. */
+  /** A copy with a proposal. */
   public WitnessChain proposing(List<NodeId> successors) {
     return new WitnessChain(current, grants, successors);
   }

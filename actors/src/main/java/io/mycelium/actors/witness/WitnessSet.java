@@ -44,7 +44,9 @@ public record WitnessSet(long appointment, long serial, List<NodeId> nodes) {
     return nodes.stream().filter(some::contains).count() >= majority();
   }
 
-  /** The same, or a majority of those whose keys the root has not revoked. */
+  /**
+   * Whether these nodes hold a majority of the witnesses, or of those whose keys are not revoked.
+   */
   public boolean hasMajorityIn(Collection<NodeId> some, Set<NodeId> revoked) {
     return hasMajorityIn(some) || without(revoked).hasMajorityIn(some);
   }
@@ -70,7 +72,7 @@ public record WitnessSet(long appointment, long serial, List<NodeId> nodes) {
     return root.index() > appointment ? new WitnessSet(root.index(), 1, root.nodes()) : this;
   }
 
-  /** What a witness of this set signs to hand over to its successors. */
+  /** The bytes that a witness of this set signs to hand over to its successors. */
   public byte[] handover(KeyId fleet, List<NodeId> successors) {
     return "mycelium-witness-grant-1\0%s %s %s %s %s"
         .formatted(fleet.hex(), appointment, serial, text(nodes), text(next(successors).nodes))

@@ -136,7 +136,7 @@ public final class GatewayExchange {
     return create(ports, GatewayExchange::joinReceptionist);
   }
 
-  /** The same with another directory than the cluster's receptionist. */
+  /** The exchange with another directory than the cluster's receptionist. */
   public static Behavior<Object> create(Ports ports, Directory directory) {
     return Behaviors.setup(
         context ->

@@ -30,7 +30,7 @@ public final class WorkerBoard {
    *
    * @param gateway the exchange of the member with its last session
    * @param session the number of that session
-   * @param version of its program
+   * @param version the version of its program
    */
   public record Worker(
       NodeCard card,
@@ -38,12 +38,12 @@ public final class WorkerBoard {
       long session,
       String version,
       Presence presence) {
-    /** Whether messages can reach it. */
+    /** Whether messages can reach the worker. */
     public boolean isConnected() {
       return presence == Presence.CONNECTED;
     }
 
-    /** Sends it an encoded frame; delivery is at most once. */
+    /** Sends the worker an encoded frame; delivery is at most once. */
     public void deliver(byte[] frame) {
       gateway.tell(new GatewayMessage.Deliver(card.node(), card.incarnation(), session, frame));
     }

@@ -1,5 +1,5 @@
 /**
- * What members know about workers, and the rules of a worker's lease.
+ * The members' record of workers, and the rules of a worker's lease.
  *
  * <p>A worker is no cluster member. It keeps one session with one member, its gateway. Each
  * member's {@link io.mycelium.actors.worker.GatewayExchange} tells the others its sessions, and

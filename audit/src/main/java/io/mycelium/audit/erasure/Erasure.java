@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One entry in the log of erasures: a request, or the order to delete what a task has left.
+ * One entry in the log of erasures: a request, or the order to delete a task's remaining data.
  *
  * @param done false for the request, which is recorded before the key is destroyed
  * @param attempts the number of the task's last attempt

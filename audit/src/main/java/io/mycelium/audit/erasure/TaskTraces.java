@@ -60,7 +60,7 @@ public record TaskTraces(
         : Optional.empty();
   }
 
-  /** The same with further files. */
+  /** A copy with further files. */
   public TaskTraces with(Collection<Digest> further) {
     Set<Digest> all = new LinkedHashSet<>(files);
     all.addAll(further);

@@ -1,5 +1,5 @@
 /**
- * The log of erasures. It is apart from the tasks' own events, because an archived task takes no
+ * The log of erasures. It is separate from the tasks' own events, because an archived task takes no
  * more, and because nodes that were down must find what to delete.
  */
 @NullMarked

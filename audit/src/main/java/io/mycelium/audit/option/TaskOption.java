@@ -23,7 +23,7 @@ public final class TaskOption<T> {
   /** The field that stores an option. */
   @FunctionalInterface
   interface Stored<T> {
-    /** Its value; null, zero or an empty list if the option is not set. */
+    /** The option's value; null, zero or an empty list if it is not set. */
     @Nullable T in(Work work);
   }
 
@@ -35,14 +35,14 @@ public final class TaskOption<T> {
     this.limit = type.limit();
   }
 
-  /** Gives it a flag of its own besides {@code --option}, such as {@code --retries N}. */
+  /** Gives the option a flag of its own besides {@code --option}, such as {@code --retries N}. */
   TaskOption<T> withFlag(String flag, String label) {
     this.flag = flag;
     this.label = label;
     return this;
   }
 
-  /** Describes it in the help and the manual, with a valid value. */
+  /** Describes the option in the help and the manual, with a valid value. */
   TaskOption<T> withHelp(String help, String example) {
     this.help = help;
     this.example = example;
@@ -55,13 +55,13 @@ public final class TaskOption<T> {
     return this;
   }
 
-  /** Shows it among the facts of a task, under its name. */
+  /** Shows the option among the facts of a task, under its name. */
   TaskOption<T> withFact() {
     this.fact = true;
     return this;
   }
 
-  /** Its key in a request and in a fleet file. */
+  /** The option's key in a request and in a fleet file. */
   public String name() {
     return name;
   }
@@ -70,12 +70,12 @@ public final class TaskOption<T> {
     return type;
   }
 
-  /** The first version of the program that reads it. */
+  /** The first version of the program that reads the option. */
   public Version since() {
     return since;
   }
 
-  /** Its flag; empty if it has none. */
+  /** The option's flag; empty if it has none. */
   public String flag() {
     return flag;
   }
@@ -106,17 +106,17 @@ public final class TaskOption<T> {
     return type instanceof OptionType.OneNode || type instanceof OptionType.Nodes;
   }
 
-  /** Its value among the options of a submission; refuses a wrong one. */
+  /** The option's value in a submission; refuses a wrong one. */
   public Optional<T> read(Map<String, String> options) {
     return Optional.ofNullable(options.get(name)).map(text -> type.parse(name, text));
   }
 
-  /** Its stored value as {@link #read} takes it; empty if it is not set. */
+  /** The option's stored value as {@link #read} takes it; empty if it is not set. */
   public Optional<String> text(Work work) {
     return value(work).map(type::text);
   }
 
-  /** Its stored value in JSON; empty if it is not set, or is no fact. */
+  /** The option's stored value in JSON; empty if it is not set, or is no fact. */
   Optional<Object> fact(Work work) {
     return fact ? value(work).map(type::fact) : Optional.empty();
   }

@@ -76,7 +76,7 @@ public final class TaskOptionTable {
               work -> work.onCutOff() instanceof OnCutOff.Continue(var ttl) ? ttl : null)
           .withHelp("How long an attempt continues when its node is cut off.", "10min");
 
-  /** Only a resident takes it. */
+  /** Only a resident takes this option. */
   public static final TaskOption<Duration> OFFLINE =
       option(
               "offline",

@@ -65,7 +65,7 @@ final class ArchiveLog {
           long lastIndex = leaves.getLong(leaves.limit() - Leaf.BYTES);
           parts.add(new Part(last, moved.file(), leaves.getLong(0), lastIndex));
         } catch (EventFormatException e) {
-          // Its leaves are missing then, and verification names the event.
+          // The event's leaves are then missing, and verification names the event.
           LOG.debug("{} is not readable", row, e);
         }
       }

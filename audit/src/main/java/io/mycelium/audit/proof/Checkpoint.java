@@ -11,7 +11,7 @@ import java.time.Instant;
 /**
  * A node's statement of the Merkle root over the first events of the feed.
  *
- * @param node who signed
+ * @param node the signing node
  * @param size the number of events that it covers
  * @param root the root over their leaves
  * @param last the last of them

@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node keeps outside of the store: its first and latest checkpoints and some in between.
+ * The checkpoints that a node keeps outside of the store: its first, its latest and some in
+ * between.
  *
  * @param restored when the fleet was restored from a backup; the epoch for never
  * @param namesLength the valid length of the node's {@link EventNames}

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param witnessed the checkpoints that the log must extend
  */
 public record Demands(Map<NodeId, Instant> revoked, List<Countersignature> witnessed) {
-  /** The reader knows nothing else. */
+  /** No demands beyond the log itself. */
   public static final Demands NONE = new Demands(Map.of(), List.of());
 
   /** Copies the collections. */

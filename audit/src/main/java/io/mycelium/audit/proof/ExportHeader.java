@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first record of an export.
  *
- * @param trust whose signatures count
+ * @param trust the keys whose signatures count
  * @param created when the export was written
  * @param scope which events it holds
  * @param nodes the checkpoints of the nodes at that time
- * @param annex what a reader needs beyond the log; a file without one has format 1
+ * @param annex the facts that a reader needs beyond the log; a file without an annex has format 1
  */
 public record ExportHeader(
     FleetTrust trust,
@@ -48,7 +48,7 @@ public record ExportHeader(
     nodes = List.copyOf(nodes);
   }
 
-  /** What a reader of this export must know, in sentences. */
+  /** The caveats for a reader of this export, in sentences. */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
     if (scope.archive()) {

@@ -34,7 +34,7 @@ public final class ExportReader implements JournalReader {
   private long lastIndex;
   private long lastOffset;
 
-  /** Where the events of one entity are, in the order of the file. */
+  /** The offsets of one entity's events, in the order of the file. */
   private static final class Offsets {
     private final long firstNumber;
     private long[] values = new long[4];

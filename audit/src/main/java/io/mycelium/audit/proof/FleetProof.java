@@ -24,13 +24,13 @@ public interface FleetProof {
    */
   Map<String, Object> verify(boolean skipArchives, LongConsumer progress);
 
-  /** Checks the order, and returns what writes the export. */
+  /** Checks the order, and returns the content of the export. */
   Content export(ExportOrder order);
 
   /** A file that is too large to be held in memory. */
   @FunctionalInterface
   interface Content {
-    /** Writes it; the stream stays open. */
+    /** Writes the file; the stream stays open. */
     void writeTo(OutputStream out) throws IOException;
   }
 }

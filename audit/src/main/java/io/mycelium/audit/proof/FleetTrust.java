@@ -16,7 +16,7 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 
 /**
- * Whose signatures count: the root key endorses the certificate authority, which certifies nodes.
+ * The chain of trust: the root key endorses the certificate authority, which certifies nodes.
  *
  * @param fleet the fleet's id
  * @param root the fleet's first root key

@@ -33,11 +33,11 @@ import java.util.function.Supplier;
  *
  * @param store the event log
  * @param archives the folder of its archives
- * @param trust whose signatures count
+ * @param trust the keys whose signatures count
  * @param key signs exports
  * @param witnesses the nodes that sign checkpoints
  * @param clock dates exports
- * @param annex collects what exports hold beyond the log; may block
+ * @param annex collects the facts that exports hold beyond the log; may block
  */
 public record JournalProof(
     JournalReader store,

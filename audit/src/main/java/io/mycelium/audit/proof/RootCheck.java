@@ -104,7 +104,7 @@ final class RootCheck {
     return Optional.ofNullable(refuted).or(() -> ahead.stream().filter(count).findFirst());
   }
 
-  /** What is wrong, once the whole feed was added. */
+  /** The fault, if any, once the whole feed was added. */
   Optional<Fault> fault() {
     return unmet().map(this::fault);
   }

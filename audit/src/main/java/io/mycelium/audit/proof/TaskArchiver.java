@@ -50,7 +50,7 @@ public final class TaskArchiver {
   private final Consumer<String> progress;
 
   /**
-   * What a run has moved.
+   * The result of an archiving run.
    *
    * @param files the new archives
    */

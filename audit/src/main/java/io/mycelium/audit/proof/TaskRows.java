@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** What exports and archives need to know about the events of tasks. */
+/** Classifies and scans the events of tasks, for exports and archives. */
 final class TaskRows {
   static final String PREFIX = TaskActor.KEY.name() + "|";
 

@@ -68,7 +68,8 @@ final class TaskStubs {
       while (!ids.isEmpty()) {
         for (String id : ids) {
           progress.run();
-          // Its events are still in the store if the run was interrupted, or the task was retried.
+          // The task's events are still in the store if the run was interrupted, or the task was
+          // retried.
           if (journal.stub(id).isEmpty() && journal.events(id, 1, 1, 1).isEmpty()) {
             long last = TASKS.latest(archive, id).sequenceNr();
             return Optional.of(

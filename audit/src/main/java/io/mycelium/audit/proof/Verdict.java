@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a verification.
  *
- * @param trust whose signatures were accepted
+ * @param trust the keys whose signatures were accepted
  * @param events the number of events that were read
  * @param omitted the number of events of which only digests were read
- * @param fault the first thing that is wrong; null for an intact log
+ * @param fault the first fault; null for an intact log
  * @param lastGood the latest checkpoint that holds
  * @param firstUnproven the first event after that checkpoint
- * @param notes what the result does not prove
+ * @param notes the limits of what the result proves
  * @param latest the latest time of an event that was read
  * @param revoked when the log revoked each node
  */

@@ -110,7 +110,7 @@ public final class Verifier {
     return ofFile(path, Demands.NONE, progress);
   }
 
-  /** The same for a reader who knows more than the file. */
+  /** Verifies an export against revocations and checkpoints that the reader knows. */
   public static Verdict ofFile(Path path, Demands demands, LongConsumer progress) {
     try (ExportFile file = ExportFile.open(path)) {
       ExportHeader header = file.header();
@@ -128,7 +128,7 @@ public final class Verifier {
     }
   }
 
-  /** Reads to the first fault or the seal; returns what is wrong with the seal. */
+  /** Reads to the first fault or the seal; returns the seal's fault, if any. */
   private Optional<Fault> read(ExportFile file) {
     MessageDigest sha256 = Digest.sha256();
     for (long offset = file.firstRecord(); fault == null; ) {

@@ -7,7 +7,7 @@ import java.util.List;
 @FunctionalInterface
 public interface Witnesses {
   /**
-   * What the nodes have signed so far.
+   * The checkpoints that the nodes have signed so far.
    *
    * @param nodes the checkpoints of each node that answered
    * @param directories the directories of the nodes that this process can read

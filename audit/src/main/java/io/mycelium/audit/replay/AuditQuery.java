@@ -41,7 +41,7 @@ public sealed interface AuditQuery {
     }
   }
 
-  /** What changed after {@code from}, up to {@code to}. */
+  /** The changes after {@code from}, up to {@code to}. */
   record Diff(Instant from, Instant to) implements AuditQuery {
     /** Refuses times in the wrong order. */
     public Diff {
@@ -72,7 +72,7 @@ public sealed interface AuditQuery {
   /** The libraries in the SBOMs of all releases. */
   record Libraries() implements AuditQuery {}
 
-  /** Where the libraries with exactly these package URLs were, up to a time. */
+  /** The nodes that had the libraries with exactly these package URLs, up to a time. */
   record Exposure(List<String> purls, Instant time) implements AuditQuery {}
 
   /** The changes of a live setting up to a time. */

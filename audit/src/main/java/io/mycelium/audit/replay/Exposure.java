@@ -62,7 +62,7 @@ final class Exposure {
     this.notes = notes;
   }
 
-  /** All libraries, and the bundles of which that is not known. */
+  /** All libraries, and the bundles whose libraries are unknown. */
   AuditApi.Libraries libraries() {
     Map<Digest, List<String>> known = sboms.of(releases);
     List<Resource> unknown =

@@ -125,7 +125,7 @@ final class FileTrail {
     return origin().task();
   }
 
-  /** Where the file came from, and which other tasks made or used it. */
+  /** Describes the file's origin, and the other tasks that made or used it. */
   String summary(History history, PastReleases releases, Instant time) {
     Mention origin = origin();
     StringBuilder text =

@@ -44,7 +44,7 @@ final class History {
   /** Small, because one event may hold a statement of 192 KiB. */
   private static final int PAGE = 250;
 
-  /** Right clocks differ by less. */
+  /** Correct clocks differ by less than this. */
   private static final long SKEW_SECONDS = 60;
 
   private final JournalReader journal;
@@ -137,7 +137,7 @@ final class History {
     return replay(kind, id, time, _ -> {});
   }
 
-  /** The same, showing each event up to that time to a visitor. */
+  /** The state of an entity at a time; shows each event up to that time to a visitor. */
   <E, S extends Folding<E, S>> S replay(
       Kind<E, S> kind, String id, Instant time, Consumer<Recorded<E, S>> visitor) {
     return replay(kind, Audited.empty(kind.prefix() + id, kind.empty()), time, visitor);
@@ -149,7 +149,7 @@ final class History {
         time, _ -> point(name -> !Instant.ofEpochMilli(name.latestMs()).isAfter(time)));
   }
 
-  /** The same for a point that comes before an event, both in the feed and in time. */
+  /** The newest saved point that comes before an event, both in the feed and in time. */
   ReplayPoint pointBefore(Recorded<?, ?> event) {
     return point(
         name -> name.index() < event.index() && name.latestMs() < event.time().toEpochMilli());
@@ -225,7 +225,7 @@ final class History {
     feed(prefix, 0, visitor);
   }
 
-  /** The same for those after an index. */
+  /** Visits the envelopes with an id prefix after an index, in the order of the feed. */
   void feed(String prefix, long index, Consumer<Envelope> visitor) {
     long after = index;
     List<StoredRow> page;

@@ -149,7 +149,7 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
                     new Entry(slot.version(), recorded)));
   }
 
-  /** What happens to a version while the task holds it is part of the task's history. */
+  /** The events of a version while the task holds it are part of the task's history. */
   private void keep(Map<Class<?>, Entry> trail, Entry entry) {
     trail.put(entry.recorded().event().getClass(), entry);
     if (grants.keySet().stream()

@@ -77,13 +77,13 @@ public final class JournalAudit implements FleetAudit {
     this(journal, known, null);
   }
 
-  /** The same; its replays begin at saved points of that journal where they can. */
+  /** An audit whose replays begin at saved points of the journal where they can. */
   public JournalAudit(
       JournalReader journal, Supplier<ReleaseLog> known, @Nullable ReplayPoints points) {
     this(journal, known, points, Beside.NONE);
   }
 
-  /** The same with facts from outside of the log. */
+  /** An audit that also uses facts from outside of the log. */
   public JournalAudit(
       JournalReader journal,
       Supplier<ReleaseLog> known,

@@ -154,7 +154,10 @@ final class PastFleet {
     return ids;
   }
 
-  /** The tasks with events after an earlier time; those whose last event is oldest make room. */
+  /**
+   * The tasks with events after an earlier time; at the limit, those with the oldest last event are
+   * dropped.
+   */
   List<String> taskIdsChangedSince(Instant from) {
     SequencedSet<String> ids = new LinkedHashSet<>();
     history.feed(
@@ -175,7 +178,7 @@ final class PastFleet {
     return List.copyOf(ids);
   }
 
-  /** Those of these tasks that existed. */
+  /** The tasks among these that existed at the time. */
   List<Resource> tasks(List<String> ids) {
     return ids.stream().flatMap(id -> taskLine(id).stream()).toList();
   }

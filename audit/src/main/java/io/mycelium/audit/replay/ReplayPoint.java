@@ -28,7 +28,7 @@ final class ReplayPoint implements Fold {
   private long index;
   private long latestMs;
 
-  /** An instance as of its last event. Its state lacks what no answer shows. */
+  /** An instance as of its last event. Its state omits the fields that no answer shows. */
   record Instance(Envelope last, ComponentState state, InstanceTrail trail) {}
 
   /** Folds the next row of the feed, and checks the chain of an instance. */

@@ -37,7 +37,7 @@ final class StepList {
     return facts;
   }
 
-  /** The same for an event without a decoded form. */
+  /** Adds the step of an event without a decoded form. */
   Map<String, Object> add(long index, HybridTime at, Cause cause, String text) {
     String task = cause.task() == null ? null : cause.task().value();
     Map<String, Object> facts =

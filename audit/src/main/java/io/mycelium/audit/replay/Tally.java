@@ -13,7 +13,7 @@ final class Tally {
   private final Map<Measure, Long> counts = new EnumMap<>(Measure.class);
   private final Set<Version> loaded = new HashSet<>();
 
-  /** What is counted. */
+  /** The counted quantities. */
   enum Measure {
     /** Bundles that were fetched. */
     DOWNLOADS,

@@ -28,12 +28,12 @@ public abstract class Trail {
     this.names = names;
   }
 
-  /** The kind that it explains. */
+  /** The kind of resource that the trail explains. */
   public final ResourceKind kind() {
     return kind;
   }
 
-  /** The route that answers with it. */
+  /** The route that returns the trail's explanation. */
   public final Operation<Void, Explanation> operation() {
     return operation;
   }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * The file of one view: its {@link Position}, its content, and a CRC-32C of both. It has one
  * writer.
  *
- * @param basis names all that the content depends on, other than the events up to the position
+ * @param basis identifies all inputs of the content, other than the events up to the position
  */
 public record SavedFile(Path path, JournalReader journal, Supplier<String> basis) {
   private static final Logger LOG = LoggerFactory.getLogger(SavedFile.class);

@@ -5,7 +5,7 @@ public interface SavedView {
   /** The index of the last event in the newest usable copy; 0 without one. */
   long savedIndex();
 
-  /** About the most heap that {@link #save} holds. */
+  /** The approximate maximum heap that {@link #save} uses. */
   long heapBytes();
 
   /** Folds the events after the copy and saves a new one. Blocks. */

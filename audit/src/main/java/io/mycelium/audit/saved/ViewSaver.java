@@ -35,7 +35,10 @@ public final class ViewSaver implements Runnable {
   private final LongSupplier freeHeapBytes;
   private final List<SavedView> views;
 
-  /** The end of the log when a view was last not saved; it waits for new events, as if it was. */
+  /**
+   * The end of the log at each view's last failed save; the view then waits as if it had been
+   * saved.
+   */
   private final Map<SavedView, Long> failedAt = new HashMap<>();
 
   private long previous = -1;

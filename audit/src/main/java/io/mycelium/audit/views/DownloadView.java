@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How the bundle of an instance comes, or came. */
+/** Shows the download of an instance's bundle, running or finished. */
 public final class DownloadView {
   private DownloadView() {}
 
@@ -37,7 +37,7 @@ public final class DownloadView {
     return shown;
   }
 
-  /** Where a source stands, as it is shown everywhere. */
+  /** The display name of a kind of source. */
   public static String link(SourceKind kind) {
     return switch (kind) {
       case PEER -> "own-zone";

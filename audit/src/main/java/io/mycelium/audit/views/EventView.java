@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Events as they are shown: what is stored, without knowing the classes of the events. */
+/** Shows events by their stored fields, without knowing their classes. */
 public final class EventView {
   /** Bytes up to this length that are text are shown as text; others only by their length. */
   private static final int MAX_SHOWN_BYTES = 4_096;
@@ -59,12 +59,12 @@ public final class EventView {
     }
   }
 
-  /** A value of an event for people and programs. */
+  /** A value of an event, for display and for JSON. */
   static Object shown(JsonNode node) {
     return switch (node.getNodeType()) {
       case OBJECT -> {
         Map<String, Object> fields = new LinkedHashMap<>();
-        // What was not said is left out: as a text it could be taken for a name.
+        // Null fields are left out: as text, null could be taken for a name.
         node.properties().stream()
             .filter(field -> !field.getValue().isNull())
             .forEach(field -> fields.put(field.getKey(), shown(field.getValue())));
@@ -90,7 +90,7 @@ public final class EventView {
     }
   }
 
-  /** Bytes for people: short printable text as it is, all else by its length. */
+  /** Bytes for display: short printable text as it is, all else by its length. */
   public static String ofBytes(byte[] bytes) {
     if (bytes.length <= MAX_SHOWN_BYTES) {
       String text = new String(bytes, StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** Instances as they are shown: the newest slot first, then everything. */
+/** Shows instances: a summary by the newest slot, and then the details. */
 public final class InstanceView {
   private InstanceView() {}
 

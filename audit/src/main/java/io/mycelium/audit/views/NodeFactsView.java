@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes as they are shown: what the supervisor, the node's own memory and its card say. */
+/** Shows nodes, from the records of the supervisor, the node's {@code NodeActor} and its card. */
 public final class NodeFactsView {
-  /** Who says that the node is there. */
+  /** The source of the knowledge that a node exists. */
   public enum Source {
     /** The supervisor, from the event log. */
     LOG,
@@ -29,11 +29,11 @@ public final class NodeFactsView {
   /**
    * A node.
    *
-   * @param line what the supervisor knows
-   * @param state the node's memory; null when it did not answer
-   * @param card what the node says of itself; null when it was not heard
+   * @param line the supervisor's record of the node
+   * @param state the state of its {@code NodeActor}; null if that did not answer
+   * @param card its card; null if none was received
    * @param reachable whether it is a member that this node reaches
-   * @param source who says that it is there
+   * @param source the source of the knowledge that the node exists
    */
   public static Resource of(
       FleetReply.NodeLine line,
@@ -67,7 +67,7 @@ public final class NodeFactsView {
     return card == null ? node : node.with(announced(card));
   }
 
-  /** The same with what the node that is asked thinks of it as a source of bytes. */
+  /** The node with its reputation as a download source, according to the answering node. */
   public static Resource withOpinion(Resource node, Reputation.Opinion opinion) {
     return node.with(
         new NodeFacts.Opinion(
@@ -78,7 +78,7 @@ public final class NodeFactsView {
   }
 
   /**
-   * The same with the version of its program, and whether it was removed.
+   * The node with the version of its program, and whether it was removed.
    *
    * @param running the version of a member; another node has that of its last start, if recorded
    */

@@ -41,7 +41,7 @@ public final class RecordedViews {
     return instance(id, state, state.leases().size());
   }
 
-  /** The same for a state from which the leases were removed. */
+  /** An instance whose leases were removed from its state. */
   public static Resource instance(InstanceId id, ComponentState state, int leases) {
     return InstanceView.of(
         new ComponentDescription(id.node(), id.component(), true, 0, state, List.of(), Map.of()),
@@ -59,7 +59,7 @@ public final class RecordedViews {
     return TaskView.of(described(state, lostBecause), node);
   }
 
-  @SuppressWarnings("NullAway") // It misses the annotation of the nullable result array.
+  @SuppressWarnings("NullAway") // NullAway misses the annotation of the nullable result array.
   private static TaskReply.Description described(TaskState.Known state, String lostBecause) {
     TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
     TaskReply.Phase phase =
@@ -85,7 +85,7 @@ public final class RecordedViews {
         .with(state, "", null);
   }
 
-  /** The same with the facts of its summary, after {@code decrypt}. */
+  /** A task with the facts of its summary, after {@code decrypt}. */
   public static Resource task(
       TaskState.Known state, TaskLine line, UnaryOperator<TaskReply.Description> decrypt) {
     // Only the state keeps the encrypted message of a failure.
@@ -106,7 +106,7 @@ public final class RecordedViews {
     return ReleaseView.releases(log, log, times);
   }
 
-  /** Leaves out what no view shows, which is most of a busy instance's state. */
+  /** Leaves out the fields that no view shows, which are most of a busy instance's state. */
   public static ComponentState withoutAttempts(ComponentState state, boolean withLeases) {
     return new ComponentState(
         state.incarnation(),

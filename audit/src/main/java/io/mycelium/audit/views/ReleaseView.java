@@ -30,7 +30,7 @@ public final class ReleaseView {
   /**
    * All releases, in the order of the log.
    *
-   * @param verified the log as far as it was verified, which says who took back what
+   * @param verified the log as far as it was verified, which has the withdrawals and their signers
    * @param times when each statement came into the log, as far as that is known
    */
   public static List<Resource> releases(
@@ -161,12 +161,12 @@ public final class ReleaseView {
     return operations;
   }
 
-  /** The same with the keys that are set for it, each with where. */
+  /** The component with the keys that are set for it, each with its origin. */
   public static Resource withSettings(Resource component, Map<String, String> settings) {
     return component.with(new ComponentFacts.Settings(settings));
   }
 
-  /** What else a component needs, each after all that it needs itself, or why that can't be had. */
+  /** A component's dependencies in load order, or the reason why they can't be resolved. */
   static ComponentFacts needs(Resolution resolution) {
     return switch (resolution) {
       case Resolution.Selected(List<PublishedVersion> order, List<String> remarks) ->

@@ -7,7 +7,7 @@ import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.RootOfTrust;
 import java.util.stream.Collectors;
 
-/** What a statement of the release log says, in words: for who signs it, and for who reads it. */
+/** Puts a statement of the release log in words, for its signers and its readers. */
 public final class StatementMeaning {
   private StatementMeaning() {}
 

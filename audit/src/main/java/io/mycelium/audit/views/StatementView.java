@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** What the release log says, from the log that was verified here. */
+/** Shows the statements of the release log that was verified here. */
 public final class StatementView {
   private StatementView() {}
 
@@ -33,7 +33,7 @@ public final class StatementView {
             StatementMeaning.of(entry.statement())));
   }
 
-  /** A statement as it was signed, for whoever checks the log again. */
+  /** A statement as it was signed, for independent verification. */
   public static Resource signed(LogEntry entry) {
     return Resource.of(
         Long.toString(entry.index()), new StatementFacts(entry.signed().cose(), null, null, null));

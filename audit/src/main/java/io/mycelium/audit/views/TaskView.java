@@ -43,7 +43,7 @@ public final class TaskView {
     return submitted(explained(Resource.of(line.task(), summary), code), line);
   }
 
-  /** A task as its entity describes it, with what only the log knows. */
+  /** A task as its entity describes it, with the facts that only the log has. */
   public static Resource of(TaskReply.Description task, TaskLine line) {
     return submitted(of(task, line.node()), line);
   }

@@ -11,8 +11,8 @@ import org.pf4j.PluginState;
 import org.pf4j.PluginWrapper;
 
 /**
- * What PF4J has in place of a handle: the plug-in is found by its name and asked whether it runs.
- * It is neither counted nor revoked.
+ * PF4J's equivalent of a handle: the plug-in is found by its name and asked whether it runs. It is
+ * neither counted nor revoked.
  */
 public final class Pf4jHandles implements HandleBaseline {
   /** For the service loader. */

@@ -16,9 +16,9 @@ import org.apache.pekko.cluster.ddata.AbstractReplicatedData;
 
 /**
  * The replicators of many nodes in virtual time, as those of Pekko 1.7.0 treat data without deltas.
- * Each asks random others, one after the other, whether they have the same, by digests, and both
- * exchange what differs; what a node writes goes to all others at once. Values stand for their
- * digests. All nodes have the same keys, and no message is lost.
+ * Each compares digests with random others, one after the other, and both exchange the values that
+ * differ; a node's write goes to all others at once. Values stand for their digests. All nodes have
+ * the same keys, and no message is lost.
  */
 final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
   private static final long LATENCY_NANOS = Duration.ofMillis(5).toNanos();
@@ -35,17 +35,17 @@ final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
   private long sentBytes;
 
   /**
-   * What one node has.
+   * The replicated data of one node.
    *
-   * @param values by key
-   * @param shown what its replicator has told it
+   * @param values its values by key
+   * @param shown the values that its replicator has announced to it
    */
   private record Replica<D>(Map<String, D> values, Map<String, D> shown) {}
 
   /**
-   * Nodes that all have the same.
+   * Creates nodes that all have the same values.
    *
-   * @param everywhere what they have, by key
+   * @param everywhere the initial values, by key
    */
   SimulatedGossip(
       SporeScenario scenario,
@@ -78,7 +78,7 @@ final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
     return Duration.ofNanos(queue.now());
   }
 
-  /** What all nodes together have sent. */
+  /** The bytes that all nodes together have sent. */
   long sentBytes() {
     return sentBytes;
   }
@@ -89,7 +89,7 @@ final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
     while (queue.next(runNanos)) {}
   }
 
-  /** Does something again and again, first at a random moment. */
+  /** Runs an action periodically, first at a random moment. */
   void each(Duration interval, Runnable action) {
     repeat(random.nextLong(interval.toNanos()), interval.toNanos(), action);
   }
@@ -103,7 +103,9 @@ final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
         });
   }
 
-  /** Lets time pass until nearly all nodes know such a value, and says how long it was. */
+  /**
+   * Lets time pass until nearly all nodes have a matching value, and returns how long that took.
+   */
   Duration await(String key, Predicate<D> news) {
     Duration taken = Duration.ZERO;
     while (taken.compareTo(LIMIT) < 0 && knowing(key, news) < NEARLY_ALL * nodes()) {
@@ -117,7 +119,7 @@ final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
     return replicas.stream().filter(each -> news.test(value(each.shown(), key))).count();
   }
 
-  /** A node has something new. */
+  /** Writes a new value on a node. */
   void write(int node, String key, D news) {
     Replica<D> writer = replicas.get(node);
     merge(writer, key, news);
@@ -168,7 +170,7 @@ final class SimulatedGossip<D extends AbstractReplicatedData<D>> {
   private static <D extends AbstractReplicatedData<D>> void merge(
       Replica<D> replica, String key, D value) {
     D merged = value(replica.values(), key).mergeData(value);
-    // The same object where it can be: that is compared in no time.
+    // Reuses the object where possible, since identical objects compare at once.
     replica.values().put(key, merged.equals(value) ? value : merged);
   }
 

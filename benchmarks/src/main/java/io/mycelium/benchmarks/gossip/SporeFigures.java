@@ -3,9 +3,10 @@ package io.mycelium.benchmarks.gossip;
 import java.time.Duration;
 
 /**
- * What simulated spores took.
+ * The results of a simulation of spores.
  *
- * @param slowest of all news, until 99 % of the nodes knew it
- * @param idleBytesPerSecond what a node sent on average while nothing changed, and received as well
+ * @param slowest the longest time that any update took to reach 99 % of the nodes
+ * @param idleBytesPerSecond the average rate that a node sent, and also received, while nothing
+ *     changed
  */
 public record SporeFigures(Duration slowest, double idleBytesPerSecond) {}

@@ -3,20 +3,20 @@ package io.mycelium.benchmarks.gossip;
 import java.time.Duration;
 
 /**
- * What is simulated of spores.
+ * The parameters of a simulation of spores.
  *
  * @param nodes how many there are
- * @param gossipInterval how often a node asks another one whether it has the same
- * @param notifyInterval how often a replicator tells its node what has changed
+ * @param gossipInterval how often a node compares its values with another one
+ * @param notifyInterval how often a replicator announces changes to its node
  * @param pushed whether a spore goes to all nodes at once, as nodes send it, or by gossip alone
- * @param seed of all chances; the same seed gives the same figures
+ * @param seed the random seed; the same seed gives the same figures
  */
 public record SporeScenario(
     int nodes, Duration gossipInterval, Duration notifyInterval, boolean pushed, long seed) {
   /** So that simulated nodes can have an address each, and fit into memory. */
   public static final int MAX_NODES = 10_000;
 
-  /** Refuses what can't be simulated. */
+  /** Refuses parameters that can't be simulated. */
   public SporeScenario {
     if (nodes < 2 || nodes > MAX_NODES) {
       throw new IllegalArgumentException(

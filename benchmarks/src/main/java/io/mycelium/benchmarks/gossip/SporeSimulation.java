@@ -23,11 +23,13 @@ public final class SporeSimulation {
 
   private SporeSimulation() {}
 
-  /** What can have news. */
+  /** The gossiped data that can change. */
   interface Spores {
     SimulatedGossip<?> gossip();
 
-    /** One node has something new; until nearly all know it. */
+    /**
+     * Changes the data on one node, and returns the time until nearly all nodes have the change.
+     */
     Duration spread(int number);
   }
 

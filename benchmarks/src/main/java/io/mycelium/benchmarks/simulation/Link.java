@@ -3,9 +3,9 @@ package io.mycelium.benchmarks.simulation;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 
-/** A connection from a node that asks to somebody who sends. */
+/** A connection from a requesting node to a sender. */
 final class Link {
-  /** Who sends: a node, or the trusted source. */
+  /** A sender: a node, or the trusted source. */
   interface Sender {
     SourceId sourceId();
 
@@ -13,7 +13,7 @@ final class Link {
 
     int zone();
 
-    /** What it is to a node of a zone. */
+    /** The sender's kind, as seen from a zone. */
     SourceKind kindFor(int asker);
 
     boolean isLiar();

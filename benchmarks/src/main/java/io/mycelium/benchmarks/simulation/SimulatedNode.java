@@ -21,11 +21,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A node: carries out what its scheduler says, and gives others what it has. */
+/** A node that carries out its scheduler's decisions, and serves its chunks to others. */
 final class SimulatedNode implements Link.Sender {
   private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
 
-  /** How long news are gathered before they are sent, as by a server. */
+  /** How long announcements are gathered before they are sent, as by a server. */
   private static final long NEWS_NANOS = Duration.ofMillis(25).toNanos();
 
   private static final PeerLimits LIMITS = PeerLimits.defaults();
@@ -57,7 +57,7 @@ final class SimulatedNode implements Link.Sender {
         swarm.uplink(swarm.scenario.links().nodeBytesPerSecond(), LIMITS.maxGuestsOfWhole());
   }
 
-  /** A node that had the bundle before anybody else wanted it. */
+  /** A node that has the whole bundle from the start. */
   static SimulatedNode withAll(NodeId id, SwarmSimulation swarm) {
     SimulatedNode node = new SimulatedNode(id, 0, false, swarm);
     node.chunks.set(0, swarm.layout.chunkCount());
@@ -93,7 +93,7 @@ final class SimulatedNode implements Link.Sender {
     return dead;
   }
 
-  /** How long it took, or -1. */
+  /** The duration of its download, or -1. */
   long took() {
     return finishedAt < 0 ? -1 : finishedAt - startedAt;
   }
@@ -187,7 +187,10 @@ final class SimulatedNode implements Link.Sender {
         });
   }
 
-  /** Learns of those that have asked since: who wants a bundle will soon have some of it. */
+  /**
+   * Learns of the nodes that have asked since: a node that wants a bundle will soon have some of
+   * it.
+   */
   void learnSeekers() {
     List<Link.Sender> met = List.copyOf(seekers);
     seekers.clear();
@@ -248,7 +251,7 @@ final class SimulatedNode implements Link.Sender {
     ChunkSet gained = ChunkSet.of(swarm.layout.chunkCount(), news);
     news = new BitSet();
     TransferFact fact = new TransferFact.Gained(sourceId, gained);
-    // From the end: who is done leaves the list while it is told.
+    // Backwards, since a node that finishes leaves the list while it is told.
     for (int i = askers.size() - 1; i >= 0; i--) {
       if (askers.get(i).asker.lacksAny(gained)) {
         askers.get(i).asker.feed(fact);
@@ -256,7 +259,9 @@ final class SimulatedNode implements Link.Sender {
     }
   }
 
-  /** News of what a node has changes nothing there, and most news are such. */
+  /**
+   * Whether the node lacks any announced chunk; most announcements name only chunks that it has.
+   */
   private boolean lacksAny(ChunkSet news) {
     for (int chunk = news.next(0); chunk >= 0; chunk = news.next(chunk + 1)) {
       if (!chunks.get(chunk)) {

@@ -3,18 +3,18 @@ package io.mycelium.benchmarks.simulation;
 import java.time.Duration;
 
 /**
- * What a simulated swarm did. Times count from the start of each node.
+ * The results of a simulated swarm. Times count from the start of each node.
  *
  * @param finished how many honest nodes that lived have the bundle
  * @param expected how many there were
- * @param efficiency the fluid bound by the time of the last one, 1 at best
+ * @param efficiency the fluid bound divided by the time of the last node, 1 at best
  * @param last the time of the last one
- * @param median the time of the one in the middle
- * @param p99 the time that 99 % of them kept
- * @param sourceCopies what left who had the bundle at first, in lengths of the bundle
- * @param distantCopies what came from nodes of other zones, in lengths of the bundle
- * @param duplicateShare what came twice, as a share of what was wanted
- * @param badChunks how many chunks were other bytes; none of them was kept
+ * @param median the median time
+ * @param p99 the 99th percentile of the times
+ * @param sourceCopies the bytes that the origin sent, in lengths of the bundle
+ * @param distantCopies the bytes from nodes of other zones, in lengths of the bundle
+ * @param duplicateShare the bytes received twice, as a share of the wanted bytes
+ * @param badChunks how many chunks were corrupt; none of them was kept
  * @param events how many events were simulated
  */
 public record SwarmFigures(
@@ -29,7 +29,7 @@ public record SwarmFigures(
     double duplicateShare,
     long badChunks,
     long events) {
-  /** How much later the slow ones are than the one in the middle. */
+  /** The ratio of the 99th percentile to the median. */
   public double tail() {
     return p99.toNanos() / (double) median.toNanos();
   }

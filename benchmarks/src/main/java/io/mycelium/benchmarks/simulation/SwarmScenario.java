@@ -3,16 +3,16 @@ package io.mycelium.benchmarks.simulation;
 import java.time.Duration;
 
 /**
- * What is simulated: nodes that want the same bundle, and somebody who has it.
+ * The parameters of a simulation: nodes that want the same bundle, and an origin that has it.
  *
  * @param nodes how many want it
  * @param zones how many zones they are spread over, evenly
  * @param bundle its shape
- * @param links what the network can do
+ * @param links the rates and latencies of the network
  * @param arrival the nodes start at random within this time
- * @param trouble how many nodes are no help
- * @param origin who has the bundle at first
- * @param seed of all chances; the same seed gives the same swarm
+ * @param trouble the shares of faulty nodes
+ * @param origin the first holder of the bundle
+ * @param seed the random seed; the same seed gives the same swarm
  */
 public record SwarmScenario(
     int nodes,
@@ -29,7 +29,7 @@ public record SwarmScenario(
   /**
    * The shape of the bundle.
    *
-   * @param chunks how many
+   * @param chunks the number of chunks
    * @param chunkBytes how long each is
    */
   public record Bundle(int chunks, int chunkBytes) {
@@ -41,8 +41,8 @@ public record SwarmScenario(
   /**
    * The network.
    *
-   * @param nodeBytesPerSecond what a node can send, and receive at the same time
-   * @param sourceBytesPerSecond what the trusted source can send
+   * @param nodeBytesPerSecond the rate at which a node can send, and receive at the same time
+   * @param sourceBytesPerSecond the rate at which the trusted source can send
    * @param latency one way between nodes of a zone
    * @param distantLatency one way between zones, and to the source
    */
@@ -53,14 +53,14 @@ public record SwarmScenario(
       Duration distantLatency) {}
 
   /**
-   * Nodes that are no help. They are not counted among those that should finish.
+   * The faulty nodes. They are not counted among those that should finish.
    *
    * @param liars the share that claims to have all chunks and sends other bytes
    * @param deaths the share that dies while it downloads, at a random moment
    */
   public record Trouble(double liars, double deaths) {}
 
-  /** Who has the bundle at first. */
+  /** The first holder of the bundle. */
   public enum Origin {
     /** A trusted source. */
     SOURCE,
@@ -68,7 +68,7 @@ public record SwarmScenario(
     NODE
   }
 
-  /** Refuses what cannot be simulated. */
+  /** Refuses parameters that can't be simulated. */
   public SwarmScenario {
     if (nodes < 1 || nodes > MAX_NODES || zones < 1 || zones > nodes) {
       throw new IllegalArgumentException(
@@ -93,32 +93,32 @@ public record SwarmScenario(
         seed);
   }
 
-  /** The same with other zones. */
+  /** A copy with another number of zones. */
   public SwarmScenario withZones(int count) {
     return new SwarmScenario(nodes, count, bundle, links, arrival, trouble, origin, seed);
   }
 
-  /** The same with another bundle. */
+  /** A copy with another bundle. */
   public SwarmScenario withBundle(Bundle other) {
     return new SwarmScenario(nodes, zones, other, links, arrival, trouble, origin, seed);
   }
 
-  /** The same on another network. */
+  /** A copy with another network. */
   public SwarmScenario withLinks(Links other) {
     return new SwarmScenario(nodes, zones, bundle, other, arrival, trouble, origin, seed);
   }
 
-  /** The same with another spread of the starts. */
+  /** A copy with another spread of the starts. */
   public SwarmScenario withArrival(Duration within) {
     return new SwarmScenario(nodes, zones, bundle, links, within, trouble, origin, seed);
   }
 
-  /** The same with nodes that are no help. */
+  /** A copy with faulty nodes. */
   public SwarmScenario withTrouble(Trouble other) {
     return new SwarmScenario(nodes, zones, bundle, links, arrival, other, origin, seed);
   }
 
-  /** The same with the bundle at another place. */
+  /** A copy with another origin. */
   public SwarmScenario withOrigin(Origin other) {
     return new SwarmScenario(nodes, zones, bundle, links, arrival, trouble, other, seed);
   }

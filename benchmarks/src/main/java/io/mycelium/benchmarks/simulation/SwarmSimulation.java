@@ -30,7 +30,7 @@ public final class SwarmSimulation {
   /** How many it finds later, when it has neighbours. */
   private static final int FOUND_LATER = 3;
 
-  /** What nodes know of each other may be that old. */
+  /** The maximum age of the nodes' knowledge of each other. */
   private static final long STALE_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final Duration LONGEST = Duration.ofHours(2);
@@ -45,7 +45,7 @@ public final class SwarmSimulation {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final List<Zone> zones = new ArrayList<>();
 
-  /** The nodes of a zone that want the bundle, and who of them brings the chunks. */
+  /** The nodes of a zone that want the bundle, and those among them that fetch from outside. */
   private static final class Zone {
     final List<SimulatedNode> wanting = new ArrayList<>();
     List<NodeId> bringers = List.of();
@@ -101,7 +101,7 @@ public final class SwarmSimulation {
   }
 
   /**
-   * The same, for swarms that take minutes to simulate.
+   * Runs with progress reports, for swarms that take minutes to simulate.
    *
    * @param progress is told how many of 100 chunks have arrived, at each tenth
    */

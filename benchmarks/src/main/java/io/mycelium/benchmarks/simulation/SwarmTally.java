@@ -3,7 +3,7 @@ package io.mycelium.benchmarks.simulation;
 import java.time.Duration;
 import java.util.List;
 
-/** Counts what a simulated swarm does. */
+/** Counts the traffic of a simulated swarm. */
 final class SwarmTally {
   private long arrivedChunks;
   private long badChunks;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * What somebody can send, shared equally by a few connections; the others wait in line. It counts
- * the bytes that each connection that is served has got since the beginning: a chunk is sent when
+ * A sender's bandwidth, shared equally by a few connections while the others wait in line. It
+ * counts the bytes that each served connection has got since the beginning: a chunk is sent when
  * that number has grown by its length, however many connections came and went meanwhile.
  */
 final class Uplink {
@@ -47,7 +47,7 @@ final class Uplink {
     return sentChunks;
   }
 
-  /** How much a connection has got, also of what is being sent. */
+  /** The bytes that a connection has got, including those of the chunk being sent. */
   long sentBytes(Connection connection) {
     catchUp();
     double open = busy.contains(connection) ? chunkBytes - (connection.doneAt - share) : 0;
@@ -89,7 +89,7 @@ final class Uplink {
     }
   }
 
-  /** Forgets what was asked for; what of it was sent is lost. */
+  /** Drops a connection's requests; the bytes already sent of them are lost. */
   void close(Connection connection) {
     connection.asked.clear();
     if (busy.contains(connection)) {

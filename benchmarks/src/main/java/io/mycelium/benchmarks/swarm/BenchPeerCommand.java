@@ -9,7 +9,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The process of one of our hosts, for one race after the other; see the package for its words. */
+/**
+ * The process of one of our hosts, for one race after the other; the package describes its
+ * protocol.
+ */
 @Command(name = BenchPeerCommand.NAME, hidden = true)
 public final class BenchPeerCommand implements Callable<Integer> {
   static final String NAME = "bench-peer";

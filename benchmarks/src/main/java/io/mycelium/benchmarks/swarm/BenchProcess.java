@@ -27,7 +27,7 @@ final class BenchProcess implements AutoCloseable {
   private static final double AT_REST_SECONDS = 0.015;
   private static final int TICKS_PER_SECOND = 100;
 
-  /** Where in /proc/PID/stat, after the name, its own times and those of its ended children are. */
+  /** The position in /proc/PID/stat, after the name, of its own times and its ended children's. */
   private static final int FIRST_TIME = 11;
 
   private static final int TIMES = 4;
@@ -43,7 +43,7 @@ final class BenchProcess implements AutoCloseable {
   private boolean ended;
 
   /**
-   * Starts it.
+   * Starts the process.
    *
    * @param log takes its standard error
    */
@@ -93,14 +93,14 @@ final class BenchProcess implements AutoCloseable {
     }
   }
 
-  /** Waits until it can begin; returns its card. */
+  /** Waits until the process can begin; returns its card. */
   String ready() {
     return await("ready", READY_LIMIT).text();
   }
 
   /**
-   * Waits until all have next to nothing to do, a minute at most. A JVM compiles for seconds after
-   * a race what was used in it, and would take the processors from the next.
+   * Waits at most a minute until all processes are nearly idle. A JVM keeps compiling for seconds
+   * after a race, and would take the processors from the next.
    */
   static void rest(List<BenchProcess> racers) {
     long end = System.nanoTime() + REST_LIMIT.toNanos();
@@ -112,7 +112,7 @@ final class BenchProcess implements AutoCloseable {
     }
   }
 
-  /** Lets it work until something is true of which nobody gives notice. */
+  /** Polls until a condition is true that the process does not report. */
   void workUntil(String what, BooleanSupplier isTrue) {
     long end = System.nanoTime() + READY_LIMIT.toNanos();
     while (!isTrue.getAsBoolean()) {
@@ -134,18 +134,18 @@ final class BenchProcess implements AutoCloseable {
     }
   }
 
-  /** Lets it begin. */
+  /** Lets the process begin. */
   void go(List<String> cards) {
     say("go " + String.join(" ", cards));
   }
 
-  /** Gives one of ours its role in the next race. */
+  /** Gives a Mycelium process its role in the next race. */
   BenchProcess enter(List<String> role) {
     say("enter " + String.join("\t", role));
     return this;
   }
 
-  /** Waits until one of ours has closed its cache and its connections. */
+  /** Waits until a Mycelium process has closed its cache and its connections. */
   void leave() {
     say("leave");
     await("left", READY_LIMIT);
@@ -162,14 +162,14 @@ final class BenchProcess implements AutoCloseable {
   }
 
   /**
-   * What it said in the end.
+   * The final report of a process.
    *
-   * @param nanos when
-   * @param figures what it counted itself
+   * @param nanos the time of the report
+   * @param figures the process's own counters
    */
   record Done(long nanos, Map<String, Long> figures) {}
 
-  /** Waits until it has everything. */
+  /** Waits until the process has the whole file. */
   Done done(Duration limit) {
     Line line = await("done", limit);
     Map<String, Long> figures = new HashMap<>();
@@ -192,7 +192,7 @@ final class BenchProcess implements AutoCloseable {
     notifyAll();
   }
 
-  /** Waits until it has so many bytes; returns how many it has. */
+  /** Waits until the process has this many bytes; returns how many it has. */
   synchronized long awaitBytes(long wanted) throws InterruptedException {
     long end = System.nanoTime() + READY_LIMIT.toNanos();
     while (bytes < wanted) {
@@ -207,7 +207,7 @@ final class BenchProcess implements AutoCloseable {
     return bytes;
   }
 
-  /** The processor time of it and all that descends from it. */
+  /** The processor time of the process and its descendants. */
   double cpuSeconds() {
     return Stream.concat(Stream.of(process.toHandle()), process.descendants())
         .mapToDouble(BenchProcess::cpuSeconds)
@@ -228,7 +228,7 @@ final class BenchProcess implements AutoCloseable {
     }
   }
 
-  /** Kills it with all that descends from it, and waits until it is gone. */
+  /** Kills the process and its descendants, and waits until it is gone. */
   @Override
   public void close() {
     process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -17,7 +17,7 @@ final class BenchProcesses implements AutoCloseable {
   private final Map<Integer, BenchProcess> staying = new HashMap<>();
 
   /**
-   * None runs yet.
+   * Creates the set without starting a process.
    *
    * @param logs a folder that outlasts the races
    */
@@ -26,7 +26,7 @@ final class BenchProcesses implements AutoCloseable {
     this.logs = logs;
   }
 
-  /** Lets a host take its part for an entrant; it is not ready yet. */
+  /** Starts a host's part for an entrant; the process is not ready yet. */
   BenchProcess start(String entrant, int host, Part part) throws IOException {
     return switch (part) {
       case Part.Program(List<String> command) -> process(entrant, host, command);
@@ -53,7 +53,7 @@ final class BenchProcesses implements AutoCloseable {
     return new BenchProcess(title, hosts.command(host, command), logs.resolve(title + ".log"));
   }
 
-  /** Ends a race that is done. Those that stay take no processor from whoever races next. */
+  /** Ends a finished race. The JVMs that stay take no processor time from the next one. */
   void dismiss(List<BenchProcess> racers) {
     for (BenchProcess racer : racers) {
       if (staying.containsValue(racer)) {

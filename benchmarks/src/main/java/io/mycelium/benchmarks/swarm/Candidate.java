@@ -8,17 +8,18 @@ import org.jspecify.annotations.Nullable;
  * @param name in the rows
  * @param hosts how many take part
  * @param sources how many hosts, from the first, have the file and want nothing
- * @param commands what each host runs
- * @param successor what the second host runs after it was killed at half; null if it is not killed
+ * @param commands the command of each host
+ * @param successor the command of the second host after it was killed at half; null if it is not
+ *     killed
  */
 record Candidate(
     String name, int hosts, int sources, Commands commands, @Nullable Commands successor) {
-  /** One of which nobody is killed. */
+  /** A candidate in which no process is killed. */
   Candidate(String name, int hosts, int sources, Commands commands) {
     this(name, hosts, sources, commands, null);
   }
 
-  /** The same, whose second host is killed at half and runs its command again. */
+  /** A copy whose second host is killed at half and runs its command again. */
   Candidate killed() {
     return new Candidate(name, hosts, sources, commands, commands);
   }

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Ours and rivals, for one bundle.
+ * Creates the candidates, Mycelium and its rivals, for one bundle.
  *
  * @param rivals the folder with the scripts that run rivals
- * @param bundle what is brought to all hosts
- * @param folder where hosts have what they fetch
+ * @param bundle the bundle that all hosts fetch
+ * @param folder the folder for the hosts' downloads
  */
 record Candidates(Path rivals, LargeBundle bundle, Path folder) {
   static final String OURS = "ours";
@@ -35,10 +35,10 @@ record Candidates(Path rivals, LargeBundle bundle, Path folder) {
   static final String TUNED_TORRENT = "libtorrent, tuned";
   static final String RESUMING_TORRENT = "libtorrent, with resume data";
 
-  /** No rival, but what none can beat. */
+  /** Not a rival, but a lower bound for all. */
   static final String HASH = "SHA-256 alone on all processors";
 
-  /** What the script of libtorrent calls its settings. */
+  /** The names of the settings in the script for libtorrent. */
   private static final Map<String, String> TORRENTS =
       Map.of(TORRENT, "default", TUNED_TORRENT, "tuned", RESUMING_TORRENT, "resuming");
 
@@ -145,7 +145,7 @@ record Candidates(Path rivals, LargeBundle bundle, Path folder) {
     return arguments;
   }
 
-  /** Where a host has what it fetches. */
+  /** The folder for a host's download. */
   Path home(int host) {
     return folder.resolve("host-" + host);
   }
@@ -184,13 +184,13 @@ record Candidates(Path rivals, LargeBundle bundle, Path folder) {
                     digest));
   }
 
-  /** A web server with the bundle, and with what lies beside it. */
+  /** A web server with the bundle and the files beside it. */
   Part webServer(String address) {
     return new Part.Program(
         script("web-server.sh"), bundle.file().toString(), home(0).toString(), address);
   }
 
-  /** Where a script is that runs a rival. */
+  /** The path of a script that runs a rival. */
   String script(String name) {
     return rivals.resolve(name).toString();
   }
@@ -205,7 +205,7 @@ record Candidates(Path rivals, LargeBundle bundle, Path folder) {
     return settings == null ? web(name, hosts) : torrent(name, settings, hosts);
   }
 
-  /** What has to be installed for a rival, if anything is missing. */
+  /** The software that is missing for a rival, if any. */
   static Optional<String> missing(String rival) {
     return switch (rival) {
       case HASH -> Files.isExecutable(Path.of(PYTHON)) ? Optional.empty() : Optional.of("python3");

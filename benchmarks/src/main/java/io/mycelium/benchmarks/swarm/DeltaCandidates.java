@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Ours and rivals that bring a new version to a host that has an old one: the first host is a
+ * The candidates that bring a new version to a host that has an old one: the first host is a
  * server, the second wants it.
  *
- * @param entrants what they have in common with others; their bundle is the new version
+ * @param entrants the general candidates; their bundle is the new version
  * @param old the old version
  * @param address of the server
  */

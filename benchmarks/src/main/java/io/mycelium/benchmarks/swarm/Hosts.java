@@ -2,7 +2,7 @@ package io.mycelium.benchmarks.swarm;
 
 import java.util.List;
 
-/** Machines in little, on which the processes of a race run; they are counted from 0. */
+/** The virtual hosts on which the processes of a race run; they are counted from 0. */
 interface Hosts extends AutoCloseable {
   /** The address under which the others reach a host. */
   String address(int host);
@@ -10,7 +10,7 @@ interface Hosts extends AutoCloseable {
   /** The command that runs a command on a host. */
   List<String> command(int host, List<String> command);
 
-  /** How many bytes have left a host, with their headers; 0 where nobody counts. */
+  /** How many bytes have left a host, with their headers; 0 if they are not counted. */
   long sentBytes(int host);
 
   @Override

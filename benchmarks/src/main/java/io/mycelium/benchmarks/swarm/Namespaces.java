@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Hosts that are network namespaces, joined by a bridge in a namespace of its own. Each link
  * carries so many bytes of payload a second, each way. The names have the process id of the bench,
- * so that a later one takes down what one that was killed has left.
+ * so that a later one removes those of a bench that was killed.
  */
 final class Namespaces implements Hosts {
   static final int MAX_HOSTS = 200;
@@ -30,7 +30,7 @@ final class Namespaces implements Hosts {
 
   private Namespaces() {}
 
-  /** Why there can be none on this system or for this user, if so. */
+  /** Why this system or user can't create namespaces; empty if it can. */
   static Optional<String> refusal() {
     String name = OWN + "try";
     try {
@@ -43,7 +43,7 @@ final class Namespaces implements Hosts {
     }
   }
 
-  /** Makes them. */
+  /** Creates the hosts. */
   static Namespaces create(int hosts, int megabytesPerSecond) {
     if (hosts > MAX_HOSTS) {
       throw new RunFailedException("%d hosts, the limit is %d".formatted(hosts, MAX_HOSTS));
@@ -84,7 +84,7 @@ final class Namespaces implements Hosts {
         .formatted(OWN, host, address, bitsPerSecond);
   }
 
-  /** Takes down what benches have left that do not run any more. */
+  /** Removes the namespaces of benches that no longer run. */
   private static void removeLeft() {
     names()
         .filter(
@@ -109,7 +109,7 @@ final class Namespaces implements Hosts {
     }
   }
 
-  /** Gone is enough: whoever interrupts a bench has two threads that take the same down. */
+  /** A missing namespace is fine: after an interrupt, two threads delete the same ones. */
   private static void delete(String name) {
     run("ip netns delete %1$s || test ! -e %2$s/%1$s".formatted(name, NAMES));
   }
@@ -128,7 +128,7 @@ final class Namespaces implements Hosts {
 
   @Override
   public long sentBytes(int host) {
-    // The port of the bridge counts what came over the link: what was sent, without the drops.
+    // The bridge's port counts the bytes that crossed the link: those sent, without the drops.
     String links = run("ip -n %sbridge -s -j link show dev p%d".formatted(OWN, host));
     try {
       JsonNode link = Json.MAPPER.readTree(links).path(0);
@@ -156,13 +156,13 @@ final class Namespaces implements Hosts {
     }
   }
 
-  /** Takes all of them down; the links go with them. */
+  /** Removes all namespaces of these hosts; the links go with them. */
   @Override
   public void close() {
     closeAll();
   }
 
-  /** Takes down all that this process has made. */
+  /** Removes all namespaces that this process has created. */
   static void closeAll() {
     names().filter(name -> name.startsWith(OWN)).forEach(Namespaces::delete);
   }

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What one of our nodes does in one race. It begins with what its folder has, and nothing else. */
+/**
+ * The role of one of our nodes in one race. The node begins with only the content of its folder.
+ */
 final class PeerRole {
   private static final int PORT = 7077;
   private static final int STEPS = 1_000;

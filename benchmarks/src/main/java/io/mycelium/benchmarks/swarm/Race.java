@@ -13,19 +13,20 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * What came of one race, in which all hosts began at the same moment. Where one is killed, times
- * count from its second beginning and bytes from its first.
+ * The result of one race, in which all hosts began at the same moment. If a host is killed, times
+ * count from its second start and bytes from its first.
  *
  * @param seconds until each host that wanted the file had all of it, verified
  * @param cpuSeconds the processor time of all processes meanwhile
- * @param sourceBytes what left the first host meanwhile, with headers; 0 where nobody counts
- * @param figures what the hosts counted themselves
+ * @param sourceBytes the bytes that the first host sent meanwhile, with headers; 0 if they are not
+ *     counted
+ * @param figures the hosts' own counters
  */
 record Race(
     List<Double> seconds, double cpuSeconds, long sourceBytes, List<Map<String, Long>> figures) {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /** Runs one; nothing of it is left at work. */
+  /** Runs a race; none of its processes is busy afterwards. */
   static Race run(Scenario course, Candidate entrant) throws IOException {
     Hosts hosts = course.hosts();
     long bytes = course.bytes();
@@ -58,8 +59,8 @@ record Race(
   }
 
   /**
-   * Uses the memory once that the race will fill. A virtual machine gets a page from its host at
-   * the first use, which takes longer than to write it, and whoever came first would pay for all.
+   * Touches the memory that the race will fill. A virtual machine gets each page from its host at
+   * the first use, which takes longer than writing it, so the first entrant would pay for all.
    */
   private static void touch(Path folder, long bytes) throws IOException {
     Path file = folder.resolve("touched");
@@ -91,7 +92,7 @@ record Race(
     return Samples.of(seconds).most();
   }
 
-  /** How much later than the one in the middle the slowest of a hundred is. */
+  /** The ratio of the hosts' 99th percentile to their median. */
   double spread() {
     List<Double> sorted = seconds.stream().sorted().toList();
     int slowest = (int) Math.ceil(0.99 * sorted.size()) - 1;

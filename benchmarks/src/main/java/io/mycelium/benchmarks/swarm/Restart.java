@@ -29,9 +29,10 @@ final class Restart {
   private Restart() {}
 
   /**
-   * What one restart cost.
+   * The cost of one restart.
    *
-   * @param againPercent of the bundle, what it had told to have and fetched once more
+   * @param againPercent the share of the bundle that the node had reported as present and fetched
+   *     again
    * @param readyMs from opening the cache until the first chunk was asked for
    */
   private record Cost(double againPercent, double readyMs) {}

@@ -33,7 +33,7 @@ final class Scenario implements AutoCloseable {
   /** How many MB/s a link carries each way in most gates that have links. */
   static final int LINK = 25;
 
-  /** The same with dozens of hosts, whose processors would be the limit with faster links. */
+  /** The rate with dozens of hosts, whose processors would be the limit with faster links. */
   static final int LINK_OF_MANY = 5;
 
   /** An entrant that took longer races once: it has lost by minutes, and nobody waits for more. */
@@ -53,14 +53,14 @@ final class Scenario implements AutoCloseable {
   private int rotten;
 
   /**
-   * What all courses of a run have.
+   * The settings that all scenarios of a run share.
    *
    * @param home the project
-   * @param folder where everything is that is made, in memory if there is such a place
-   * @param asked whether somebody has asked for these gates
+   * @param folder the folder for all generated files, in memory if possible
+   * @param asked whether these gates were requested explicitly
    */
   record Work(Path home, Path folder, int rounds, boolean asked, PrintWriter progress) {
-    /** A row about what can't be measured here; what was asked for does not hold then. */
+    /** A row for a figure that can't be measured here; it fails if its gate was requested. */
     Row leftOut(String text) {
       return asked
           ? Row.limited(SwarmBench.BENCH, text, "left out", 1, 0)
@@ -101,17 +101,17 @@ final class Scenario implements AutoCloseable {
     return hosts;
   }
 
-  /** The length of what is brought. */
+  /** The length of the transferred content. */
   long bytes() throws IOException {
     return Files.size(entrants.bundle().file());
   }
 
-  /** Ours and rivals, each in each round unless it takes minutes. */
+  /** Runs our candidates and the rivals, each in every round unless it takes minutes. */
   void run(int count, List<Candidate> ours, String... rivals) throws IOException {
     run(ours, rival -> entrants.rival(rival, count), rivals);
   }
 
-  /** The same with rivals that are not those of the other gates. */
+  /** Runs with rivals other than those of the other gates. */
   void run(List<Candidate> ours, Function<String, Candidate> made, String... rivals)
       throws IOException {
     List<Candidate> all = new ArrayList<>(ours);
@@ -124,7 +124,8 @@ final class Scenario implements AutoCloseable {
         all.add(made.apply(rival));
       }
     }
-    // Who is killed has a new JVM anyway. Of the others, the first is on the most hosts.
+    // A killed host has a new JVM anyway. Of the other candidates, the first runs on the most
+    // hosts.
     if (ours.getFirst().successor() == null) {
       warmUp(ours.getFirst());
     }
@@ -192,7 +193,7 @@ final class Scenario implements AutoCloseable {
     }
   }
 
-  /** Hashes what our nodes have on their disks. */
+  /** Hashes the files on our nodes' disks. */
   private void check(Candidate entrant) throws IOException {
     Digest root = entrants.bundle().verified().manifest().root();
     for (int host = entrant.sources(); host < entrant.hosts(); host++) {

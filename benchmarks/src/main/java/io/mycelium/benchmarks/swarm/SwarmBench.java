@@ -125,7 +125,7 @@ public final class SwarmBench implements Callable<Integer> {
         : gate.measure(work, megabytes, peers);
   }
 
-  /** What is left when the bench is interrupted; after a bench that has ended it is nothing. */
+  /** Cleans up after an interrupted bench; a finished one has left nothing. */
   private static void takeDown(Path folder) {
     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     Namespaces.closeAll();
@@ -140,7 +140,7 @@ public final class SwarmBench implements Callable<Integer> {
     return Files.isWritable(MEMORY) ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  /** Deletes what benches have left that were killed. */
+  /** Deletes the leftovers of benches that were killed. */
   private static void removeLeft() throws IOException {
     try (Stream<Path> all = Files.list(memory())) {
       for (Path each :

@@ -11,13 +11,13 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** What the swarm is held to; the limits are in {@link SwarmRows}. */
+/** The gates that the swarm must pass; the limits are in {@link SwarmRows}. */
 enum SwarmGate {
   /** To one node, over the loopback interface. */
   B1("one-node"),
   /** The processor time of all, over the loopback interface. */
   B2("cpu-time"),
-  /** Over links: when the last node has it, and what leaves the source. */
+  /** Over links: when the last node has the bundle, and how much the source sends. */
   B3("shaped-links"),
   /** Nodes that begin in the same second, and a web server as the only source. */
   B5("cold-start"),
@@ -65,7 +65,7 @@ enum SwarmGate {
     }
   }
 
-  /** Whether it takes hosts with links. */
+  /** Whether the gate needs hosts with rate-limited links. */
   boolean hasLinks() {
     return switch (this) {
       case B1, B2, B8 -> false;

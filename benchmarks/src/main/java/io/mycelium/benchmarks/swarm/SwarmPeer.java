@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class SwarmPeer implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
-  /** What a card says before the tickets. */
+  /** The number of a card's fields before the tickets. */
   private static final int CARD_FIELDS = 3;
 
   private final int host;
@@ -79,13 +79,13 @@ final class SwarmPeer implements AutoCloseable {
     return new NodeId(Digest.of(new byte[] {(byte) host}).hex());
   }
 
-  /** Has a bundle from where it was made. */
+  /** Copies a generated bundle into the cache. */
   void take(LargeBundle made) throws IOException {
     client.download(
         made.verified(), List.of(), List.of(new DirectorySource(made.source())), Progress.NONE);
   }
 
-  /** Changes a bit of each chunk on its own disk, which a server reads without a look at it. */
+  /** Flips a bit of each chunk on its own disk, which a server sends without verifying it. */
   void rot() throws IOException {
     for (Path file : cache.open(manifest.manifest().root()).orElseThrow().contentFiles()) {
       try (FileChannel content =
@@ -99,7 +99,7 @@ final class SwarmPeer implements AutoCloseable {
     }
   }
 
-  /** Where it is, and a ticket for each host. */
+  /** The peer's address, and a ticket for each host. */
   String card(int hosts) {
     return server.address().getAddress().getHostAddress()
         + ","
@@ -155,7 +155,7 @@ final class SwarmPeer implements AutoCloseable {
   }
 
   /**
-   * From opening the cache until the first chunk was asked for, without what a test did between.
+   * From opening the cache until the first chunk was asked for, without the idle time in between.
    */
   double readyMs(long idleNanos) {
     return (askedAtNanos.get() - openingAtNanos - idleNanos) / 1e6;

@@ -36,7 +36,7 @@ final class SwarmRows {
   private static final int HONEST_TO_LIARS = 4;
   private static final double GIB = 1 << 30;
 
-  /** How long the link of B8 takes for a file: rivals write down each second what they have. */
+  /** How long the link of B8 takes for a file: rivals record their progress each second. */
   private static final int KILLED_SECONDS = 10;
 
   private final Scenario course;
@@ -66,7 +66,7 @@ final class SwarmRows {
     return course.median(OURS, figure.of()).orElseThrow();
   }
 
-  /** Our figure by that of another entrant; without that the limit can't be judged. */
+  /** Our figure divided by that of another entrant; without that the limit can't be judged. */
   private SwarmRows by(String other, Figure figure, double limit) {
     String metric = "%s: %s, by %s".formatted(title, figure.metric(), other);
     rows.add(
@@ -78,7 +78,7 @@ final class SwarmRows {
     return spread(OURS, figure);
   }
 
-  /** Between which figures the rounds of an entrant were, once for each figure. */
+  /** The range of an entrant's rounds, once for each figure. */
   private SwarmRows spread(String entrant, Figure figure) {
     String metric = "%s: %s, %s".formatted(title, figure.metric(), entrant);
     Samples rounds = course.rounds(entrant, figure.of()).orElseThrow();
@@ -88,7 +88,7 @@ final class SwarmRows {
     return this;
   }
 
-  /** What others reach, for information. */
+  /** The figures of other entrants, for information. */
   private SwarmRows beside(Figure figure, String... others) {
     for (String other : others) {
       course
@@ -105,7 +105,7 @@ final class SwarmRows {
     return this;
   }
 
-  /** What ours reached in JVMs that had just started, for information. */
+  /** Our figures in JVMs that had just started, for information. */
   private SwarmRows cold(Figure figure) {
     String metric = "%s: %s, ours in new JVMs".formatted(title, figure.metric());
     double value = figure.of().applyAsDouble(course.first().orElseThrow());

@@ -8,7 +8,7 @@ import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.source.SourceSession;
 
 /**
- * A source of which it is known when it is asked for a chunk.
+ * A source that reports each request for a chunk.
  *
  * @param onRequest runs before each request; must be quick
  */

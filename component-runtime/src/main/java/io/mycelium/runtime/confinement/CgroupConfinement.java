@@ -11,20 +11,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits of memory and number of processes, and a share of the processor, by control groups of
- * version 2: one group for each slot, and one for the programs of a component, beside that of the
- * node. The group above must be delegated to the user of the node, as {@code Delegate=yes} of
- * systemd makes it. A controller that it does not have limits nothing; all that is in a group is
- * killed at once on each system.
+ * Limits memory, the number of processes and the CPU share with control groups of version 2: one
+ * group for each slot and one for the programs of a component, beside the node's own. The parent
+ * group must be delegated to the node's user, as systemd's {@code Delegate=yes} does. A missing
+ * controller limits nothing; a group's processes are killed together on every system.
  */
 public final class CgroupConfinement implements Confinement {
   private static final List<String> CONTROLLERS = List.of("memory", "pids", "cpu");
   private static final String PREFIX = "mycelium-";
 
-  /** Where the node goes when its unit has no {@code DelegateSubgroup=}. */
+  /** The group into which the node moves when its unit has no {@code DelegateSubgroup=}. */
   private static final String OF_NODES = "node";
 
-  /** The share of a slot where others want the processor too; a node has 100. */
+  /** The CPU weight of a slot under contention; a node has 100. */
   private static final int CPU_WEIGHT = 50;
 
   /** Killed processes need a moment until their group can be removed. */
@@ -32,20 +31,20 @@ public final class CgroupConfinement implements Confinement {
 
   private static final int MAX_REMOVALS = 2_000;
 
-  /** Where it is mounted: alone, or beside version 1. */
+  /** The mount points of version 2: alone, or beside version 1. */
   private static final List<Path> MOUNTS =
       List.of(Path.of("/sys/fs/cgroup"), Path.of("/sys/fs/cgroup/unified"));
 
   /**
-   * Held while a group is made and while one is removed: a part goes with the last that is in it.
+   * Held while a group is created or removed, since a parent group is removed with its last child.
    */
   private static final Object TREE = new Object();
 
   /**
-   * What makes a group one that others are in.
+   * The settings of a group that contains other groups.
    *
-   * @param above where it is
-   * @param together what all in it may have
+   * @param above the parent of the group
+   * @param together the limits of all its children together
    */
   private record Part(CgroupConfinement above, Limits together) {}
 
@@ -59,7 +58,7 @@ public final class CgroupConfinement implements Confinement {
     this.part = part;
   }
 
-  /** By the groups of this process, or none with the reason. */
+  /** The confinement by this process's control groups, or none with the reason. */
   public static Confinement ofThisProcess() {
     Path self = Path.of("/proc/self/cgroup");
     try {
@@ -71,7 +70,7 @@ public final class CgroupConfinement implements Confinement {
     }
   }
 
-  /** The file system of this machine; the usual place where there is none. */
+  /** The mount point of control groups on this machine; the usual one if none is found. */
   static Path mount() {
     return MOUNTS.stream().filter(CgroupConfinement::isMount).findFirst().orElse(MOUNTS.getFirst());
   }
@@ -81,9 +80,9 @@ public final class CgroupConfinement implements Confinement {
   }
 
   /**
-   * By the groups below a file system.
+   * The confinement by the control groups below a mount point.
    *
-   * @param mount where it is mounted
+   * @param mount the mount point
    * @param membership the text of {@code /proc/self/cgroup}
    */
   static Confinement of(Path mount, String membership) {
@@ -100,7 +99,7 @@ public final class CgroupConfinement implements Confinement {
             .findFirst()
             .orElse("");
     ControlGroup own = new ControlGroup(mount.resolve(name));
-    // Only in a delegated unit does anybody make groups, so one that is no unit stands in one.
+    // Groups are only created in a delegated unit, so a group that is no unit lies inside one.
     boolean inside = name.isEmpty() || own.isUnit();
     ControlGroup group = inside ? own : own.parent();
     try {
@@ -113,7 +112,7 @@ public final class CgroupConfinement implements Confinement {
         group.moveProcessesTo(group.child(OF_NODES));
       }
       group.enable(controllers);
-      // Other nodes of the machine try it as well.
+      // Other nodes of the machine probe the same group.
       ControlGroup probe = group.child(PREFIX + "probe-" + ProcessHandle.current().pid());
       probe.create();
       probe.delete();
@@ -148,7 +147,7 @@ public final class CgroupConfinement implements Confinement {
     return new CgroupConfinement(group.child(PREFIX + name), controllers, new Part(this, together));
   }
 
-  /** Makes the group of a part, which is there only while something is in it. */
+  /** Creates a parent group, which exists only while it has children. */
   private void open() throws IOException {
     if (part != null) {
       part.above().open();
@@ -163,7 +162,8 @@ public final class CgroupConfinement implements Confinement {
       switch (each) {
         case "memory" -> {
           own.write("memory.max", Long.toString(limits.memoryBytes()));
-          // Else what is above the limit goes to the disk, and slows all. Not every kernel swaps.
+          // Otherwise memory above the limit is swapped and slows everything. Not every kernel
+          // swaps.
           if (own.has("memory.swap.max")) {
             own.write("memory.swap.max", "0");
           }
@@ -181,7 +181,7 @@ public final class CgroupConfinement implements Confinement {
         new Group(each).close();
       }
     } catch (IOException unreadable) {
-      // What has a mark is ended all the same, and the node can do without the rest.
+      // Marked processes are killed anyway, and the node can do without the remaining cleanup.
       return;
     }
   }

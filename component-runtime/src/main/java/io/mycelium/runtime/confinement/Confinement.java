@@ -2,13 +2,13 @@ package io.mycelium.runtime.confinement;
 
 import java.util.Optional;
 
-/** Holds processes to limits of the operating system. A port: not every system can, or lets us. */
+/** The port for limiting processes through the operating system, which not every system allows. */
 public interface Confinement {
   /** The name of the capability of a node on which it {@linkplain #hasLimits has limits}. */
   String CAPABILITY = "cgroup-limits";
 
   /**
-   * What processes may have together.
+   * The joint limits of a group of processes.
    *
    * @param memoryBytes all their memory
    * @param pids the most processes and threads
@@ -25,48 +25,51 @@ public interface Confinement {
     PROCESSES
   }
 
-  /** Processes that are held. */
+  /** A group of confined processes. */
   interface Held extends AutoCloseable {
-    /** What they have run out of so far; it is still known after {@link #close}. */
+    /** The limit that the processes have hit so far; still known after {@link #close}. */
     default Optional<Shortage> shortage() {
       return Optional.empty();
     }
 
-    /** Kills all that is in it at once, where the system can. */
+    /** Kills all processes of the group at once, where the system can. */
     void kill();
 
-    /** Kills what is left in it, and lets go of it once nothing is. */
+    /** Kills the remaining processes, and removes the group once it is empty. */
     @Override
     void close();
   }
 
   /**
-   * Holds a process, and all that it starts from now on. Without the means it does nothing.
+   * Confines a process and its future descendants. Does nothing where the system can't.
    *
-   * @param name nothing else on this machine is held under it
-   * @throws IllegalStateException if the system does not take it, for example because it has ended
+   * @param name the group's name, unique on this machine
+   * @throws IllegalStateException if the system refuses the process, for example because it has
+   *     ended
    */
   Held hold(String name, long pid, Limits limits);
 
   /**
-   * A part of it, in which all that is held has no more than this together.
+   * A nested confinement, whose groups share these limits.
    *
-   * @param name nothing else on this machine has it
+   * @param name the parent group's name, unique on this machine
    */
   Confinement within(String name, Limits together);
 
-  /** Kills and lets go of all whose names begin so, which an earlier start of a node has left. */
+  /**
+   * Kills and removes the groups with this name prefix, which a node's earlier process has left.
+   */
   void endLeftovers(String names);
 
-  /** Whether it limits anything, and does not only kill as a group. */
+  /** Whether the confinement enforces limits, and does not only kill as a group. */
   default boolean hasLimits() {
     return false;
   }
 
-  /** What it does and why, for people. */
+  /** A human-readable description of the confinement and its reason. */
   String describe();
 
-  /** Holds nothing. */
+  /** A confinement that limits nothing. */
   static Confinement none(String why) {
     return new NoConfinement(why);
   }

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One control group of version 2: a folder of the kernel, whose files are orders and answers.
+ * One control group of version 2: a kernel folder whose files control and describe the group.
  *
- * @param path where it is
+ * @param path the group's folder
  */
 record ControlGroup(Path path) {
   private static final String ENABLED = "cgroup.subtree_control";
   private static final String PROCESSES = "cgroup.procs";
 
-  /** How often processes are looked for that start while others are moved. */
+  /** The most passes that move processes, since new ones may start during a pass. */
   private static final int MAX_MOVES = 100;
 
-  /** The names of controllers that it can share out. */
+  /** The controllers that the group can enable for its children. */
   List<String> offered() throws IOException {
     return words("cgroup.controllers");
   }
@@ -37,7 +37,7 @@ record ControlGroup(Path path) {
     return new ControlGroup(path.resolveSibling(""));
   }
 
-  /** Those in it whose names begin like this. */
+  /** The child groups with this name prefix. */
   List<ControlGroup> children(String prefix) throws IOException {
     List<ControlGroup> found = new ArrayList<>();
     try (DirectoryStream<Path> all =
@@ -49,18 +49,21 @@ record ControlGroup(Path path) {
     return found;
   }
 
-  /** Whether it is that of the whole machine, which may share out and hold processes. */
+  /**
+   * Whether this is the machine's root group, which may have both processes and controlled
+   * children.
+   */
   boolean isRootOfMachine() {
     return !Files.exists(path.resolve("cgroup.type"));
   }
 
-  /** Whether systemd has made it for one of its units. */
+  /** Whether systemd has created the group for one of its units. */
   boolean isUnit() {
     String name = path.getFileName().toString();
     return name.endsWith(".service") || name.endsWith(".scope");
   }
 
-  /** Whether systemd leaves alone what is in it; since version 251 it says so there. */
+  /** Whether systemd has delegated the group; since version 251 it marks such groups. */
   boolean isLeftAlone() throws IOException {
     UserDefinedFileAttributeView marks =
         Files.getFileAttributeView(path, UserDefinedFileAttributeView.class);
@@ -71,7 +74,7 @@ record ControlGroup(Path path) {
     Files.createDirectories(path);
   }
 
-  /** Shares out these controllers to all that will be in it. */
+  /** Enables these controllers for the group's children. */
   void enable(List<String> controllers) throws IOException {
     List<String> enabled = words(ENABLED);
     for (String each : controllers) {
@@ -85,7 +88,9 @@ record ControlGroup(Path path) {
     write(PROCESSES, Long.toString(pid));
   }
 
-  /** Moves all its processes to one that is in it: who shares out must hold none. */
+  /**
+   * Moves all processes to a child group: a group with controlled children must have none itself.
+   */
   void moveProcessesTo(ControlGroup child) throws IOException {
     for (int i = 0; i < MAX_MOVES; i++) {
       List<String> processes = words(PROCESSES);
@@ -141,7 +146,7 @@ record ControlGroup(Path path) {
     return !ProcFile.value(ProcFile.read(path.resolve(file)), event).matches("0?");
   }
 
-  /** Kills all that is in it, and what it forks meanwhile. */
+  /** Kills all processes of the group, including those forked meanwhile. */
   void kill() {
     try {
       write("cgroup.kill", "1");
@@ -151,7 +156,7 @@ record ControlGroup(Path path) {
     }
   }
 
-  /** Removes it with those in it, none of which may hold a process. */
+  /** Removes the group and its children, none of which may have a process. */
   void delete() throws IOException {
     if (Files.exists(path)) {
       for (ControlGroup each : children("")) {
@@ -161,7 +166,7 @@ record ControlGroup(Path path) {
     }
   }
 
-  /** Removes it; fails if anything is in it. */
+  /** Removes the group; fails unless it is empty. */
   void deleteIfEmpty() throws IOException {
     Files.deleteIfExists(path);
   }

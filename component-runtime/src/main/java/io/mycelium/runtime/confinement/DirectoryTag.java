@@ -17,7 +17,7 @@ public final class DirectoryTag {
     return ofReal(real(directory.toAbsolutePath().normalize()));
   }
 
-  /** The same for a path that had no links; it may have become one since. */
+  /** The tag of a path that had no links; it may have become a link since. */
   static String ofReal(Path directory) {
     byte[] path = directory.toString().getBytes(UTF_8);
     return UUID.nameUUIDFromBytes(path).toString().substring(0, LENGTH);

@@ -26,7 +26,7 @@ public record LimitedProcess(Process process, Confinement.Held held) {
           + " exec <\"$1\"; shift; exec \"$@\"; }";
 
   /**
-   * What each process inherits.
+   * The limits and the input that each process inherits.
    *
    * @param files its {@code RLIMIT_NOFILE}
    * @param input the file that is its standard input

@@ -1,6 +1,6 @@
 package io.mycelium.runtime.confinement;
 
-/** Where the system holds nobody. */
+/** The confinement of a system that can't limit processes. */
 record NoConfinement(String describe) implements Confinement {
   private static final class Free implements Held {
     @Override
@@ -10,7 +10,7 @@ record NoConfinement(String describe) implements Confinement {
 
     @Override
     public void close() {
-      // There is nothing to let go of.
+      // There is no group to remove.
     }
   }
 
@@ -21,7 +21,7 @@ record NoConfinement(String describe) implements Confinement {
 
   @Override
   public void endLeftovers(String names) {
-    // Nothing is held here.
+    // No process is confined here.
   }
 
   @Override

@@ -4,13 +4,13 @@ import io.mycelium.runtime.LoadException;
 import java.time.Duration;
 
 /**
- * What holds for the process of a slot.
+ * The limits of a slot's process.
  *
  * @param defaultMemoryBytes the heap of a component whose manifest says nothing
  * @param maxMemoryBytes the largest heap; a component that asks for more is refused
- * @param start how long a child may take from its start until it speaks
+ * @param start how long a child may take from its start until it connects
  * @param kill how long killed processes may take to be gone, before they count as leaked
- * @param pids the most processes and threads of one slot, where the system can hold it to that
+ * @param pids the most processes and threads of one slot, where the system can enforce that
  * @param files the most files and sockets that each process of a slot has open
  */
 public record ProcessLimits(

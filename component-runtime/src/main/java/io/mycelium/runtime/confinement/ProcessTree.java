@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * All processes that a slot has started, found by their parents and, on Linux, by a variable of
- * their environment that each inherits: a process whose parent has ended belongs to nobody
- * otherwise. One that changes its environment and leaves its parent is not found.
+ * All processes that a slot has started, found by their parents and, on Linux, by an inherited
+ * environment variable; without that, an orphan could not be attributed. A process that changes its
+ * environment and leaves its parent is not found.
  */
 public final class ProcessTree {
   /** The variable; its value is the mark of a slot, which begins with that of the node. */
@@ -42,25 +42,25 @@ public final class ProcessTree {
     return "\0" + VARIABLE + "=" + mark;
   }
 
-  /** The processes with a mark that begins like this. */
+  /** The processes whose mark has this prefix. */
   public static ProcessTree of(String mark) {
     return new ProcessTree(entry(mark), -1, List.of());
   }
 
-  /** The same without the process that asks. */
+  /** The processes whose mark has this prefix, except the spared one. */
   public static ProcessTree besides(String mark, ProcessHandle spared) {
     return new ProcessTree(entry(mark), spared.pid(), List.of());
   }
 
-  /** The same without the processes whose marks begin like one of these. */
+  /** This tree without the processes whose marks have one of these prefixes. */
   public ProcessTree sparing(List<String> marks) {
     return new ProcessTree(entry, spared, marks.stream().map(ProcessTree::entry).toList());
   }
 
-  /** Those that live: the root if it does, what descends from it, and what has the mark. */
+  /** The live processes among the root, its descendants and the marked processes. */
   public Map<Long, ProcessHandle> living(Optional<ProcessHandle> root) {
     Map<Long, ProcessHandle> found = new HashMap<>();
-    // Who has the number of a root that has ended is a stranger, and so are its children.
+    // If the root has ended, its pid may belong to an unrelated process with unrelated children.
     root.filter(ProcessHandle::isAlive)
         .ifPresent(
             handle ->
@@ -86,7 +86,7 @@ public final class ProcessTree {
         }
       }
     } catch (IOException | NumberFormatException unreadable) {
-      // Those found by their parents remain.
+      // The processes found by their parents remain.
       return marked;
     }
     return marked;
@@ -97,12 +97,12 @@ public final class ProcessTree {
       return "\0"
           + new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.ISO_8859_1);
     } catch (IOException | OutOfMemoryError of) {
-      // It ended meanwhile, or belongs to somebody else and so not to a slot.
+      // The process has ended, or belongs to another user and so not to a slot.
       return "";
     }
   }
 
-  /** Whether it still runs; one that waits for its parent to take note of its end does not. */
+  /** Whether a process still runs; a zombie does not. */
   private static boolean lives(ProcessHandle handle) {
     if (!handle.isAlive()) {
       return false;
@@ -117,9 +117,9 @@ public final class ProcessTree {
   }
 
   /**
-   * Kills all of them, again and again until none is left.
+   * Kills all processes of the tree, repeatedly until none is left.
    *
-   * @return completes with those that are left after the limit
+   * @return completes with the ids of the processes that are left after the limit
    */
   public CompletableFuture<List<Long>> end(Optional<ProcessHandle> root, Duration limit) {
     CompletableFuture<List<Long>> ended = new CompletableFuture<>();
@@ -143,12 +143,12 @@ public final class ProcessTree {
     later.execute(() -> round(root, rounds - 1, later, ended));
   }
 
-  /** The resident memory of all that live, in bytes; 0 where it is not known. Reads many files. */
+  /** The resident bytes of all live processes; 0 if unknown. Reads many files. */
   public long memoryBytes(Optional<ProcessHandle> root) {
     return living(root).values().stream().mapToLong(ProcessTree::residentBytes).sum();
   }
 
-  /** The resident memory of those that descend from the root, in bytes; 0 where it is not known. */
+  /** The resident bytes of the root and its descendants; 0 if unknown. */
   public static long memoryBytes(ProcessHandle root) {
     return Stream.concat(Stream.of(root), root.descendants())
         .mapToLong(ProcessTree::residentBytes)

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a process and its descendants use now, read from {@code /proc}; zero where there is none.
+ * The current usage of a process and its descendants, from {@code /proc}; zero without that.
  *
  * @param memoryBytes their resident or swapped memory that no file backs
  * @param threads their threads, at least one for each process

@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a directory holds more than its quota. To walk it before each task took longer than a
- * small task. So one that was within its quota is walked again only when a file has come into it or
- * left it, and at least once a second for what files have grown or lie deeper.
+ * Checks whether a directory exceeds its quota. A walk before each task would take longer than a
+ * small task. So a directory within its quota is walked again only when an entry was added or
+ * removed, and at least once a second for files that have grown or lie deeper.
  */
 public final class QuotaWatch {
   /** How long a directory may be above its quota unseen. */

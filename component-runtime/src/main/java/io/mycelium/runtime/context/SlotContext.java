@@ -38,7 +38,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The tracked context: all that a component takes here can be found again at unload. */
+/**
+ * The context of a slot, which tracks all that a component acquires so that an unload can release
+ * it.
+ */
 public final class SlotContext implements ComponentContext {
   private final LoadRequest request;
   private final SlotThreads threads;
@@ -55,7 +58,7 @@ public final class SlotContext implements ComponentContext {
   private final PortFacilities ports;
   private final SlotServices services;
 
-  /** What all slots of a runtime have in common: a monotonic clock and the service registry. */
+  /** The parts that all slots of a runtime share: a monotonic clock and the service registry. */
   public record Shared(LongSupplier nanos, ServiceEndpoint services) {}
 
   public SlotContext(
@@ -85,7 +88,7 @@ public final class SlotContext implements ComponentContext {
     return arenaBytes.get();
   }
 
-  /** What its programs hold. */
+  /** The memory of the slot's programs. */
   public SlotPrograms.Held programs() {
     return facilities.programs();
   }
@@ -94,7 +97,7 @@ public final class SlotContext implements ComponentContext {
     services.drain(atMost);
   }
 
-  /** Ends what the component started here and says what did not end. */
+  /** Releases the component's resources, and describes those that could not be released. */
   public List<String> close() {
     executor.shutdownNow();
     return resources.closeAll();

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the node lends, behind wrappers that hide the component's listeners from the node. */
+/** The node's facilities, behind wrappers that hide the component's listeners from the node. */
 final class SlotFacilities {
   private final NodeFacilities lent;
   private final SlotThreads threads;
@@ -64,7 +64,7 @@ final class SlotFacilities {
     return new TrackedProcesses(present(Facility.PROCESSES, lent.programs()));
   }
 
-  /** What its programs hold. */
+  /** The memory of the slot's programs. */
   SlotPrograms.Held programs() {
     SlotPrograms mayRun = lent.programs();
     return mayRun == null ? SlotPrograms.Held.NOTHING : mayRun.held();
@@ -217,7 +217,7 @@ final class SlotFacilities {
     }
   }
 
-  /** A program outlives the slot, so it must not know what the component waits with. */
+  /** A program outlives the slot, so it must not reference the component's listeners. */
   private final class TrackedChild implements Processes.Child {
     private final SlotPrograms.Kept kept;
 

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in the core for a listener of a component: passes values on, one at a time, on a thread of
- * the slot, merges those of one key that come meanwhile, and lets go of the component when closed.
+ * The core's wrapper of a component's listener. It delivers values one at a time on a thread of the
+ * slot, merges waiting values with the same key, and drops the listener when it is closed.
  */
 final class SlotListener<T> implements Consumer<T> {
   private final SlotThreads threads;

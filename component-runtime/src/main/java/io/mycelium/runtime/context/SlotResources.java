@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What a slot has taken and not yet given back. */
+/** The open resources of a slot. */
 public final class SlotResources {
   /** The most open registrations, timers and arenas of one slot. */
   static final int MAX_OPEN = 4096;
@@ -49,7 +49,7 @@ public final class SlotResources {
     return tracked;
   }
 
-  /** Closes everything and says what could not be closed. */
+  /** Closes all resources, and describes those that could not be closed. */
   List<String> closeAll() {
     closed = true;
     return List.copyOf(open).stream().map(Tracked::closeAndTell).filter(s -> !s.isEmpty()).toList();

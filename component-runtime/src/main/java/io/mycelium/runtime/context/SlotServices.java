@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What one slot offers and requires, held to what its manifest says. */
+/** The services that one slot offers and requires, checked against its manifest. */
 final class SlotServices implements Services {
   private final LoadRequest request;
   private final ServiceEndpoint door;
@@ -99,7 +99,7 @@ final class SlotServices implements Services {
     try {
       CompletableFuture.allOf(calls).get(atMost.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException goOn) {
-      // What still runs is interrupted with the slot's threads, and its callers are told.
+      // Running calls are interrupted with the slot's threads, and their callers are told.
       return;
     } catch (ExecutionException never) {
       throw new IllegalStateException(never);

@@ -24,7 +24,7 @@ public final class SlotThreads {
 
   /**
    * @param ofCode the kind of thread that calls the component; all others are virtual
-   * @param failures hears what a thread has thrown
+   * @param failures receives the exceptions that threads throw
    */
   public SlotThreads(
       String slot, ClassLoader loader, Supplier<Thread.Builder> ofCode, Consumer<String> failures) {
@@ -85,14 +85,16 @@ public final class SlotThreads {
     }
   }
 
-  /** Starts no more threads, and lets go of the code: the proof of the unload keeps this. */
+  /**
+   * Starts no more threads, and drops the class loader, since the unload's proof keeps this object.
+   */
   public void close() {
     closed = true;
     loader = null;
     ofCode = null;
   }
 
-  /** Interrupts again and again until all have ended or the time is over. */
+  /** Interrupts the threads repeatedly until all have ended or the time is over. */
   public boolean interruptAll(Duration atMost) throws InterruptedException {
     long deadline = System.nanoTime() + atMost.toNanos();
     synchronized (live) {
@@ -107,22 +109,22 @@ public final class SlotThreads {
     return true;
   }
 
-  /** How many run. */
+  /** The number of live threads. */
   public int count() {
     return live.size();
   }
 
-  /** How many of them are platform threads. */
+  /** The number of live platform threads. */
   public int platform() {
     return (int) live.stream().filter(thread -> !thread.isVirtual()).count();
   }
 
-  /** Interrupts those that still run. */
+  /** Interrupts the live threads. */
   public void interruptLive() {
     live.forEach(Thread::interrupt);
   }
 
-  /** What the living threads do, as text. */
+  /** Describes what each live thread is doing. */
   public List<String> describeLive() {
     return live.stream().map(thread -> describe(thread, thread.getStackTrace())).toList();
   }

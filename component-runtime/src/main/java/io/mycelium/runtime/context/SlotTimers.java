@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Timers as virtual threads that wait for their turn or for their end. */
+/** The timers of a slot, each a virtual thread that waits until it is due or cancelled. */
 final class SlotTimers implements Timers {
   private final SlotThreads threads;
   private final SlotResources resources;

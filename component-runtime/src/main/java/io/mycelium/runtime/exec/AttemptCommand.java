@@ -62,7 +62,7 @@ final class AttemptCommand {
     String java =
         "-Xmx%dk -Djava.io.tmpdir=\"%s\"".formatted(Math.max(memoryBytes >> 11, 8192), temporary);
     if (!seen.equals(ProgramFolders.SANDBOXED)) {
-      // It also ignores HOME; the sandbox has a passwd of its own for that.
+      // A JVM also ignores HOME; the sandbox has a passwd of its own for that.
       java += " -Duser.home=\"%s\"".formatted(temporary);
     }
     return Map.of(

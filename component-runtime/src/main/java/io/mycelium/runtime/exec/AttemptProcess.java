@@ -69,13 +69,13 @@ final class AttemptProcess {
     this.stdout = stdout;
   }
 
-  /** Starts it. The calling thread must live until {@link #end} has returned. */
+  /** Starts the process. The calling thread must live until {@link #end} has returned. */
   static AttemptProcess start(
       ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
       throws AttemptException, IOException {
     String node = slot.node().owner();
     long number = NUMBERS.incrementAndGet();
-    // It ends with a character that no number has, so that no mark begins with another.
+    // The mark ends with a non-digit, so that no mark is a prefix of another.
     String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
     ProcessBuilder builder = builder(slot, attempt, folders);
     builder.environment().put(ProcessTree.VARIABLE, mark);
@@ -188,7 +188,7 @@ final class AttemptProcess {
     return init.filter(Sandbox::awaitsOthers).isPresent();
   }
 
-  /** Looks at the leftovers. */
+  /** Reads the current state of the leftover processes. */
   List<Leftover> leftovers(Path outputs) {
     Path seen = slot.sandbox() == null ? outputs : ProgramFolders.SANDBOXED.outputs();
     return tree.living(init).values().stream()
@@ -238,7 +238,7 @@ final class AttemptProcess {
     return !own.isEmpty();
   }
 
-  /** Kills all that still runs, and returns the ids of the processes that outlast the limit. */
+  /** Kills the remaining processes, and returns the ids of the processes that outlast the limit. */
   List<Long> end() {
     try (Confinement.Held held = limited.held()) {
       if (slot.sandbox() != null && !process().isAlive()) {

@@ -23,7 +23,7 @@ record ProgramFolders(
           Path.of("/mycelium/secrets"),
           Path.of("/tmp"));
 
-  /** Creates those that are missing. Only the node's user can enter the last two. */
+  /** Creates the missing folders. Only the node's user can enter the last two. */
   static ProgramFolders create(Path component, Path state, AttemptFolders attempt)
       throws IOException {
     return new ProgramFolders(

@@ -16,7 +16,7 @@ final class ProgramQueue {
   private final ProgramSettings settings;
   private final Executor threads;
 
-  /** The memory that each asks for. Their leases bound their number. */
+  /** The memory that each waiting attempt asks for. Their leases bound their number. */
   private final Map<Runnable, Long> waiting = new HashMap<>();
 
   private final FairLine<Runnable> line = new FairLine<>();

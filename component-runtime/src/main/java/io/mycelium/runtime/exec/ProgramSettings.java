@@ -14,7 +14,7 @@ import java.util.List;
  * @param stopGrace the time between SIGTERM and SIGKILL
  * @param sandbox whether bubblewrap is used
  * @param path the {@code PATH} of programs
- * @param visiblePaths what the sandbox shows besides the system's files, read-only
+ * @param visiblePaths the paths that the sandbox shows besides the system's files, read-only
  */
 public record ProgramSettings(
     int maxRunning,
@@ -32,7 +32,7 @@ public record ProgramSettings(
 
   /** Whether bubblewrap is used. */
   public enum Mode {
-    /** Where it works. */
+    /** Bubblewrap is used where it works. */
     AUTO,
     /** Always; a node without it loads no program. */
     REQUIRED,

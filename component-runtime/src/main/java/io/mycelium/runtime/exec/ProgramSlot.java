@@ -41,7 +41,7 @@ final class ProgramSlot implements LoadedSlot {
       QuotaWatch state,
       ProgramQueue queue,
       Executor threads) {
-    /** The same with the node's sandbox, which may have begun to work since the load. */
+    /** A copy with the node's sandbox, which may have begun to work since the load. */
     Parts withCurrentSandbox() {
       return new Parts(
           node,

@@ -31,7 +31,7 @@ public final class ProgramTier implements Tier {
    *
    * @param owner stands for the node in the marks and control groups of its processes
    * @param processes has the limits of processes and open files, and the time to exit once killed
-   * @param confinement holds processes to limits of the system, where it can
+   * @param confinement limits processes through the operating system, where it can
    * @param nanos a monotonic clock
    */
   public record Settings(

@@ -33,17 +33,17 @@ public record StdoutFile(Path attemptFolder) {
     return bytes > TaskContext.MAX_RESULT_BYTES;
   }
 
-  /** Its path; only a program that has started has the file. */
+  /** The file's path; the file exists only once the program has started. */
   public Path path() {
     return attemptFolder.resolve(NAME);
   }
 
-  /** Its size; 0 if there is no such file. */
+  /** The file's size; 0 if there is no such file. */
   public long sizeBytes() {
     return Files.isRegularFile(path(), NOFOLLOW_LINKS) ? path().toFile().length() : 0;
   }
 
-  /** Whether it is too large for a result. */
+  /** Whether the output is too large for a result. */
   public boolean isLarge() {
     return isLarge(sizeBytes());
   }
@@ -68,7 +68,9 @@ public record StdoutFile(Path attemptFolder) {
     return new byte[0];
   }
 
-  /** Makes it an output file, and returns the name; empty if the program uses the reserved one. */
+  /**
+   * Adds the file to the outputs, and returns the name; empty if the program uses the reserved one.
+   */
   public Optional<String> addToOutputs() throws IOException {
     Path outputs = new AttemptFolders(attemptFolder).outputs();
     if (Files.exists(outputs.resolve(OTHER_NAME), NOFOLLOW_LINKS)) {

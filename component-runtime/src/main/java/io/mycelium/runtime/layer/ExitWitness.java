@@ -14,10 +14,10 @@ import java.util.logging.Logger;
 import java.util.stream.Collectors;
 
 /**
- * Sees which component ends the JVM by {@link Runtime#exit}, on its thread and before the JVM goes
- * down. It listens to the logger {@code java.lang.Runtime}, which the JDK tells of each exit (see
- * {@link Runtime#exit}, "Runtime.exit logging"). It can't hinder an exit, and does not see {@link
- * Runtime#halt}, a lack of memory or a crash.
+ * Detects which component terminates the JVM by {@link Runtime#exit}, on the exiting thread and
+ * before the shutdown. It listens to the logger {@code java.lang.Runtime}, to which the JDK reports
+ * each exit (see {@link Runtime#exit}, "Runtime.exit logging"). It can't prevent an exit, and does
+ * not see {@link Runtime#halt}, a lack of memory or a crash.
  */
 public final class ExitWitness extends Handler {
   /** The most frames that the evidence names. */
@@ -34,7 +34,7 @@ public final class ExitWitness extends Handler {
   /**
    * An exit.
    *
-   * @param slot whose code is on the stack of the thread, the nearest to the exit
+   * @param slot the slot whose code is nearest to the exit on the thread's stack
    * @param evidence the thread and the frames of the slot, class and method names only
    */
   public record Seen(SlotName slot, String evidence) {}
@@ -44,12 +44,12 @@ public final class ExitWitness extends Handler {
   }
 
   /**
-   * Tells of each exit by a component from now on.
+   * Reports each exit by a component from now on.
    *
    * @param to is called on the thread that exits, which goes on when this returns
    */
   public static void install(Consumer<? super Seen> to) {
-    // Nobody else needs to hear of the exits that nothing is wrong with.
+    // Other handlers need not log ordinary exits.
     EXITS.setUseParentHandlers(false);
     EXITS.setLevel(Level.FINE);
     EXITS.addHandler(new ExitWitness(to));

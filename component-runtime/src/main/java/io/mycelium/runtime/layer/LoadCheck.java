@@ -36,7 +36,7 @@ public final class LoadCheck {
   /**
    * Links the main class, without initializing it, and looks for other classes.
    *
-   * @return those of {@code classNames} that neither the jars, the API nor the JDK have
+   * @return the names in {@code classNames} that neither the jars, the API nor the JDK have
    * @throws LoadException if a node would refuse the jars or the main class
    */
   public static List<String> missingClasses(

@@ -148,10 +148,10 @@ public final class LoadedComponent implements LoadedSlot {
   }
 
   /**
-   * Cancels the tasks, stops the component, takes back all it holds and waits for the proof that it
-   * is gone. Returns at once; asking again gives the same answer.
+   * Cancels the tasks, stops the component, releases its resources and waits for the proof of the
+   * unload. Returns at once; asking again gives the same answer.
    *
-   * @param deadline from now until the slot counts as leaked
+   * @param deadline the time from now until the slot counts as leaked
    */
   @Override
   public CompletableFuture<UnloadOutcome> unload(Duration deadline) {
@@ -164,7 +164,7 @@ public final class LoadedComponent implements LoadedSlot {
     return outcome;
   }
 
-  /** Completes when the unload has stopped the component and taken back what it held. */
+  /** Completes when the unload has stopped the component and released its resources. */
   public CompletableFuture<Void> swept() {
     return swept;
   }

@@ -8,14 +8,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
 /**
- * What all slots of a runtime share.
+ * The parts that all slots of a runtime share.
  *
- * @param limits the limits of time
+ * @param limits the time limits
  * @param nanos a monotonic clock
  * @param timer runs short actions of the core only
  * @param proof waits for collected loaders
- * @param services what slots offer to each other
- * @param measures what is known of their memory
+ * @param services the services that slots offer to each other
+ * @param measures measures the memory of slots
  */
 record Ports(
     RuntimeLimits limits,

@@ -56,7 +56,7 @@ final class ProgressThinner {
     }
   }
 
-  /** Passes on what still waits. */
+  /** Forwards the pending report. */
   synchronized void finish() {
     pass();
   }

@@ -3,8 +3,8 @@ package io.mycelium.runtime.layer;
 import io.mycelium.api.Component;
 
 /**
- * The code of a slot in the JVM of the node: classes behind one class loader, and how to make the
- * component of them. Whoever opens it may run nothing of the component yet.
+ * The code of a slot in the node's JVM: the classes of one class loader, and a factory for the
+ * component. Opening it must not run any code of the component.
  */
 public interface SlotCode {
   /** The loader of all that belongs to the slot; when it is collected, the slot is gone. */
@@ -16,7 +16,7 @@ public interface SlotCode {
   /** The bytes of the class files that were defined. */
   long classBytes();
 
-  /** The heap that the code is known to hold for what it runs now; 0 where nobody counts. */
+  /** The heap that the running code is known to hold; 0 if it is not counted. */
   default long heapBytes() {
     return 0;
   }
@@ -39,9 +39,9 @@ public interface SlotCode {
   /** Makes the component; called once, on a thread of the slot. */
   Component make() throws Exception;
 
-  /** Takes back what the code has put into the JVM; its threads were told to end before. */
+  /** Undoes the code's changes to JVM-wide state; its threads were told to end before. */
   default void sweep() {}
 
-  /** Lets go of files. */
+  /** Closes the code's files. */
   default void close() {}
 }

@@ -80,7 +80,9 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
         });
   }
 
-  /** Gives modules what a class path has; the JDK warns otherwise, and plans to refuse. */
+  /**
+   * Gives modules native access, as a class path has; the JDK warns otherwise, and plans to refuse.
+   */
   @SuppressWarnings("restricted")
   private static void enableNativeAccess(ModuleLayer.Controller layer) {
     if (SlotLayer.class.getModule().isNativeAccessEnabled()) {

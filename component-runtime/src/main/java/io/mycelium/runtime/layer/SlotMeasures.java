@@ -15,9 +15,10 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * What slots in this JVM hold. Classes, threads and programs are counted now and then; arenas and
- * the memory of modules always; the heap when somebody has it measured. Until then a slot counts
- * with what its manifest declares, if that is more: what it may fill must not be given to others.
+ * Measures the memory of the slots in this JVM. Classes, threads and programs are counted
+ * periodically, arenas and WebAssembly memory always, and the heap on request. Until the heap is
+ * measured, a slot counts with its declared memory if that is more, so that memory it may still
+ * fill is not given to others.
  */
 final class SlotMeasures {
   private final ClassMemory classes;
@@ -39,7 +40,7 @@ final class SlotMeasures {
     around.countIfWanted();
   }
 
-  /** The heap that the loaders of slots keep alive, by their numbers, was measured now. */
+  /** Records the measured heap that the loaders of slots retain, by loader number. */
   void heapMeasured(Map<Long, Long> byLoader) {
     heap = new HeapReading(Map.copyOf(byLoader), nanos.getAsLong());
   }
@@ -47,7 +48,7 @@ final class SlotMeasures {
   /**
    * The sum of the figures.
    *
-   * @param declaredBytes what its manifest says that it takes; 0 if nothing
+   * @param declaredBytes the memory that the manifest declares; 0 for none
    */
   long bytes(
       SlotCode code,
@@ -62,7 +63,7 @@ final class SlotMeasures {
         + programs.residentBytes();
   }
 
-  /** Its parts; the parameters are those of {@link #bytes}. */
+  /** The parts of that sum; the parameters are those of {@link #bytes}. */
   List<MemoryFigure> figures(
       SlotCode code,
       SlotThreads threads,
@@ -84,7 +85,9 @@ final class SlotMeasures {
     return classes.of(loader(code)).orElse(code.classBytes()) + arenaBytes + stacks(code, threads);
   }
 
-  /** Those of the code, which the runtime has started, and those around the context. */
+  /**
+   * The stacks of the threads that the runtime started, and of those started outside the context.
+   */
   private long stacks(SlotCode code, SlotThreads threads) {
     return threads.platform() * code.stackBytes() + around.of(loader(code)) * bytesEach;
   }

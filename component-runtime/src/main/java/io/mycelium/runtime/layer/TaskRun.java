@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class TaskRun implements TaskContext, RunningTask {
   static final int MAX_LOG_LINE_LENGTH = 4096;
 
-  /** Made in time: when memory or files are used up, no other outcome may be possible. */
+  /** Created in advance: when memory or files are used up, no other outcome may be possible. */
   private static final TaskOutcome UNTOLD =
       new TaskOutcome.Failed(
           "the task failed, and no memory or file descriptor was left to report the cause");
@@ -100,7 +100,7 @@ final class TaskRun implements TaskContext, RunningTask {
     }
   }
 
-  /** Ends it as failed, because its thread does not end although the component is unloaded. */
+  /** Fails the attempt, because its thread does not end although the component is unloaded. */
   void abandon() {
     outcome.complete(ABANDONED);
   }

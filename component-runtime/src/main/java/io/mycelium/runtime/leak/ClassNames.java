@@ -1,6 +1,6 @@
 package io.mycelium.runtime.leak;
 
-/** Turns the names of classes in a dump into those of the language. */
+/** Converts the class names in a heap dump to Java's notation. */
 final class ClassNames {
   private ClassNames() {}
 
@@ -14,7 +14,7 @@ final class ClassNames {
     if (dimensions > 0) {
       element = element(element);
     }
-    // A hidden class bears an address that says nothing to a reader.
+    // The name of a hidden class includes an address, which means nothing to a reader.
     int address = element.indexOf("+0x");
     String named = address < 0 ? element : element.substring(0, address);
     return named.replace('/', '.') + "[]".repeat(dimensions);

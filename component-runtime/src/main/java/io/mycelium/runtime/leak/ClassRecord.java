@@ -9,9 +9,10 @@ final class ClassRecord {
   /**
    * A field.
    *
-   * @param nameId of its name
+   * @param nameId the id of its name
    * @param type the number of its basic type
-   * @param at where its value is: of a static in the file, else in the part of this class
+   * @param at the offset of its value: in the file for a static field, else in this class's part of
+   *     an instance
    */
   record Field(long nameId, int type, int at) {}
 

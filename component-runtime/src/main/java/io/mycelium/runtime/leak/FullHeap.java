@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells which slot filled the heap of the process before this one. A JVM that lacks memory writes a
- * dump before it ends ({@code -XX:+HeapDumpOnOutOfMemoryError}, with {@code
- * -XX:+ExitOnOutOfMemoryError}); the next one has it walked by a child. The dump has everything
- * that the node knew: it lies in a folder that is the owner's only, and is deleted as soon as it
- * was walked.
+ * Finds the slot that filled the heap of the node's previous process. A JVM that runs out of memory
+ * writes a dump before it exits ({@code -XX:+HeapDumpOnOutOfMemoryError}, with {@code
+ * -XX:+ExitOnOutOfMemoryError}), and the next one has a child JVM analyze it. The dump contains all
+ * of the node's data, so only the owner can read its folder, and it is deleted right after the
+ * analysis.
  */
 public final class FullHeap {
-  /** How long the walk may keep a start waiting, beside the limit of the start itself. */
+  /** How long the analysis may delay a start, on top of the start's own limit. */
   public static final Duration WALK_LIMIT = Duration.ofSeconds(45);
 
-  /** The heap of the child: four bytes and a third for each object of a dump, and what waits. */
+  /** The child's heap: 5.3 bytes for each object of a dump, plus the objects still to visit. */
   static final int WALK_HEAP_MEGABYTES = 512;
 
   /**
-   * As a rule: references of four bytes take eight in a dump. A heap of the smallest objects takes
-   * three, and its dump is cut off where the disk has no room.
+   * The usual ratio, since references of four bytes take eight in a dump. A heap of the smallest
+   * objects has a ratio of three, and its dump is cut off if the disk has no room.
    */
   private static final int DUMPED_PER_HEAP_BYTE = 2;
 
@@ -36,12 +36,12 @@ public final class FullHeap {
   private final Duration walkLimit;
 
   /**
-   * Touches nothing yet.
+   * Creates the object without touching the disk.
    *
-   * @param folder for this alone; made when needed, by the owner for the owner
-   * @param maxHeapBytes the most that the heap can have, of the process before and of this one
-   * @param keepFreeBytes what stays free on the disk beside a dump
-   * @param walkLimit how long a dump may be walked, {@link #WALK_LIMIT} for a node
+   * @param folder a folder for this dump alone; created when needed, and readable only by its owner
+   * @param maxHeapBytes the maximum heap of both the previous process and this one
+   * @param keepFreeBytes the disk space that must stay free beside a dump
+   * @param walkLimit how long the analysis may take; {@link #WALK_LIMIT} for a node
    */
   public FullHeap(Path folder, long maxHeapBytes, long keepFreeBytes, Duration walkLimit) {
     this.folder = folder;
@@ -51,28 +51,28 @@ public final class FullHeap {
     this.walkLimit = walkLimit;
   }
 
-  /** What is known of the end of the process before. */
+  /** How the previous process ended. */
   public sealed interface Last {
-    /** It did not end for lack of memory. */
+    /** The process did not run out of memory. */
     record Nothing() implements Last {}
 
     /**
-     * It did, by this slot.
+     * The process ran out of memory because of this slot.
      *
      * @param slot the name of its class loader
-     * @param evidence for people
+     * @param evidence the human-readable evidence
      */
     record FilledBy(String slot, String evidence) implements Last {}
 
     /**
-     * It did, and nobody knows by whom.
+     * The process ran out of memory for an unknown cause.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     record Unknown(String reason) implements Last {}
   }
 
-  /** Walks what the process before has left, and deletes it. Blocks; never fails. */
+  /** Analyzes the dump that the previous process has left, and deletes it. Blocks; never fails. */
   public Last last() {
     if (!Files.exists(dump)) {
       return new Last.Nothing();
@@ -108,7 +108,7 @@ public final class FullHeap {
   /**
    * Tells this JVM where to write a dump when it lacks memory.
    *
-   * @return why it will not
+   * @return why the JVM will write no dump; empty if it will
    */
   public Optional<String> arm() {
     try {
@@ -133,7 +133,7 @@ public final class FullHeap {
     try {
       Files.deleteIfExists(dump);
     } catch (IOException e) {
-      // The JVM writes over no file, so the next lack of memory leaves nothing new here either.
+      // The JVM overwrites no file, so the next lack of memory leaves no new dump either.
       dump.toFile().deleteOnExit();
     }
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A dump with an index of its names, classes, objects and roots. */
 final class Heap {
   /**
-   * What holds an object from outside of the heap.
+   * A garbage collection root.
    *
    * @param tag its kind
    * @param id the object
@@ -58,7 +58,7 @@ final class Heap {
     this.objects = new OffsetTable(file, 1, count(file, arrays));
   }
 
-  /** A pass of its own: a table for as many as there might be would be larger than the heap. */
+  /** Counts in a separate pass: a table sized for the worst case would be larger than the heap. */
   private static int count(HprofFile file, boolean arrays) throws IOException {
     int[] count = {0};
     HprofScan.scan(
@@ -72,12 +72,12 @@ final class Heap {
     return count[0];
   }
 
-  /** All that can hold something. */
+  /** Indexes all objects that can reference others. */
   static Heap index(HprofFile file) throws IOException {
     return scanned(new Heap(file, false));
   }
 
-  /** All that takes memory: also the arrays of basic types, which hold nothing. */
+  /** Indexes all objects, including primitive arrays, which take memory but reference nothing. */
   static Heap indexWithArrays(HprofFile file) throws IOException {
     return scanned(new Heap(file, true));
   }
@@ -188,7 +188,7 @@ final class Heap {
     return file.id(instanceAt + 5 + idSize);
   }
 
-  /** Where the first value of an instance is. */
+  /** The offset of an instance's first value. */
   int valuesOf(int instanceAt) {
     return instanceAt + BODY + 2 * idSize;
   }

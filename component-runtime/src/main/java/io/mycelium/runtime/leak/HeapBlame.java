@@ -11,12 +11,13 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which slot a lack of memory is put down to. When all that can be reached would fit into the heap
- * twice, the one whose code asked for more than there was; else the one that keeps more than half
- * of it. Nobody, when there is no such slot: the core may have filled the heap as well as anybody.
+ * The slot that is blamed for a lack of memory. If the reachable objects fill at most half of the
+ * heap, it is the slot whose code made the failing allocation; otherwise the one that retains more
+ * than half of the heap. Without such a slot none is blamed, since the core may have filled the
+ * heap too.
  *
  * @param slot the name of its loader
- * @param evidence for people
+ * @param evidence the human-readable evidence
  */
 record HeapBlame(String slot, String evidence) {
   private static final String LACK = "java.lang.OutOfMemoryError";
@@ -24,10 +25,10 @@ record HeapBlame(String slot, String evidence) {
   private static final int MEGABYTE = 1 << 20;
 
   /**
-   * Looks for it.
+   * Finds the slot to blame.
    *
-   * @param heap as it was when memory lacked, indexed with its arrays
-   * @param maxHeapBytes the most that the heap could have
+   * @param heap the heap when memory ran out, indexed with its arrays
+   * @param maxHeapBytes the maximum size of the heap
    */
   static Optional<HeapBlame> of(Heap heap, long maxHeapBytes) throws IOException {
     RetainedSizes.Bytes bytes = RetainedSizes.of(heap);
@@ -61,7 +62,7 @@ record HeapBlame(String slot, String evidence) {
     return Optional.ofNullable(slot).map(name -> new HeapBlame(name, evidence));
   }
 
-  /** The JVM shows the thread that lacked memory as one that makes the error. */
+  /** In a dump, the thread that ran out of memory is the one that is constructing the error. */
   private static Optional<String> asker(Heap heap, Map<Long, String> names) {
     return StreamSupport.stream(heap.threads().spliterator(), false)
         .map(heap::frameClasses)

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Searches in heap dumps of this JVM, one at a time. A dump has everything that the node knows,
- * secrets included: its folder is the owner's only, and it is deleted as soon as it was walked;
- * what a killed node has left is deleted by the next one.
+ * Writes and analyzes heap dumps of this JVM, one at a time. A dump contains all of the node's
+ * data, secrets included, so only the owner can read its folder, and it is deleted right after the
+ * analysis. A dump that a killed node has left is deleted at the next start.
  */
 public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
   /** The most loaders of one search. */
@@ -37,16 +37,18 @@ public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
   private boolean closed;
   private final Map<Purpose, Long> lastNanos = new EnumMap<>(Purpose.class);
 
-  /** Each has its own interval: a measurement must not leave a leak without its path. */
+  /**
+   * Each purpose has its own interval, so that a measurement does not delay the search for a leak.
+   */
   private enum Purpose {
     SEARCH,
     MEASUREMENT
   }
 
   /**
-   * Clears the folder of what was left there.
+   * Deletes the leftovers in the folder.
    *
-   * @param folder for dumps only
+   * @param folder a folder for dumps only
    * @param nanos a monotonic clock
    */
   public HeapDumps(Path folder, LeakLimits limits, LongSupplier nanos) {
@@ -137,8 +139,8 @@ public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
       if (refusal.isPresent()) {
         return new HeapWalk.Answer.Failed(refusal.get());
       }
-      // Before a search for holders a collection was forced, so there is little garbage: a dump of
-      // the live objects alone would force another one, and the walk sees none but them anyway.
+      // A search for holders follows a forced collection, so there is little garbage. A dump of
+      // only the live objects would force another one, and the analysis visits only those anyway.
       boolean liveOnly = question.contains(HeapWalkMain.RETAINED);
       ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
           .dumpHeap(dump.toString(), liveOnly);
@@ -196,7 +198,7 @@ public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
     }
   }
 
-  /** Ends a child that walks. */
+  /** Ends a running child JVM. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Has dumps walked by a child JVM, one at a time, in a memory and a time of its own. */
+/** Analyzes heap dumps in a child JVM with its own memory and time limits, one at a time. */
 final class HeapWalk implements AutoCloseable {
   private static final Duration GRACE = Duration.ofSeconds(2);
   private static final int MAX_OUTPUT_BYTES = 1 << 20;
@@ -26,11 +26,11 @@ final class HeapWalk implements AutoCloseable {
   private @Nullable Process child;
 
   /**
-   * Starts nothing yet.
+   * Creates the analyzer without starting a child.
    *
-   * @param output takes what the child prints, for as long as it runs
-   * @param limit how long it may take
-   * @param heapMegabytes its heap
+   * @param output the file that takes the child's output while it runs
+   * @param limit how long the child may take
+   * @param heapMegabytes the child's heap
    */
   HeapWalk(Path output, Duration limit, int heapMegabytes) {
     this.output = output;
@@ -38,16 +38,16 @@ final class HeapWalk implements AutoCloseable {
     this.heapMegabytes = heapMegabytes;
   }
 
-  /** What came of it. */
+  /** The result of an analysis. */
   sealed interface Answer {
-    /** What the child has printed: what stands before the tab of each line, and behind it. */
+    /** The lines that the child has printed, each split at its tab into key and value. */
     record Lines(Map<String, String> lines) implements Answer {}
 
-    /** Why there is nothing. */
+    /** The analysis has failed for this reason. */
     record Failed(String reason) implements Answer {}
   }
 
-  /** Walks a dump; the question is as {@link HeapWalkMain} understands it. Blocks. */
+  /** Analyzes a dump; the question has the form that {@link HeapWalkMain} reads. Blocks. */
   Answer of(Path dump, List<String> question) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(command(dump, question))
@@ -93,7 +93,7 @@ final class HeapWalk implements AutoCloseable {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx%dm".formatted(heapMegabytes),
-                // Nearly all of it is a few large tables that stay.
+                // Nearly all of the child's heap is a few large, long-lived tables.
                 "-Xmn32m",
                 "-XX:+UseSerialGC",
                 "-cp",
@@ -124,7 +124,7 @@ final class HeapWalk implements AutoCloseable {
     return parsed;
   }
 
-  /** Ends a child that walks, and each that begins later. */
+  /** Ends the running child, and any that starts later. */
   @Override
   public synchronized void close() {
     closed = true;

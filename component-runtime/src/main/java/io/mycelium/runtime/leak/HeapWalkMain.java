@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The child JVM. Arguments: the dump, the most seconds that it may take, and what is asked: the
- * numbers of class loaders of slots, {@link #RETAINED}, or {@link #FILLER} and the most bytes of
- * the heap. It prints a line for each loader that something holds: number, tab, path; or for each
- * loader there is: number, tab, the bytes that it keeps alive; or one for the slot that has filled
- * the heap: name, tab, evidence.
+ * The main class of the child JVM. Its arguments are the dump, the time limit in seconds, and the
+ * question, which is one of three. For the numbers of class loaders, it prints a line for each that
+ * is still referenced: number, tab, path. For {@link #RETAINED}, it prints a line for every loader:
+ * number, tab, retained bytes. For {@link #FILLER} and the maximum heap in bytes, it prints a line
+ * for the slot that filled the heap: name, tab, evidence.
  */
 public final class HeapWalkMain {
-  /** Asks for what the loaders keep alive, and not for what holds them. */
+  /** Asks for the retained size of each loader, instead of the paths to it. */
   static final String RETAINED = "retained";
 
   /** Asks which slot has filled the heap. */
@@ -103,7 +103,7 @@ public final class HeapWalkMain {
     return targets;
   }
 
-  /** The loaders of slots: where each is, and its number. */
+  /** The numbers of the slots' loaders, by their offsets. */
   static Map<Integer, Long> loaders(Heap heap) {
     Map<Integer, Long> found = new HashMap<>();
     LOADERS.forEach(loader -> addLoaders(heap, loader, found));

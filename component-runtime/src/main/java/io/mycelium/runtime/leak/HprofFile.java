@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
  * src/hotspot/share/services/heapDumper.cpp} of the JDK describes it; all numbers are big-endian.
  */
 final class HprofFile {
-  /** Offsets are kept in four bytes, and what is added to one must not become negative. */
+  /** Offsets are kept in four bytes, and must not overflow when a length is added. */
   static final long MAX_BYTES = (2L << 30) - (1 << 20);
 
   private static final String FORMAT = "JAVA PROFILE 1.0.2";
@@ -49,7 +49,7 @@ final class HprofFile {
     }
   }
 
-  /** Where the first record begins. */
+  /** The offset of the first record. */
   int begin() {
     return FORMAT.length() + 1 + HEADER_END;
   }

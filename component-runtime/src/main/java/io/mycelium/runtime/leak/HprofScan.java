@@ -2,7 +2,7 @@ package io.mycelium.runtime.leak;
 
 import java.io.IOException;
 
-/** Goes once through a dump from its begin to its end and tells a visitor where what is. */
+/** Reads a dump once from start to end, and tells a visitor the offset of each record. */
 final class HprofScan {
   private static final int RECORD_HEADER = 9;
 
@@ -12,7 +12,7 @@ final class HprofScan {
 
   /** Is told the offset of each record's first byte, its tag. */
   interface Visitor {
-    /** A record outside of the heap; {@code end} is behind its last byte. */
+    /** A record outside of the heap; {@code end} is after its last byte. */
     default void record(int tag, int at, int end) throws IOException {}
 
     /** A root. */

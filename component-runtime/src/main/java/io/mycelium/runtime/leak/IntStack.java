@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whole numbers, the last in first out, in four bytes each. It grows by blocks: to copy what it has
- * would take twice as much.
+ * A stack of ints at four bytes each. It grows by blocks, since copying it would take twice the
+ * memory.
  */
 final class IntStack {
   private static final int BLOCK = 1 << 16;

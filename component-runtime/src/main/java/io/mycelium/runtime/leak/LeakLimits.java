@@ -3,11 +3,12 @@ package io.mycelium.runtime.leak;
 import java.time.Duration;
 
 /**
- * What the search for the holder of a slot may cost.
+ * The limits of the search for a leaked slot's holder.
  *
  * @param maxDumpBytes the largest dump; a heap that may give a larger one is not dumped
- * @param keepFreeBytes what stays free on the disk beside the dump
- * @param interval between two dumps, for each stops the node while it is written
+ * @param keepFreeBytes the disk space that must stay free beside the dump
+ * @param interval the shortest time between two dumps, since each pauses the node while it is
+ *     written
  * @param walk how long the child JVM may take
  * @param walkHeapMegabytes the child's heap
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds what holds class loaders of slots. */
+/** Finds the references that keep the class loaders of slots alive. */
 @FunctionalInterface
 public interface LeakPaths {
   /** A search that is never made. */
@@ -14,12 +14,12 @@ public interface LeakPaths {
               new Answer.NoDump("heap dumps are disabled on this node"));
 
   /**
-   * Searches for the holders of these loaders, by their numbers. Never fails and blocks nobody; an
-   * answer that is there at once says why there was no search.
+   * Searches for the holders of these loaders, by their numbers. Never fails or blocks; an
+   * immediate answer says why there was no search.
    */
   CompletableFuture<Answer> find(List<Long> loaders);
 
-  /** What came of a search. */
+  /** The result of a search. */
   sealed interface Answer {
     /**
      * The heap was searched.
@@ -29,9 +29,9 @@ public interface LeakPaths {
     record Paths(Map<Long, String> byLoader) implements Answer {}
 
     /**
-     * It was not.
+     * The heap was not searched.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     record NoDump(String reason) implements Answer {}
   }

@@ -3,8 +3,8 @@ package io.mycelium.runtime.leak;
 import java.util.function.IntConsumer;
 
 /**
- * Finds the record of an id: a hash table with nothing but offsets in it, for a record has its own
- * id. Four bytes for each place, a third more places than records; the table never grows.
+ * Maps an id to its record: a hash table that stores only offsets, since each record contains its
+ * id. It has a third more places than records, at four bytes each, and never grows.
  */
 final class OffsetTable {
   static final int ABSENT = -1;
@@ -20,7 +20,7 @@ final class OffsetTable {
   /**
    * An empty table.
    *
-   * @param idAt where in a record its id is
+   * @param idAt the offset of the id within a record
    * @param records how many there will be at most
    */
   OffsetTable(HprofFile file, int idAt, int records) {
@@ -45,7 +45,7 @@ final class OffsetTable {
     return size;
   }
 
-  /** The number of places, for what is kept beside this table. */
+  /** The number of places, for arrays that are indexed like this table. */
   int places() {
     return places.length;
   }
@@ -56,7 +56,7 @@ final class OffsetTable {
     return places[place] == 0 ? ABSENT : place;
   }
 
-  /** Where the record of an id begins, or {@link #ABSENT}. */
+  /** The offset of the record with an id, or {@link #ABSENT}. */
   int offsetOf(long id) {
     int place = placeOf(id);
     return place == ABSENT ? ABSENT : places[place];
@@ -76,7 +76,7 @@ final class OffsetTable {
   }
 
   private int place(long id) {
-    // The upper half of the product says which part of the table.
+    // The upper half of the product selects the place in the table.
     long upperHalf = (id * FIBONACCI) >>> Integer.SIZE;
     int place = (int) ((upperHalf * places.length) >>> Integer.SIZE);
     while (places[place] != 0 && file.id(places[place] + idAt) != id) {

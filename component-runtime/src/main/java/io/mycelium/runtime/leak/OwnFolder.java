@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class OwnFolder {
   private OwnFolder() {}
 
-  /** Makes it where it is missing, and deletes what was left in it. */
+  /** Creates the folder if it is missing, and deletes any leftovers in it. */
   static void open(Path folder) throws IOException {
     Files.createDirectories(folder);
     if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {

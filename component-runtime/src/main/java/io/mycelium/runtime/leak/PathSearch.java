@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks from all roots at once, breadth first, so that the first way to an object is a shortest
+ * Walks from all roots at once, breadth first, so that the first path to an object is a shortest
  * one. Classes of the JDK and of the node never unload; they count as roots, which makes a path
  * begin with the static field that a reader looks for.
  */
@@ -21,7 +21,7 @@ final class PathSearch {
   private final OffsetTable objects;
   private final References references;
 
-  /** For each place: where the object is that led to it, or which root did. */
+  /** For each place: the offset of the object that led to it, or the root that did. */
   private final int[] from;
 
   private final int[] queue;
@@ -36,16 +36,15 @@ final class PathSearch {
   }
 
   /**
-   * A way to an object.
+   * A path to an object.
    *
-   * @param root what it begins with; null when that is the first object, a class that stays
+   * @param root the root of the path; null if it begins at its first object, a class that never
+   *     unloads
    * @param objects the offsets of the objects on it, the target last
    */
   record Found(Heap.@Nullable Root root, List<Integer> objects) {}
 
-  /**
-   * The shortest ways to these objects, by their offsets; those that nothing holds are left out.
-   */
+  /** The shortest paths to these objects, by their offsets; unreachable objects are left out. */
   Map<Integer, Found> to(Set<Integer> targets) {
     begin();
     int left = count(targets);

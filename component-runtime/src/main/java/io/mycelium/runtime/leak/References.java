@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** The references of an object that keep their targets alive. */
 final class References {
-  /** Fields that hold nothing, or what only the proof of unload itself looks at. */
+  /** Fields that keep nothing alive, or that only the proof of the unload uses. */
   private static final Set<String> NO_HOLD =
       Set.of(
           "java.lang.ref.Reference.referent",
@@ -18,7 +18,7 @@ final class References {
   private static final String SOFT = "java.lang.ref.SoftReference";
   private static final String REFERENT = "java.lang.ref.Reference.referent";
 
-  /** Takes a reference: what kind of edge, and the id that it leads to. */
+  /** Receives a reference: its edge, and the id of its target. */
   @FunctionalInterface
   interface Taker {
     /** Returns false to see no more of this object. */
@@ -28,7 +28,7 @@ final class References {
   /**
    * How one object refers to another.
    *
-   * @param kind what it is
+   * @param kind the kind of reference
    * @param declaringClassId of the field, or 0
    * @param nameId of the field, or 0
    */
@@ -63,7 +63,7 @@ final class References {
   private final Map<Long, List<Slot>> layouts = new HashMap<>();
 
   /**
-   * @param soft whether soft references hold what they refer to
+   * @param soft whether soft references count as keeping their targets alive
    */
   References(Heap heap, boolean soft) {
     this.heap = heap;

@@ -6,25 +6,22 @@ import java.util.concurrent.CompletableFuture;
 /** Measures the heap that slots keep alive. */
 @FunctionalInterface
 public interface RetainedHeap {
-  /**
-   * Measures once. Never fails and blocks nobody; an answer that is there at once says why nothing
-   * was measured.
-   */
+  /** Measures once. Never fails or blocks; an immediate answer says why nothing was measured. */
   CompletableFuture<Answer> measure();
 
-  /** What came of it. */
+  /** The result of a measurement. */
   sealed interface Answer {
     /**
-     * It was measured.
+     * The heap was measured.
      *
-     * @param bytesByLoader what goes when a loader goes, by the numbers of the loaders
+     * @param bytesByLoader the bytes that each loader retains, by loader number
      */
     record Sizes(Map<Long, Long> bytesByLoader) implements Answer {}
 
     /**
-     * It was not.
+     * The heap was not measured.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     record NoDump(String reason) implements Answer {}
   }

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each slot keeps alive: the objects that can be reached, but not without it. First all is
- * marked that roots lead to without a step into a slot; what the slots lead to beyond that is
- * theirs. A slot is its loader, its classes, their instances, and the frames of threads in its code
- * and in what that has called.
+ * The retained size of each slot: the objects that are reachable only through it. First the objects
+ * that roots reach without entering a slot are marked; whatever else a slot reaches is that slot's.
+ * A slot consists of its loader, its classes, their instances, and the stack frames of its code and
+ * of that code's callees.
  *
- * <p>What several slots lead to is counted for one of them, that with the lowest number first.
+ * <p>An object that several slots reach is counted once, for the slot with the lowest number first.
  * Sizes are those of a JVM with compressed references and compact object headers, as nodes run.
  */
 final class RetainedSizes {
@@ -48,16 +48,16 @@ final class RetainedSizes {
     this.heap = heap;
     this.file = heap.file();
     this.objects = heap.objects();
-    // What only a soft reference holds takes memory too.
+    // Softly reachable objects take memory too.
     this.references = new References(heap, true);
     this.seen = new BitSet(objects.places());
   }
 
   /**
-   * What was found.
+   * The result of a measurement.
    *
    * @param byLoader the bytes of each loader, by its number
-   * @param core the bytes of what needs no slot to be reached
+   * @param core the bytes of the objects that are reachable without a slot
    */
   record Bytes(Map<Long, Long> byLoader, long core) {}
 
@@ -86,7 +86,7 @@ final class RetainedSizes {
       }
     }
     walk(core, null);
-    // Not before: what the core leads to as well is the core's.
+    // Only after the core: an object that the core reaches too counts as the core's.
     byNumber.values().forEach(owner -> owner.rootIds.forEach(id -> reach(id, owner, owner.places)));
     List<Owner> waiting = new ArrayList<>(byNumber.values());
     while (waiting.stream().anyMatch(owner -> !owner.places.isEmpty())) {
@@ -97,7 +97,7 @@ final class RetainedSizes {
     return new Bytes(bytes, coreBytes);
   }
 
-  /** What the JDK or the core does for a slot, called by its code, it does with the slot's. */
+  /** A frame of the JDK or the core belongs to the slot whose code has called it. */
   private @Nullable Owner ownerOfFrame(Heap.Root root) {
     Heap.DumpedThread thread = heap.thread(root.thread());
     if (thread == null || root.frame() < 0) {
@@ -108,7 +108,7 @@ final class RetainedSizes {
     return root.frame() < frames.size() ? frames.get(root.frame()).orElse(null) : null;
   }
 
-  /** The innermost first; each is that of its class, or of what has called it. */
+  /** The owner of each frame, innermost first: that of its class, or else that of its caller. */
   private List<Optional<Owner>> ownersOfFrames(Heap.DumpedThread thread) {
     List<Long> classes = heap.frameClasses(thread);
     List<Optional<Owner>> owners = new ArrayList<>(classes.size());
@@ -140,7 +140,7 @@ final class RetainedSizes {
     }
   }
 
-  /** What belongs to another slot waits until that one is walked. Each object is taken once. */
+  /** Objects of another slot wait until that slot is walked. Each object is visited once. */
   private void reach(long id, @Nullable Owner walker, IntStack places) {
     int place = id == 0 ? OffsetTable.ABSENT : objects.placeOf(id);
     if (place != OffsetTable.ABSENT && !seen.get(place)) {
@@ -197,7 +197,8 @@ final class RetainedSizes {
   }
 
   /**
-   * Of the types as the format numbers them: boolean, char, float, double, byte, short, int, long.
+   * The size of a primitive type, numbered as in the format: boolean, char, float, double, byte,
+   * short, int, long.
    */
   private static int basicBytes(int type) {
     return switch (type) {

@@ -24,7 +24,7 @@ final class Texts {
     this.file = heap.file();
   }
 
-  /** What a field says in each object that has it, by the ids of the objects. */
+  /** The text in a field of each object that has it, by object id. */
   static Map<Long, String> of(Heap heap, Set<Long> objects, String declaringClass, String field)
       throws IOException {
     return new Texts(heap).read(objects, declaringClass, field);
@@ -76,7 +76,7 @@ final class Texts {
     return contents;
   }
 
-  /** Of compact strings; one with two bytes for each character has zeros in it as a rule. */
+  /** Decodes a compact string; one with two bytes for each character usually contains zeros. */
   private String text(int arrayAt) {
     int length = Math.min(file.i4(arrayAt + 5 + file.idSize()), 2 * MAX_LENGTH);
     byte[] bytes = file.copy(arrayAt + 10 + file.idSize(), length);

@@ -5,9 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts who uses a slot under a lease, and revokes that use. One word holds the count and, as its
- * sign, whether it is revoked, so that taking and giving back are one atomic addition each and wait
- * for nobody.
+ * Counts the users of a slot, and can revoke their use. One word holds the count and, as its sign,
+ * the revocation, so that taking and returning a handle are one wait-free atomic addition each.
  *
  * <p>INVARIANT: {@link #revoke} completes only when every handle that was ever taken is given back,
  * and no handle is taken after {@code revoke} was called. A take that is refused counts for a
@@ -20,7 +19,7 @@ public final class LeasedSlot {
   private final CompletableFuture<Void> unused = new CompletableFuture<>();
   private final int limit;
 
-  /** A slot that so many may use at a time. */
+  /** A slot with at most this many concurrent users. */
   public LeasedSlot(int limit) {
     if (limit < 1) {
       throw new IllegalArgumentException("limit is %d, it must be at least 1".formatted(limit));
@@ -29,8 +28,8 @@ public final class LeasedSlot {
   }
 
   /**
-   * Takes a handle, or nothing when the slot is revoked or as many as the limit are out. Whoever is
-   * refused for the limit may ask again; {@link #isRevoked} tells the two apart.
+   * Takes a handle, or nothing if the slot is revoked or the limit is reached. A caller that was
+   * refused for the limit may ask again; {@link #isRevoked} tells the two cases apart.
    */
   public @Nullable SlotHandle take() {
     long before = word.getAndIncrement();
@@ -58,7 +57,7 @@ public final class LeasedSlot {
     return unused;
   }
 
-  /** Whether it was revoked. */
+  /** Whether the slot was revoked. */
   public boolean isRevoked() {
     return word.get() < 0;
   }

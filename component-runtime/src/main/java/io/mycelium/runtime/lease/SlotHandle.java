@@ -12,12 +12,12 @@ public final class SlotHandle implements AutoCloseable {
     this.slot = slot;
   }
 
-  /** Whether the user should come to an end, because the slot unloads. */
+  /** Whether the user should finish, because the slot is unloading. */
   public boolean isRevoked() {
     return slot.isRevoked();
   }
 
-  /** Gives it back. */
+  /** Returns the handle. */
   @Override
   public void close() {
     if (!closed) {

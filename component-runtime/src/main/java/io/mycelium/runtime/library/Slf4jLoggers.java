@@ -20,7 +20,7 @@ import org.slf4j.helpers.MessageFormatter;
  * have in common. They have no common base class for loggers, hence the proxies.
  */
 public class Slf4jLoggers implements ILoggerFactory {
-  /** Where lines go, by the name of the logging method; the other levels are disabled. */
+  /** The sink of each enabled level, by the name of its logging method. */
   public static final Map<String, BiConsumer<String, @Nullable Throwable>> LEVELS =
       new ConcurrentHashMap<>();
 

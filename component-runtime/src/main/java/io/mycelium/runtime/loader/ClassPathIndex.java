@@ -22,7 +22,7 @@ import java.util.zip.ZipOutputStream;
  * lists the other jars in the attribute {@code Class-Path}, in the order of look-up.
  */
 public final class ClassPathIndex {
-  /** Its file name. */
+  /** The file name of the index. */
   public static final String NAME = "mycelium-classpath.jar";
 
   /** A fixed time, so that the same jars give the same bundle. */

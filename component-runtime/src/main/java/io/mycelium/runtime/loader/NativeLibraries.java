@@ -32,7 +32,7 @@ final class NativeLibraries {
   /** The files that any slot has loaded. The JDK does not report when it releases one. */
   private static final SequencedSet<Path> TAKEN = new LinkedHashSet<>();
 
-  /** A library loads what it has unpacked at once; an older file is somebody else's. */
+  /** A library loads a file right after unpacking it, so an older file belongs to other code. */
   private static final Duration UNPACKED_WITHIN = Duration.ofSeconds(10);
 
   private final InstantSource clock;

@@ -31,9 +31,9 @@ import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one class loader of a slot. It bears the slot's name, so that each frame of a stack trace
- * tells whose it is; sees its own modules, the platform and the packages that its modules read from
- * the boot layer, never the class path of the node; and closes all its files when the slot unloads.
+ * The one class loader of a slot. It has the slot's name, so that each frame of a stack trace shows
+ * its slot. It sees its own modules, the platform and the packages that its modules read from the
+ * boot layer, but never the node's class path. It closes all its files when the slot unloads.
  *
  * <p>A slot has either modules or a class path. On a class path, the first jar with a class wins,
  * and no jar can replace a package of the JDK or of the API.

@@ -18,10 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of resources in slots, {@code component:/<slot>/<module>/<path>}. The JDK keeps one
- * handler for a scheme for ever, so there is one for all slots, and it holds none of them:
- * libraries that make the address of one resource from that of another find it, until the slot is
- * gone.
+ * The URLs of resources in slots, {@code component:/<slot>/<module>/<path>}. The JDK keeps one
+ * handler for a scheme forever, so all slots share one, which keeps none of them alive. A URL that
+ * a library derives from another resource's thus works until the slot is gone.
  */
 public final class SlotUrls extends URLStreamHandlerProvider {
   private static final String SCHEME = "component";
@@ -42,7 +41,7 @@ public final class SlotUrls extends URLStreamHandlerProvider {
     return SLOTS.incrementAndGet();
   }
 
-  /** Lets the resources of a loader be addressed; returns its number, which addresses bear. */
+  /** Makes a loader's resources addressable; returns the number that their URLs contain. */
   static long open(SlotLoader loader) {
     long slot = number();
     OPEN.put(Long.toString(slot), new WeakReference<>(loader));

@@ -13,8 +13,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * The metaspace of each class loader, by its name. The JVM stands still for some milliseconds while
- * it is counted, so that is done only for somebody who asks, and once in an interval.
+ * The metaspace of each class loader, by its name. Counting pauses the JVM for some milliseconds,
+ * so it happens only on request, and at most once in an interval.
  */
 public final class ClassMemory {
   /** Between two counts. */
@@ -23,9 +23,7 @@ public final class ClassMemory {
   private static final String BEAN = "com.sun.management:type=DiagnosticCommand";
   private static final String[] QUESTION = {"show-loaders", "scale=1"};
 
-  /**
-   * A line names a loader, or says of hidden classes whose they are; the sum of its parts follows.
-   */
+  /** Matches the line of a loader, or of its hidden classes; the sum of its parts follows. */
   private static final Pattern LOADER =
       Pattern.compile(
           "\\s*\\d+: CLD 0x\\p{XDigit}+: (?:<hidden class>, loaded by )?\"([^\"]*)\".*");
@@ -40,9 +38,9 @@ public final class ClassMemory {
   private volatile long countedNanos;
 
   /**
-   * Counts nothing yet.
+   * Creates the counter without counting.
    *
-   * @param report what the JVM says of its metaspace
+   * @param report supplies the JVM's report on its metaspace
    * @param nanos a monotonic clock
    */
   public ClassMemory(Supplier<String> report, LongSupplier nanos) {
@@ -51,12 +49,12 @@ public final class ClassMemory {
     this.countedNanos = nanos.getAsLong() - INTERVAL.toNanos();
   }
 
-  /** That of this JVM. */
+  /** The counter of this JVM. */
   public static ClassMemory ofThisJvm(LongSupplier nanos) {
     return new ClassMemory(ClassMemory::ask, nanos);
   }
 
-  /** What was counted for a loader last; empty if it was not there then. Asks for a new count. */
+  /** A loader's last counted bytes; empty if it did not exist then. Requests a new count. */
   public OptionalLong of(String loader) {
     wanted = true;
     Long bytes = counted.get(loader);
@@ -68,7 +66,7 @@ public final class ClassMemory {
     return Duration.ofNanos(nanos.getAsLong() - countedNanos);
   }
 
-  /** Counts if somebody has asked and the interval is over. */
+  /** Counts if that was requested and the interval is over. */
   public void countIfDue() {
     if (wanted && age().compareTo(INTERVAL) >= 0) {
       wanted = false;

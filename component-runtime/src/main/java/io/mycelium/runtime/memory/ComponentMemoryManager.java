@@ -8,21 +8,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Holds the components of a node to their memory limits. Pure: it chooses, the caller unloads. */
+/**
+ * Keeps the components of a node within their memory limits. Pure: it chooses, the caller unloads.
+ */
 public final class ComponentMemoryManager {
   private final MemoryLimits limits;
   private final LRUTracker tracker;
 
   /** Whether a component may be loaded. */
   public sealed interface Admission {
-    /** It fits once these idle slots are unloaded; often none. */
+    /** The load fits once these idle slots are unloaded; often none. */
     record Admitted(List<SlotKey> evictFirst) implements Admission {}
 
-    /** It does not fit, even without all that is idle. */
+    /** The load would not fit even if all idle slots were evicted. */
     record Refused(String reason) implements Admission {}
   }
 
-  /** Holds to the limits, in the order of the tracker. */
+  /** Creates a manager that evicts in the order of the tracker. */
   public ComponentMemoryManager(MemoryLimits limits, LRUTracker tracker) {
     this.limits = limits;
     this.tracker = tracker;
@@ -40,7 +42,7 @@ public final class ComponentMemoryManager {
     return choose(usages, used - limits.targetBytes(), limits.minResidency(), nowNanos);
   }
 
-  /** Whether so many bytes more may be used, and what must go before. */
+  /** Whether this many more bytes may be used, and which slots must be evicted first. */
   public Admission admit(Collection<MemoryUsage> usages, long bytes, long nowNanos) {
     long used = total(usages);
     long over = used + bytes - limits.hardBytes();

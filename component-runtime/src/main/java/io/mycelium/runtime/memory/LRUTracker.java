@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Knows how slots are used, and which idle one is worth the least: what a component's uses, less
- * the older they are, would cost in reloads, for each byte that it holds. Uses of a component are
- * remembered when its slot is gone, so one that keeps coming back is worth more each time.
+ * Tracks the use of slots, and finds the idle one that is worth the least. A slot's worth is the
+ * reload cost of its component's uses per byte of its memory, with older uses counting less. Uses
+ * are remembered after a slot is gone, so a component that keeps coming back is worth more each
+ * time.
  *
- * <p>Slots within a factor of {@link #ALIKE} of the least are taken for equal. Of those the one
- * that was loaded last goes first, and what was there before stays: otherwise components that are
- * used in turn, a little more than fit, would push each other out and all be loaded again each
- * time. Of several loads of one component the oldest goes first, for new tasks get the newest.
+ * <p>Slots within a factor of {@link #ALIKE} of the least count as equal, and the one that was
+ * loaded last is evicted first. Otherwise components that are used in turn and do not quite fit
+ * together would evict each other and all be reloaded each time. Of several slots of one component
+ * the oldest is evicted first, since new tasks get the newest.
  *
  * <p>Not safe for use by several threads. The same calls always give the same choice.
  */
@@ -37,7 +38,7 @@ public final class LRUTracker {
   /** A component whose count has fallen below this is forgotten. */
   private static final double FORGOTTEN = 0.25;
 
-  /** What a reload takes as long as nobody knows. */
+  /** The assumed time of a reload until one is measured. */
   private static final Duration UNKNOWN_RELOAD = Duration.ofMillis(1);
 
   private record Use(long lastNanos, long load) {}
@@ -53,7 +54,7 @@ public final class LRUTracker {
   private long loads;
   private long usesSinceHalving;
 
-  /** The slot was loaded at this time, and that took so long. */
+  /** Records the time of a slot's load, and its duration. */
   public void loaded(SlotKey slot, long nowNanos, Duration took) {
     loads++;
     slots.put(slot, new Use(nowNanos, loads));
@@ -80,12 +81,12 @@ public final class LRUTracker {
     slots.computeIfPresent(slot, (key, use) -> new Use(nowNanos, use.load()));
   }
 
-  /** The slot is gone; that its component was used is remembered. */
+  /** Forgets a slot, but keeps the uses of its component. */
   public void removed(SlotKey slot) {
     slots.remove(slot);
   }
 
-  /** Of how many components uses are remembered. */
+  /** The number of components whose uses are remembered. */
   int remembered() {
     return pasts.size();
   }
@@ -104,7 +105,7 @@ public final class LRUTracker {
     }
   }
 
-  /** How long ago the slot was used; a slot that nobody knows was never used. */
+  /** The time since the slot's last use; an unknown slot counts as never used. */
   Duration unusedFor(SlotKey slot, long nowNanos) {
     Use use = slots.get(slot);
     return use == null
@@ -113,7 +114,7 @@ public final class LRUTracker {
   }
 
   /**
-   * The slot to evict next, of these with what they hold.
+   * The slot to evict next among these, given with their bytes.
    *
    * @param nowNanos the monotonic clock, which may be negative and wrap
    */

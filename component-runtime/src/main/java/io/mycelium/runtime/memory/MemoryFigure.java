@@ -3,35 +3,35 @@ package io.mycelium.runtime.memory;
 import java.util.List;
 
 /**
- * A part of what a slot holds.
+ * One part of a slot's memory.
  *
- * @param kind which part
- * @param bytes how much
- * @param method how that was found, for people
- * @param error how far it may be off, for people
+ * @param kind the kind of memory
+ * @param bytes its size
+ * @param method the human-readable method of measurement
+ * @param error the human-readable margin of error
  */
 public record MemoryFigure(Kind kind, long bytes, String method, String error) {
   /** The parts. */
   public enum Kind {
-    /** What the JVM keeps for the classes: metaspace. */
+    /** The metaspace of the slot's classes. */
     CLASSES,
-    /** The heap that goes when the slot goes. */
+    /** The heap that the slot retains. */
     HEAP,
     /** Memory outside of the heap that was taken by {@code context.arena}. */
     ARENAS,
-    /** The stacks of its threads, where they are not on the heap. */
+    /** The stacks of the slot's threads, unless they are on the heap. */
     THREADS,
-    /** Processes of its own. */
+    /** The slot's own processes. */
     PROCESSES,
-    /** Programs that it runs beside, and leaves to the next slot. */
+    /** The slot's external programs, which pass to the next slot. */
     PROGRAMS
   }
 
   /**
-   * What goes with a slot: all but the programs beside the JVM, which outlive it.
+   * The memory that an unload frees: all but that of external programs, which outlive the slot.
    *
-   * @param figures its parts
-   * @param whole all of it
+   * @param figures the parts of the slot's memory
+   * @param whole the slot's total memory
    */
   public static long bytesWithoutPrograms(List<MemoryFigure> figures, long whole) {
     long programs =

@@ -1,11 +1,12 @@
 package io.mycelium.runtime.memory;
 
 /**
- * What a slot holds; one that has left programs beside it has two of them.
+ * The memory of a slot; a slot with external programs has a second entry for them.
  *
  * @param slot the slot
- * @param bytes of memory
- * @param leases how many holders it has; a slot with one is in use, and so is what outlives it
+ * @param bytes its size
+ * @param leases the number of its leases; a leased slot is in use, and so are programs that outlive
+ *     it
  */
 public record MemoryUsage(SlotKey slot, long bytes, int leases) {
   /** Refuses negative numbers. */
@@ -16,7 +17,7 @@ public record MemoryUsage(SlotKey slot, long bytes, int leases) {
     }
   }
 
-  /** Whether nobody holds it. */
+  /** Whether the slot has no lease. */
   public boolean idle() {
     return leases == 0;
   }

@@ -8,14 +8,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The platform threads that components have started around their context, by the name of the class
- * loader they belong to: that of the thread's own class, or else the one that it works with. Both
- * are inherited, so a thread that a library of a component starts is the component's.
+ * Counts the platform threads that components have started outside their context, by the name of
+ * their class loader: that of the thread's own class, or else its context class loader. Both are
+ * inherited, so a thread that a component's library starts counts for the component.
  *
- * <p>They are counted only for somebody who asks. No code of a component runs for it.
+ * <p>Threads are counted only on request, and without running any code of a component.
  */
 public final class ThreadMemory {
-  /** What a thread that has done some work has used of its stack, and the JVM keeps beside it. */
+  /** The usual stack use of a thread that has done some work, plus the JVM's overhead for it. */
   private static final long USUAL_BYTES = 128L << 10;
 
   private final Predicate<ClassLoader> ofSlots;
@@ -23,7 +23,7 @@ public final class ThreadMemory {
   private volatile boolean wanted;
 
   /**
-   * Counts nothing yet.
+   * Creates the counter without counting.
    *
    * @param ofSlots whether a class loader is that of a slot
    */
@@ -31,15 +31,15 @@ public final class ThreadMemory {
     this.ofSlots = ofSlots;
   }
 
-  /** How many a loader had when they were counted last. Asks for a new count. */
+  /** A loader's number of threads at the last count. Requests a new count. */
   public int of(String loader) {
     wanted = true;
     return counted.getOrDefault(loader, 0);
   }
 
   /**
-   * What a platform thread of this JVM is counted with, in bytes: seen were 84 KB of one that waits
-   * and 111 KB of one that has read a file; never more than a stack may have.
+   * The bytes counted for each platform thread, never more than the stack size. A waiting thread
+   * was measured at 84 KB, and one that had read a file at 111 KB.
    */
   public static long bytesEach() {
     String kibibytes =
@@ -50,7 +50,7 @@ public final class ThreadMemory {
     return bytes > 0 ? Math.min(bytes, USUAL_BYTES) : USUAL_BYTES;
   }
 
-  /** Counts if somebody has asked since. */
+  /** Counts if that was requested since the last count. */
   public void countIfWanted() {
     if (!wanted) {
       return;
@@ -71,7 +71,7 @@ public final class ThreadMemory {
     while (root.getParent() != null) {
       root = root.getParent();
     }
-    // More may start meanwhile; what does not fit is left out without a word.
+    // More threads may start meanwhile; those that do not fit are silently left out.
     @Nullable Thread[] threads = new Thread[root.activeCount() * 2 + 16];
     root.enumerate(threads);
     return threads;
@@ -79,7 +79,7 @@ public final class ThreadMemory {
 
   private @Nullable String slotOf(Thread thread) {
     ClassLoader own = thread.getClass().getClassLoader();
-    // A class of a component may have its own idea of its context class loader, so it isn't asked.
+    // A component's class may override getContextClassLoader(), so it is not called.
     return own == null || ThreadMemory.class.getClassLoader().equals(own)
         ? slotAbove(thread.getContextClassLoader())
         : slotAbove(own);

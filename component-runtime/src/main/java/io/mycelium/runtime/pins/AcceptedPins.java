@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an author accepts of the findings, and why. An acceptance that accepts nothing is refused as
- * well, so that none outlives its reason.
+ * The findings that an author accepts, with reasons. An acceptance that matches no finding is
+ * refused too, so that none outlives its reason.
  *
  * @param entries each acceptance
  */
@@ -33,7 +33,7 @@ public record AcceptedPins(List<Entry> entries) {
   /**
    * One acceptance.
    *
-   * @param rule what kind of call
+   * @param rule the kind of call
    * @param where the name of a class, which includes the classes in it, or of a package followed by
    *     {@code .*}, which includes those below it
    * @param reason why it does no harm here
@@ -71,11 +71,11 @@ public record AcceptedPins(List<Entry> entries) {
   public record Accepted(PinFinding finding, String reason) {}
 
   /**
-   * What the acceptances leave of the findings.
+   * The findings, split by the acceptances.
    *
-   * @param accepted what is accepted
-   * @param refused what is not
-   * @param unused the acceptances that accept nothing
+   * @param accepted the accepted findings
+   * @param refused the findings that are not accepted
+   * @param unused the acceptances that match no finding
    */
   public record Verdict(List<Accepted> accepted, List<PinFinding> refused, List<Entry> unused) {}
 

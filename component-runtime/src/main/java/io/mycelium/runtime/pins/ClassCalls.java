@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class ClassCalls {
   private static final String SYSTEM = "java.lang.System";
 
-  /** What changes a map, of which the only kind that matters is the JVM's own properties. */
+  /** The methods that change a map; the only map that matters is the JVM's system properties. */
   private static final Set<String> CHANGES =
       Set.of("put", "putAll", "putIfAbsent", "setProperty", "compute", "computeIfAbsent", "merge");
 
@@ -81,7 +81,7 @@ final class ClassCalls {
       hasProperties = true;
     }
     if (hasProperties && PROPERTIES.contains(owner) && CHANGES.contains(name)) {
-      // As if by the method for it: whose map it is can't be told without following the stack.
+      // Reported as setProperty: without data-flow analysis, the changed map can't be identified.
       found.accept(new Call(className, method, line, SYSTEM, "setProperties"));
     } else {
       found.accept(new Call(className, method, line, owner, name));

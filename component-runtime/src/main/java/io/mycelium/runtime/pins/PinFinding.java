@@ -6,19 +6,19 @@ import java.util.List;
 /**
  * A call that pins a component or reaches beyond it.
  *
- * @param rule what kind of call it is
+ * @param rule the kind of call
  * @param jar the file name of the jar
  * @param className the class that calls, with dots
  * @param method the name of the method that calls
  * @param line in the source, or 0 where the class file does not say it
- * @param call what is called, {@code class.method}
+ * @param call the called method, as {@code class.method}
  */
 public record PinFinding(
     PinRule rule, String jar, String className, String method, int line, String call) {
   /** How many findings one message shows. */
   private static final int MAX_SHOWN = 25;
 
-  /** Findings as a message: what they are, then each in a line of its own. */
+  /** Findings as a message: a heading, then one line for each. */
   public static String listed(String heading, List<PinFinding> findings) {
     List<String> lines = new ArrayList<>();
     lines.add(heading);
@@ -45,12 +45,12 @@ public record PinFinding(
     if (callers.size() > MAX_SHOWN) {
       lines.add("and %d more".formatted(callers.size() - MAX_SHOWN));
     }
-    // Whoever made the jar chose these names, and they go to a terminal.
+    // The jar's author chose these names, and they go to a terminal.
     lines.replaceAll(line -> line.replaceAll("\\p{Cc}", "?"));
     return String.join("\n  ", lines);
   }
 
-  /** Where it is, why it matters and what to do. */
+  /** The finding's location, its harm and the remedy. */
   public String text() {
     return "%s in %s.%s%s (%s) calls %s: %s; %s"
         .formatted(

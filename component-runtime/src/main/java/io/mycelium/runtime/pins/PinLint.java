@@ -30,7 +30,7 @@ public final class PinLint {
   private PinLint() {}
 
   /**
-   * What was read and found.
+   * The result of a lint.
    *
    * @param jars how many jars were read
    * @param classes how many classes were read
@@ -88,7 +88,9 @@ public final class PinLint {
     return new Linted(jars.size(), classes.size(), findings);
   }
 
-  /** A call of a component's own subclass, such as of a thread, is a call of what it extends. */
+  /**
+   * A call on a component's own subclass, such as of Thread, counts as a call on its superclass.
+   */
   private static String foreignOwner(String owner, Map<String, String> parents) {
     Set<String> seen = new HashSet<>();
     String current = owner;

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * classes}, {@code accepted}, and the text {@code notSeen}. If libraries have other findings,
  * {@code libraries} counts them by rule, and {@code libraryExits} lists those that end the JVM.
  *
- * @param linted what was read
+ * @param linted the result of the lint
  * @param accepted the findings that the author accepts
  * @param libraries the other findings, all of which are in libraries
  */
 public record PinReport(
     PinLint.Linted linted, List<AcceptedPins.Accepted> accepted, List<PinFinding> libraries) {
-  /** Its path in the bundle. */
+  /** The report's path in the bundle. */
   public static final String PATH = "pins.json";
 
-  /** The version of its form. */
+  /** The version of the report's format. */
   public static final int FORM = 1;
 
   /** Copies the lists. */
@@ -42,8 +42,8 @@ public record PinReport(
   }
 
   /**
-   * Those of the findings that a report does not accept. It accepts by rule, class and call, for a
-   * line or a jar can have another name elsewhere.
+   * The findings that a report does not accept. It matches by rule, class and call, since lines and
+   * jar names may differ between builds.
    *
    * @param report the file of a bundle
    * @throws IllegalArgumentException when it is no report
@@ -66,7 +66,7 @@ public record PinReport(
         .toList();
   }
 
-  /** The same bytes for the same input. */
+  /** The report as JSON; equal reports give equal bytes. */
   public byte[] json() {
     List<Map<String, @Nullable Object>> findings = new ArrayList<>();
     for (AcceptedPins.Accepted each : accepted) {

@@ -29,7 +29,7 @@ public final class HttpHeads {
   private static final Set<String> CREDENTIALS =
       Set.of("authorization", "proxy-authorization", "cookie", "cookie2");
 
-  /** They control the connection, or would affect the API, which has the same origin. */
+  /** These headers control the connection, or would affect the API, which has the same origin. */
   private static final Set<String> RESERVED =
       Set.of(
           "set-cookie",

@@ -15,6 +15,6 @@ public interface SecretPort {
   /** The version of each secret, removed ones included. */
   Map<String, Long> versions();
 
-  /** The same, once it differs from {@code known}; may also return unchanged after a while. */
+  /** The versions, once they differ from {@code known}; may also return unchanged after a while. */
   Map<String, Long> awaitChange(Map<String, Long> known);
 }

@@ -27,7 +27,7 @@ public final class SecretVersions {
     return port(component, values, () -> of(component).keySet());
   }
 
-  /** The same for a store that lists a secret before this node has heard of it. */
+  /** The port for a store that lists a secret before this node has heard of it. */
   public SecretPort port(
       ComponentId component,
       Function<String, Optional<byte[]>> values,

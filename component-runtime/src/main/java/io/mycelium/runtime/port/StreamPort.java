@@ -11,7 +11,7 @@ public interface StreamPort {
   /** The largest chunk in bytes. */
   int MAX_CHUNK_BYTES = 64 * 1024;
 
-  /** What a stream carries. */
+  /** The kind of data that a stream carries. */
   enum Kind {
     /** One message in each chunk. */
     MESSAGES,

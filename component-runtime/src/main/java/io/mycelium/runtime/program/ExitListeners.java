@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Who wants to know how a program ends. Each is told once, at once if it has ended. */
+/**
+ * The listeners for a program's exit. Each is called once, and at once if it has already exited.
+ */
 public final class ExitListeners {
   private final CompletableFuture<Integer> exit;
   private final Set<Consumer<Integer>> listeners = ConcurrentHashMap.newKeySet();
@@ -27,7 +29,9 @@ public final class ExitListeners {
     return () -> listeners.remove(listener);
   }
 
-  /** Once; a listener that is added while the process ends is told by one of two. */
+  /**
+   * Calls a listener only once, since one that is added during the exit is reached by two threads.
+   */
   private void tell(Consumer<Integer> listener, int status) {
     if (listeners.remove(listener)) {
       listener.accept(status);

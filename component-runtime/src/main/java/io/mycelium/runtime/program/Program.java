@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One program: its process, what is kept for whoever adopts it, and which slot holds it. */
+/** One external program: its process, the state kept for its adopter, and the slot that owns it. */
 public final class Program implements SlotPrograms.Kept {
   private static final Duration CHECK_EVERY = Duration.ofMillis(200);
 
@@ -49,11 +49,11 @@ public final class Program implements SlotPrograms.Kept {
     this.holder = holder;
     this.exit = process.onExit().thenApply(Process::exitValue);
     this.listeners = new ExitListeners(exit);
-    // What it has started must not stay behind: nobody counts it any more.
+    // The program's descendants must not outlive it, since nothing counts them any more.
     var _ = exit.thenCompose(status -> kill()).thenAccept(left -> held.close());
   }
 
-  /** Holds it to its memory until it exits, and logs each limit that stops it. */
+  /** Enforces the program's memory limit until it exits, and logs each limit that stops it. */
   void watch(int pids, Consumer<String> log) {
     Thread.ofVirtual()
         .name("watch the program " + pid())
@@ -99,7 +99,7 @@ public final class Program implements SlotPrograms.Kept {
         .formatted(what, memoryBytes());
   }
 
-  /** Whether the slot holds it now: because it did, or because nobody did. */
+  /** Gives the program to the slot if it has no owner; false if it has one, even this slot. */
   synchronized boolean takenBy(Object slot) {
     if (holder == null) {
       holder = slot;
@@ -108,27 +108,29 @@ public final class Program implements SlotPrograms.Kept {
     return false;
   }
 
-  /** Whether the slot holds it. */
+  /** Whether the slot owns the program. */
   synchronized boolean isHeldBy(Object slot) {
     return slot.equals(holder);
   }
 
-  /** Looks at what it holds, which reads files of the operating system. */
+  /** Measures the program's memory, which reads files of the operating system. */
   void measure() {
     residentBytes = process.isAlive() ? tree.memoryBytes(Optional.of(process.toHandle())) : 0;
   }
 
-  /** What it may hold. */
+  /** The program's memory limit. */
   long memoryBytes() {
     return spec.memoryBytes();
   }
 
-  /** What it held when it was measured last. */
+  /** The program's memory at the last measurement. */
   long residentBytes() {
     return residentBytes;
   }
 
-  /** Lets go of it, if the slot holds it; says the how manieth time that is, else nothing. */
+  /**
+   * Releases the program if the slot owns it, and returns the number of this release; else empty.
+   */
   synchronized OptionalLong leftBy(Object slot) {
     if (!slot.equals(holder)) {
       return OptionalLong.empty();
@@ -138,7 +140,7 @@ public final class Program implements SlotPrograms.Kept {
     return OptionalLong.of(timesLeft);
   }
 
-  /** Kills it, unless somebody has taken it since it was left that time. */
+  /** Kills the program, unless a slot has adopted it since the release with this number. */
   void killIfLeftSince(long time) {
     boolean alone;
     synchronized (this) {
@@ -150,8 +152,8 @@ public final class Program implements SlotPrograms.Kept {
   }
 
   /**
-   * Kills it and all that descends from it or bears its mark; completes with what is left of them
-   * when they are gone, or their time is over.
+   * Kills the program, its descendants and all processes with its mark. Completes with the ids of
+   * the survivors once all are gone or their time is over.
    */
   CompletableFuture<List<Long>> kill() {
     held.kill();

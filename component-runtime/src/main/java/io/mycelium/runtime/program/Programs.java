@@ -27,13 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The programs that components in this JVM run beside it. A program outlives the slot that started
- * it for as long as the next slot of the component may take to adopt it; it does not outlive the
- * node.
+ * The external programs that the components of this JVM run. A program outlives the slot that
+ * started it for as long as the next slot of the component may take to adopt it; it does not
+ * outlive the node.
  *
  * <p>A program is killed when one of its processes uses more private memory than it asked for.
- * Where the system has control groups for us, a program and all that it starts is one, beside that
- * of the slot: it must outlive the slot, and what forks without end must not take the node with it.
+ * Where control groups are available, a program and its descendants get their own, beside the
+ * slot's: the program must outlive the slot, and a fork bomb must not take the node down.
  */
 public final class Programs implements AutoCloseable {
   /** The most words of a command, and of an environment. */
@@ -42,7 +42,7 @@ public final class Programs implements AutoCloseable {
   /** The most characters of all words of a command, and of an environment. */
   public static final int MAX_CHARACTERS = 64 << 10;
 
-  /** The least memory that a program can be held to. */
+  /** The smallest memory limit of a program. */
   static final long MIN_MEMORY_BYTES = 1L << 20;
 
   /** How long one try to start a program waits for room. */
@@ -52,14 +52,14 @@ public final class Programs implements AutoCloseable {
   private static final long PID = ProcessHandle.current().pid();
 
   /**
-   * What holds for all components.
+   * The limits that apply to every component.
    *
    * @param perComponent the most programs of one component that run
    * @param adoption how long a program waits for the next slot
    * @param kill how long it may take to be gone once killed
    * @param memoryBytes the most that the programs of one component ask for together
    * @param pids the most processes and threads of the programs of one component, where the system
-   *     can hold them to that
+   *     can enforce that
    * @param files the most files and sockets that each process has open
    */
   public record Limits(
@@ -73,12 +73,12 @@ public final class Programs implements AutoCloseable {
       this(perComponent, adoption, kill, process.maxMemoryBytes(), process.pids(), process.files());
     }
 
-    /** The same with this many programs, within the limits of the tier {@code process}. */
+    /** A copy with this many programs, within the limits of the tier {@code process}. */
     public Limits within(int programs, ProcessLimits process) {
       return new Limits(programs, adoption, kill, process);
     }
 
-    /** Refuses what nobody can keep. */
+    /** Refuses impossible limits. */
     public Limits {
       if (perComponent < 1 || !adoption.isPositive() || !kill.isPositive()) {
         throw new IllegalArgumentException(
@@ -93,10 +93,10 @@ public final class Programs implements AutoCloseable {
     }
   }
 
-  /** Does something later; a port, so that tests own the time. */
+  /** Schedules an action; a port, so that tests control the time. */
   @FunctionalInterface
   public interface Later {
-    /** Runs it after that time. */
+    /** Runs the action after this time. */
     void run(Duration after, Runnable action);
   }
 
@@ -112,8 +112,9 @@ public final class Programs implements AutoCloseable {
   /**
    * The programs of one node.
    *
-   * @param owner what the marks of its processes begin with; an earlier start's are ended by it
-   * @param confinement holds programs to limits of the system, where it can
+   * @param owner the prefix of the marks of its processes, by which those of an earlier JVM are
+   *     ended
+   * @param confinement limits programs through the operating system, where it can
    * @param nanos a monotonic clock
    */
   public Programs(
@@ -125,17 +126,17 @@ public final class Programs implements AutoCloseable {
     this.nanos = nanos;
   }
 
-  /** What one slot of a component may do with them. */
+  /** The programs of one slot of a component. */
   public SlotPrograms of(ComponentId component) {
     return of(component, _ -> {});
   }
 
-  /** The same, with a log for the reason why a limit has stopped a program. */
+  /** The programs of one slot, with a log for the reason why a limit has stopped a program. */
   public SlotPrograms of(ComponentId component, Consumer<String> log) {
     return new OfSlot(component, log);
   }
 
-  /** Ends all of them, and starts no more; completes when they are gone, or their time is over. */
+  /** Ends all programs, and starts no more; completes when they are gone, or their time is over. */
   public CompletableFuture<Void> end() {
     closed = true;
     return CompletableFuture.allOf(
@@ -145,7 +146,7 @@ public final class Programs implements AutoCloseable {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Ends all of them; returns at once. */
+  /** Ends all programs; returns at once. */
   @Override
   public void close() {
     var _ = end();
@@ -157,7 +158,7 @@ public final class Programs implements AutoCloseable {
         : running.getOrDefault(component, Set.of());
   }
 
-  /** Refuses what can't be started anywhere. */
+  /** Refuses a specification that no node could start. */
   public static void check(Processes.Spec spec) {
     if (spec.command().isEmpty()) {
       throw new IllegalArgumentException("a program needs a command, this one has none");
@@ -206,7 +207,7 @@ public final class Programs implements AutoCloseable {
 
   private Program begun(OfSlot slot, Processes.Spec spec) throws IOException {
     long next = number.incrementAndGet();
-    // It ends with a character that no number has, so that no mark begins with another.
+    // The mark ends with a non-digit, so that no mark is a prefix of another.
     String mark = NodeLease.taskMark(owner, PID, spec.task()) + next + ";";
     ProcessBuilder builder =
         new ProcessBuilder(spec.command())
@@ -250,7 +251,7 @@ public final class Programs implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** Whether it has asked for programs to adopt, which means that they run for long. */
+    /** Whether the slot has asked for programs to adopt, which means that they are long-running. */
     private volatile boolean adopts;
 
     OfSlot(ComponentId component, Consumer<String> log) {

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes that values are written to, up to the size of a call. */
+/** A buffer into which values are written, up to the size limit of a call. */
 final class ByteSink {
   private static final int FIRST_BYTES = 128;
   private static final int SEVEN_BITS = 0x7f;
@@ -39,7 +39,7 @@ final class ByteSink {
     return this;
   }
 
-  /** Its characters exactly, also those that no encoding of characters takes. */
+  /** Writes a text's exact characters, even those that no character encoding accepts. */
   ByteSink text(String text) {
     boolean wide = text.chars().anyMatch(each -> each > MAX_LATIN);
     var _ = flag(wide).whole(text.length());
@@ -57,7 +57,7 @@ final class ByteSink {
     return this;
   }
 
-  /** So many bytes more, to be filled at once. */
+  /** Appends a region of this size, which the caller fills at once. */
   ByteBuffer region(long size) {
     int at = room(size);
     return ByteBuffer.wrap(bytes, at, (int) size).slice();

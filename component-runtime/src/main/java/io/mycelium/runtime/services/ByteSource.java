@@ -3,7 +3,7 @@ package io.mycelium.runtime.services;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Bytes that values are read from. Nobody vouches for them: each part is checked for its size. */
+/** The untrusted bytes from which values are read; the size of each part is checked. */
 final class ByteSource {
   private static final int SEVEN_BITS = 0x7f;
 
@@ -51,7 +51,7 @@ final class ByteSource {
     return bytes.getLong();
   }
 
-  /** How many follow; each of them has a byte at least. */
+  /** Reads the number of elements that follow; each takes at least one byte. */
   int count() {
     int value = integer();
     if (value < 0 || value > bytes.remaining()) {

@@ -9,7 +9,7 @@ import io.mycelium.api.VersionRange;
  * @param range the versions of it that are fulfilled or accepted
  */
 public record Contract(String name, VersionRange range) {
-  /** Whether this, as offered, will do for one that is needed. */
+  /** Whether this offered contract satisfies a needed one. */
   boolean satisfies(Contract needed) {
     return name.equals(needed.name) && range.overlaps(needed.range);
   }

@@ -40,7 +40,7 @@ final class ContractTypes {
         && contract.getName().startsWith(RUNTIME_PREFIX);
   }
 
-  /** Whether a type is one that everybody has. */
+  /** Whether a type is a public one of {@code java.base}, which both sides have. */
   static boolean isBase(Class<?> type) {
     return type.getModule().equals(BASE)
         && Modifier.isPublic(type.getModifiers())
@@ -69,7 +69,7 @@ final class ContractTypes {
     throw unknown(name);
   }
 
-  /** The type of that name, be it of the contract or one that everybody has. */
+  /** The type of this name, from the contract or from {@code java.base}. */
   Class<?> any(String name) {
     if (BASE.isExported(packageOf(name))) {
       Class<?> type = loadOfBase(name);

@@ -33,7 +33,7 @@ public final class LocalTarget implements Target {
 
   /**
    * @param contract the slot's copy of it
-   * @param failureText what is left of an exception of the component
+   * @param failureText renders an exception of the component to text
    */
   public LocalTarget(
       Class<?> contract,
@@ -71,7 +71,7 @@ public final class LocalTarget implements Target {
     }
   }
 
-  /** The method of that name and those types; no class is looked for by a name that came over. */
+  /** The method with this name and these types; no class is looked up by a received name. */
   private static Optional<Method> method(Class<?> contract, ServiceCall call) {
     return Arrays.stream(contract.getMethods())
         .filter(each -> !Modifier.isStatic(each.getModifiers()))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One implementation of a contract, wherever it is, until it is withdrawn. */
 public final class Offer implements Registration {
-  /** The provider to take first is the last. */
+  /** Orders offers so that the preferred provider comes last. */
   static final Comparator<Offer> BY_AGE =
       Comparator.comparing((Offer offer) -> offer.provider.version())
           .thenComparingLong(offer -> offer.provider.generation());
@@ -35,8 +35,8 @@ public final class Offer implements Registration {
   private volatile boolean closed;
 
   /**
-   * @param target where its calls go
-   * @param withdrawn hears, maybe more than once, that it takes no more calls
+   * @param target receives its calls
+   * @param withdrawn is told, perhaps repeatedly, that the offer takes no more calls
    */
   public Offer(
       Contract service, Provider provider, Target target, Consumer<? super Offer> withdrawn) {
@@ -56,7 +56,7 @@ public final class Offer implements Registration {
     return uses.revoke();
   }
 
-  /** Withdraws and lets go of the component; calls that still run have failed. */
+  /** Withdraws the offer and drops the reference to the component; running calls fail. */
   @Override
   public void close() {
     var _ = withdraw();
@@ -65,7 +65,7 @@ public final class Offer implements Registration {
     open.forEach(call -> call.tell(UNLOADED));
   }
 
-  /** A call that has not come back. */
+  /** A call that has not returned. */
   private final class Open implements Consumer<ServiceAnswer> {
     private final SlotHandle handle;
     private final Consumer<ServiceAnswer> end;
@@ -106,7 +106,7 @@ public final class Offer implements Registration {
    * Starts a call.
    *
    * @param atMost how long the start may block
-   * @param end hears the answer, once
+   * @param end receives the answer, once
    */
   public Target.Running begin(ServiceCall call, Duration atMost, Consumer<ServiceAnswer> end)
       throws InterruptedException {
@@ -125,7 +125,7 @@ public final class Offer implements Registration {
     try {
       Target.Running atTarget = target.call(call, atMost, running);
       started = true;
-      // Checked after it is among the open ones: either the close sees this call, or it the close.
+      // Checked after the call is registered: either the close sees it, or it sees the close.
       if (closed) {
         running.tell(UNLOADED);
       }

@@ -43,7 +43,7 @@ final class PrimitiveArrays {
     return out.small(kind).whole(length).region((long) length * size);
   }
 
-  /** Reads one of that kind, behind its tag. */
+  /** Reads an array of this kind, after its tag. */
   static Object read(int kind, ByteSource in) {
     return switch (kind) {
       case ValueForm.BYTES -> in.bytes();

@@ -3,7 +3,7 @@ package io.mycelium.runtime.services;
 import java.util.List;
 
 /**
- * A call as it goes over: nothing in it is of the caller's classes.
+ * A call in its transferred form, which references no class of the caller.
  *
  * @param method the name of the method
  * @param parameters the names of the types of its parameters, as {@link Class#getName} has them
@@ -36,7 +36,7 @@ public record ServiceCall(String method, List<String> parameters, byte[] argumen
     }
   }
 
-  /** The same with other arguments. */
+  /** A copy with other arguments. */
   public ServiceCall withArguments(byte[] others) {
     return new ServiceCall(method, parameters, others);
   }

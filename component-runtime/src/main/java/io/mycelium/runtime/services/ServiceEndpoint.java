@@ -2,21 +2,19 @@ package io.mycelium.runtime.services;
 
 import java.util.List;
 
-/**
- * Where slots offer services and call those of others: the exchange of a node, or the way to it.
- */
+/** The endpoint at which slots offer and call services: a node's exchange, or a proxy of it. */
 public interface ServiceEndpoint {
-  /** Adds an offer; who waits for one takes it. */
+  /** Adds an offer, which waiting calls then use. */
   Offer offer(Contract service, Provider provider, Target target);
 
-  /** The services that nobody offers now. */
+  /** The required services that have no provider now. */
   List<Contract> missing(List<Contract> required);
 
   /**
-   * Calls whoever offers the service now; waits for a while when nobody does. A thread that is
-   * interrupted stays so, and its call has failed.
+   * Calls the service's current provider, and waits a while if there is none. If the thread is
+   * interrupted, the call fails and the thread stays interrupted.
    *
-   * @param consumer who calls, for people
+   * @param consumer the human-readable name of the caller
    */
   ServiceAnswer call(Contract required, String consumer, ServiceCall call);
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Who offers which service on this node now, and the calls that go there. */
+/** The registry of this node's current service offers, which routes calls to them. */
 public final class ServiceExchange implements ServiceEndpoint {
   private final ServiceLimits limits;
   private final ReentrantLock lock = new ReentrantLock();

@@ -4,7 +4,7 @@ import io.mycelium.api.Services;
 import java.time.Duration;
 
 /**
- * The limits of time of services.
+ * The time limits of service calls.
  *
  * @param rebind how long a call waits for a provider when there is none
  * @param call how long a call may take

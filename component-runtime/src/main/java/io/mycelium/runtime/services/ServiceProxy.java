@@ -8,7 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
-/** What a consumer holds of a service: its name and where to ask, nothing of a provider. */
+/** A consumer's handle on a service: its name and its endpoint, but no reference to a provider. */
 public final class ServiceProxy implements InvocationHandler {
   private static final Object[] NONE = {};
 
@@ -28,7 +28,7 @@ public final class ServiceProxy implements InvocationHandler {
   /**
    * A proxy in the loader of the consumer's contract.
    *
-   * @param consumer who calls, for people
+   * @param consumer the human-readable name of the caller
    */
   public static <S> S of(
       Class<S> contract, ServiceEndpoint door, Contract required, String consumer) {

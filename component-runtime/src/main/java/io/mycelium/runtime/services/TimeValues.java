@@ -16,9 +16,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 
-/**
- * The values of {@code java.time}. Its clocks are none: they may have one of a component inside.
- */
+/** The values of {@code java.time}. Clocks are excluded, since they may wrap one of a component. */
 final class TimeValues {
   private static final int INSTANT = 1;
   private static final int DURATION = 2;
@@ -37,7 +35,7 @@ final class TimeValues {
 
   private TimeValues() {}
 
-  /** Writes the value if it is one of these; else nothing. */
+  /** Writes the value if it is of a supported type; otherwise writes nothing. */
   static boolean write(Object value, ByteSink all) {
     switch (value) {
       case Instant at -> kind(all, INSTANT).whole(at.getEpochSecond()).whole(at.getNano());
@@ -90,7 +88,7 @@ final class TimeValues {
     return out.whole(offset.getTotalSeconds());
   }
 
-  /** Reads one, behind its tag. */
+  /** Reads a value, after its tag. */
   static Object read(ByteSource in) {
     try {
       return known(in);

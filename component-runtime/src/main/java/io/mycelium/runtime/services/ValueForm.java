@@ -2,10 +2,10 @@ package io.mycelium.runtime.services;
 
 /** The kinds of values in their portable form, each with its number there, and their limits. */
 final class ValueForm {
-  /** How deep values may be in each other; a value that is in itself is deeper. */
+  /** The deepest nesting of values; a value that contains itself exceeds it. */
   static final int MAX_DEPTH = 32;
 
-  /** The most values of one direction of a call, those in others counted. */
+  /** The most values in one direction of a call, nested ones included. */
   static final int MAX_VALUES = 1_000_000;
 
   static final int NULL = 0;

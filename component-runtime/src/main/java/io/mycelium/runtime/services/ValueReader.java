@@ -24,9 +24,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes values of one side's copy of a contract from what {@link ValueWriter} has written on the
- * other. Nobody vouches for the bytes: whatever they are, they become values that a contract
- * allows, or are refused with {@link IllegalArgumentException}.
+ * Decodes the bytes of the other side's {@link ValueWriter} into values of this side's copy of a
+ * contract. The bytes are untrusted: they either become values that a contract allows, or are
+ * refused with {@link IllegalArgumentException}.
  */
 final class ValueReader {
   private final ContractTypes types;
@@ -35,7 +35,7 @@ final class ValueReader {
   private final Map<Class<?>, Shape> shapes = new HashMap<>();
   private int values;
 
-  /** Above 0 inside of what this side does not know and leaves out. */
+  /** Above 0 while the reader skips a value that this side does not know. */
   private int skipping;
 
   private ValueReader(Class<?> contract, byte[] bytes) {
@@ -46,8 +46,9 @@ final class ValueReader {
   /**
    * The arguments for a method.
    *
-   * @param contract the reader's copy of it
-   * @throws IllegalArgumentException when they are not for this method; says which and why
+   * @param contract the reader's copy of the contract
+   * @throws IllegalArgumentException when an argument does not fit this method; the message says
+   *     which and why
    */
   static @Nullable Object[] arguments(Class<?> contract, Method method, byte[] bytes) {
     ValueReader reader = new ValueReader(contract, bytes);
@@ -316,7 +317,7 @@ final class ValueReader {
     Array.set(array, index, fitting(element, value));
   }
 
-  /** An exception that is a component's own may hold it in memory: only its text is taken. */
+  /** Takes only the text, since a component's own exception could keep the component in memory. */
   static String text(ReflectiveOperationException failure) {
     return String.valueOf(thrown(failure));
   }

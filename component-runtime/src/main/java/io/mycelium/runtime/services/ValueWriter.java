@@ -17,9 +17,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the values of a call in the form in which they go over, whatever lies between the two
- * sides. Names of types are texts there, and nothing of the writer's side is held by what is
- * written.
+ * Encodes the values of a call in their transferred form, which is the same for every transport.
+ * Types are named by text, and the result references nothing on the writer's side.
  */
 final class ValueWriter {
   private final ContractTypes types;
@@ -35,8 +34,8 @@ final class ValueWriter {
   /**
    * The arguments of a call.
    *
-   * @param contract the writer's copy of it
-   * @param method its name, for errors
+   * @param contract the writer's copy of the contract
+   * @param method the method's name, for errors
    * @throws IllegalArgumentException when a value can't be carried; says which and why
    */
   static byte[] arguments(Class<?> contract, String method, @Nullable Object[] arguments) {
@@ -76,8 +75,8 @@ final class ValueWriter {
   }
 
   /**
-   * Writes what has no values inside. A subclass of a number never goes over as that number: it may
-   * be more.
+   * Writes a value without nested values. A subclass of a number is never written as that number,
+   * since it may hold more.
    */
   private boolean plain(Object value) {
     switch (value) {
@@ -138,7 +137,7 @@ final class ValueWriter {
     }
   }
 
-  /** What the component's collection says of its size may not be true: its elements are counted. */
+  /** Counts the elements, since a component's collection may report a wrong size. */
   private void elements(int kind, Iterable<?> from, int depth) {
     List<@Nullable Object> all = new ArrayList<>();
     for (Object element : from) {

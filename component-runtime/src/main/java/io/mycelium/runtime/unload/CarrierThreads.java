@@ -9,25 +9,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
- * The platform threads under all virtual threads. One that idles after a virtual thread has thrown
- * may keep that exception, and through its stack trace the classes of a component. The root is the
- * place where the JVM hands objects to running code ({@code JavaThread::_vm_result_oop} of JDK
- * 25.0.3), which no heap dump shows; the next object that is handed over there takes its place.
+ * The platform threads that carry virtual threads. A carrier that idles after a virtual thread has
+ * thrown may keep that exception, and through its stack trace the classes of a component. The root
+ * is the field in which the JVM passes objects to running code ({@code JavaThread::_vm_result_oop}
+ * of JDK 25.0.3), which no heap dump shows; the next object passed there replaces it.
  */
 public final class CarrierThreads {
   private static final Duration LIMIT = Duration.ofMillis(20);
 
-  /** More of them than the scheduler ever has. */
+  /** An upper bound of the scheduler's carriers. */
   private static final int MAX_CARRIERS = 256;
 
   private CarrierThreads() {}
 
   /**
-   * Has all of them carry something else at once, so that they let go. Those that are busy are left
-   * alone: they let go by themselves. The scheduler makes more of them than may be busy while
-   * virtual threads block in files; for this moment all may be.
+   * Runs a virtual thread on all idle carriers at once, so that they drop the exception. Busy
+   * carriers are left alone, since they drop it by themselves. The scheduler has more carriers than
+   * may be busy while virtual threads block in files; for this moment, all may be busy.
    *
-   * @return how many have carried something
+   * @return how many carriers have run such a thread
    */
   public static synchronized int turn() throws InterruptedException {
     VirtualThreadSchedulerMXBean scheduler =
@@ -43,7 +43,7 @@ public final class CarrierThreads {
   }
 
   private static int turn(int count) throws InterruptedException {
-    // They spin, and each must have its turn of a processor.
+    // The threads spin, and each needs its turn on a processor.
     Duration limit =
         LIMIT.multipliedBy(Math.ceilDiv(count, Runtime.getRuntime().availableProcessors()));
     long deadline = System.nanoTime() + limit.toNanos();
@@ -65,8 +65,8 @@ public final class CarrierThreads {
   }
 
   /**
-   * Holds its carrier, so that the next one needs another. Code that is compiled asks the JVM for
-   * no object in this, so one is made that it can't make itself: an array of arrays.
+   * Occupies a carrier, so that the next thread needs another. Compiled code would allocate without
+   * asking the JVM, so this creates an object for which it must ask: an array of arrays.
    */
   private static void spin(AtomicInteger missing, long deadline) {
     byte[][] made = new byte[missing.getAndDecrement() + 1][1];

@@ -6,12 +6,12 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Takes the drivers of a slot from {@link DriverManager}, which shows a driver only to code of its
- * own class loader, and obeys nobody else. So this class is defined once more, in the loader of the
- * slot; it must need nothing but the JDK.
+ * Deregisters a slot's drivers from {@link DriverManager}, which lists and deregisters a driver
+ * only for code of the driver's own class loader. So this class is defined again in the slot's
+ * loader, and must depend on nothing but the JDK.
  */
 public final class DriverSweep implements Runnable {
-  /** Made by its name. */
+  /** Instantiated by reflection. */
   public DriverSweep() {}
 
   @Override

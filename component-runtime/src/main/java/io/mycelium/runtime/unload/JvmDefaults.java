@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is once in a JVM and anybody may replace or add to. What belongs to a component goes
- * back to what was there when the first runtime was made; what hides inside an object of the JDK is
- * not found here, and is reported as a leak.
+ * Resets the JVM-wide defaults that any code may replace or add to. A value that belongs to a
+ * component is restored to the one from when the first runtime was created. A component's object
+ * inside an object of the JDK is not found here, and is reported as a leak.
  */
 public final class JvmDefaults {
   /** Read once, when this class is made: before any component runs. */

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Says as text who seems to hold the class loader of an unloaded slot. */
+/** Describes the likely holder of an unloaded slot's class loader. */
 final class LeakSuspect {
   private LeakSuspect() {}
 
@@ -23,7 +23,9 @@ final class LeakSuspect {
         : Optional.of(tracked.getFirst());
   }
 
-  /** What can be said without a path through the heap, and why there is none. */
+  /**
+   * The description of a leak without a path through the heap, with the reason why there is none.
+   */
   static String withoutPath(String slot, String reason) {
     return hint(slot) + " (no path: " + reason + ")";
   }

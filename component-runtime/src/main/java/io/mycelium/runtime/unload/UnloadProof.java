@@ -57,7 +57,7 @@ public final class UnloadProof implements AutoCloseable {
     thread.start();
   }
 
-  /** What is known of one unloaded slot; holds nothing of it but a phantom. */
+  /** The record of one unloaded slot, which references it only through a phantom reference. */
   static final class Pending extends PhantomReference<ClassLoader> {
     final CompletableFuture<UnloadOutcome> outcome = new CompletableFuture<>();
     final CompletableFuture<UnloadOutcome.Unloaded> collected;
@@ -87,15 +87,15 @@ public final class UnloadProof implements AutoCloseable {
   }
 
   /**
-   * What to wait for.
+   * An unload to prove.
    *
-   * @param slot its name
-   * @param loader the class loader, of which only a phantom is kept
-   * @param number what a heap dump is searched for
-   * @param threads of the slot, to name a suspect
-   * @param bytes that the slot held
+   * @param slot the slot's name
+   * @param loader the class loader, of which only a phantom reference is kept
+   * @param number the loader's number, by which it is found in a heap dump
+   * @param threads the slot's threads, to name a suspect
+   * @param bytes the memory that the slot held
    * @param startedNanos when the unload began
-   * @param deadline from then until it counts as leaked
+   * @param deadline the time from then until the slot counts as leaked
    * @param collected completed with the proof
    */
   public record Watch(
@@ -186,8 +186,9 @@ public final class UnloadProof implements AutoCloseable {
       List<Pending> late =
           pending.stream()
               .filter(each -> !each.late)
-              // Nobody is called a leak before a collection had the chance to prove otherwise; a
-              // collection before the deadline may have come too soon for a soft reference.
+              // No slot is reported as leaked before a collection had the chance to prove
+              // otherwise; a collection before the deadline may have come too soon for a soft
+              // reference.
               .filter(each -> collections > each.collectionsBefore)
               .filter(each -> lastCollectionNanos - each.deadlineNanos >= 0)
               .filter(each -> !each.refersTo(null))
@@ -209,7 +210,7 @@ public final class UnloadProof implements AutoCloseable {
     }
   }
 
-  /** The first reason why there is no dump says more than that it is too soon for the next. */
+  /** Prefers the first reason for a missing dump, which says more than "too soon for the next". */
   private static String whyNoPath(
       LeakPaths.Answer first, LeakPaths.Answer second, Duration between) {
     boolean seenTwice =
@@ -226,11 +227,11 @@ public final class UnloadProof implements AutoCloseable {
   }
 
   /**
-   * Nothing that a program could do holds a loader that no root leads to: either it was let go
-   * after the last collection, or the JVM keeps it for a while (see {@link CarrierThreads}). Such a
-   * slot has its deadline once more, and so has one for which no dump could be made to tell.
+   * Grants a slot its deadline once more. A loader that no root reaches is held by no program:
+   * either it was released after the last collection, or the JVM keeps it for a while (see {@link
+   * CarrierThreads}). A slot for which no dump could be made also gets a second deadline.
    *
-   * @return why it was pardoned before; null when it is pardoned now
+   * @return the answer for which the deadline was extended before; null if it is extended now
    */
   private LeakPaths.@Nullable Answer pardon(Pending late, LeakPaths.Answer answer) {
     synchronized (pending) {

@@ -14,10 +14,10 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes back what a component has put into the JVM around its context, as far as a core can find
- * it: threads and their context class loaders, MBeans, drivers of databases, bean caches, and what
- * {@link JvmDefaults} lists. Shutdown hooks are found only when the JVM was started with {@code
- * --add-opens java.base/java.lang=ALL-UNNAMED}.
+ * Removes the JVM-wide state that a component has created outside its context, as far as the core
+ * can find it: threads and their context class loaders, MBeans, JDBC drivers, bean caches, and the
+ * defaults in {@link JvmDefaults}. Shutdown hooks are found only when the JVM was started with
+ * {@code --add-opens java.base/java.lang=ALL-UNNAMED}.
  */
 public final class UnloadSweep {
   private final SlotLoader loader;
@@ -119,7 +119,7 @@ public final class UnloadSweep {
     }
   }
 
-  /** What a thread runs; its context class loader may be that of a component by chance. */
+  /** The task that a thread runs; its context class loader may be a component's by chance. */
   private static @Nullable Object body(Thread thread) throws ReflectiveOperationException {
     Field holders = Thread.class.getDeclaredField("holder");
     holders.setAccessible(true);

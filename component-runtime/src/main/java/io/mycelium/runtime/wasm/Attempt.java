@@ -9,7 +9,7 @@ import io.mycelium.runtime.PlainException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** One instance of a module, from its making to its result, on one thread. */
+/** One instance of a module, from its creation to its result, on one thread. */
 final class Attempt {
   private static final int FAILED = 1 << 31;
 
@@ -43,7 +43,7 @@ final class Attempt {
   /**
    * Runs a task.
    *
-   * @throws PlainException with what went wrong
+   * @throws PlainException with the reason of a failure
    */
   byte[] run(WasmCode code, ImportValues imports, TaskContext task) {
     Instance instance = begin(code, imports);
@@ -91,7 +91,7 @@ final class Attempt {
     T run();
   }
 
-  /** Whatever the module or its machine throws becomes a text. */
+  /** Converts any exception of the module or its engine to text. */
   private static <T> T guarded(Body<T> body) {
     try {
       return body.run();
@@ -105,7 +105,7 @@ final class Attempt {
     }
   }
 
-  /** Ends it for having run too long. */
+  /** Ends the attempt for having run too long. */
   synchronized void expire() {
     if (thread != null) {
       expired = true;
@@ -113,12 +113,12 @@ final class Attempt {
     }
   }
 
-  /** Whether it was ended for having run too long. */
+  /** Whether the attempt was ended for having run too long. */
   synchronized boolean expired() {
     return expired;
   }
 
-  /** Its thread is not to be interrupted any more. */
+  /** Marks the attempt as ended, so that its thread is not interrupted any more. */
   synchronized void end() {
     thread = null;
     memory = null;

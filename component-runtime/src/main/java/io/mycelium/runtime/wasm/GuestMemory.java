@@ -8,13 +8,13 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The memory of an instance, as the node reads and writes it: addresses and lengths come from the
- * module, so each is checked. Both are numbers without a sign.
+ * module, so each is checked. Both are unsigned.
  */
 record GuestMemory(Memory memory) {
   /**
    * Copies a range.
    *
-   * @param what for the text of a refusal
+   * @param what names the range in a refusal
    * @throws PlainException if it is longer than allowed or not in the memory
    */
   byte[] read(String what, int address, int length, int maxLength) {
@@ -26,12 +26,12 @@ record GuestMemory(Memory memory) {
     return memory.readBytes(address, length);
   }
 
-  /** Reads UTF-8; what is no valid character is replaced. */
+  /** Reads UTF-8; invalid characters are replaced. */
   String text(String what, int address, int length, int maxBytes) {
     return new String(read(what, address, length, maxBytes), StandardCharsets.UTF_8);
   }
 
-  /** Reads the beginning of a text for people. */
+  /** Reads the beginning of a human-readable text. */
   String beginning(String what, int address, int length) {
     require(what, address, length);
     return text(what, address, Math.min(length, WasmLimits.MAX_TEXT_BYTES), Integer.MAX_VALUE);

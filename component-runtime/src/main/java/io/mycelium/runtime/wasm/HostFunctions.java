@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a module may call. {@code docs/reference/wasm-abi.md} says what each does; addresses are
- * of the memory of the caller.
+ * The functions that a module may call. {@code docs/reference/wasm-abi.md} says what each does;
+ * addresses are of the memory of the caller.
  */
 final class HostFunctions {
   /** The name of the module that the functions are imported from. */
@@ -36,7 +36,7 @@ final class HostFunctions {
 
   /**
    * @param clock tells the time
-   * @param lent what the node lends, which decides what is granted
+   * @param lent the node's facilities, which decide the granted functions
    */
   HostFunctions(InstantSource clock, NodeFacilities lent) {
     this.clock = clock;
@@ -64,7 +64,7 @@ final class HostFunctions {
         .toList();
   }
 
-  /** The names and types of what this node grants. */
+  /** The names and types of the functions that this node grants. */
   Map<String, FunctionType> granted() {
     Map<String, FunctionType> types = new LinkedHashMap<>();
     types.put("log", type("iii>"));
@@ -86,7 +86,7 @@ final class HostFunctions {
   /**
    * The functions for one instance.
    *
-   * @param task whose attempt it is; null while the component starts
+   * @param task the running task; null while the component starts
    */
   ImportValues of(ComponentContext context, @Nullable TaskContext task) {
     List<ImportFunction> functions = new ArrayList<>();

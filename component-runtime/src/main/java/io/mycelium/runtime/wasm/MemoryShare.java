@@ -5,15 +5,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pages that an attempt may have at most, taken from those of its slot and of its node before
- * it begins: what is promised to modules is never more than the node has for them.
+ * The maximum pages of an attempt, reserved from its slot and its node before it begins, so that
+ * modules are never promised more memory than the node has for them.
  *
  * @param slot the free pages of the slot
  * @param node the free pages of all slots
- * @param pages of an attempt
+ * @param pages the pages of one attempt
  */
 record MemoryShare(Semaphore slot, Semaphore node, int pages) {
-  /** Waits until there are so many; whoever has waited for longer is served first. */
+  /** Waits until the pages are free; waiters are served in order of arrival. */
   void take() throws InterruptedException {
     slot.acquire(pages);
     boolean taken = false;
@@ -27,7 +27,7 @@ record MemoryShare(Semaphore slot, Semaphore node, int pages) {
     }
   }
 
-  /** Waits no longer than that; whether there were so many. */
+  /** Waits at most this long; returns whether the pages were reserved. */
   boolean take(Duration atMost) throws InterruptedException {
     long end = System.nanoTime() + atMost.toNanos();
     if (!slot.tryAcquire(pages, atMost.toNanos(), TimeUnit.NANOSECONDS)) {

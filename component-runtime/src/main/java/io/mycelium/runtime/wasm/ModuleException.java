@@ -1,6 +1,6 @@
 package io.mycelium.runtime.wasm;
 
-/** Why a module is not loaded, as text. */
+/** A module is refused; the message gives the reason. */
 final class ModuleException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

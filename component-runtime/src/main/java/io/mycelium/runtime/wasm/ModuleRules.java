@@ -18,9 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a module must be, may import, and must export. Allowed are the instructions of WebAssembly
- * 2.0 without vectors and without growing tables: all other ways to take memory of the node lead
- * around the limit of the module's memory.
+ * The rules for a module's instructions, imports and exports. The instructions of WebAssembly 2.0
+ * are allowed, except vectors and growing tables: any other way to take the node's memory would
+ * bypass the limit of the module's memory.
  */
 record ModuleRules(WasmModule module, String run, int pages) {
   /** The exported memory. */
@@ -33,7 +33,7 @@ record ModuleRules(WasmModule module, String run, int pages) {
   static final String INITIALIZE = "_initialize";
 
   /**
-   * Refuses what breaks a rule.
+   * Refuses a module that breaks a rule.
    *
    * @param granted the functions that the module may import, each with its type
    * @throws ModuleException with the first rule that is broken
@@ -55,7 +55,7 @@ record ModuleRules(WasmModule module, String run, int pages) {
     return new MemoryLimits(own.initialPages(), Math.min(own.maximumPages(), pages));
   }
 
-  /** Whether it exports a function that is called first. */
+  /** Whether the module exports {@value #INITIALIZE}. */
   boolean hasInitialize() {
     return exported(INITIALIZE, ExternalType.FUNCTION) != null;
   }

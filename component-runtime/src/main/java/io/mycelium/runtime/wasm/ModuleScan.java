@@ -1,11 +1,11 @@
 package io.mycelium.runtime.wasm;
 
 /**
- * Counts what a module would cost to be read, before it is read: a few bytes can declare millions
- * of local variables.
+ * Checks the cost of parsing a module before it is parsed: a few bytes can declare millions of
+ * local variables.
  */
 final class ModuleScan {
-  /** A module begins with this and its version. */
+  /** The length of a module's magic number and version. */
   private static final int HEADER_BYTES = 8;
 
   private static final int CODE_SECTION = 10;

@@ -3,9 +3,9 @@ package io.mycelium.runtime.wasm;
 import io.mycelium.runtime.PlainException;
 
 /**
- * Makes sure, before the node does something for a module, that it will not run out of stack in the
- * middle of it: the module decides how deep its calls are when it calls. The JVM marks a class of
- * the node as unusable for ever when its initialization runs out of stack.
+ * Ensures that a host function has enough stack before it runs, since the module decides how deep
+ * the stack is at the call. The JVM marks a class of the node as unusable forever if its
+ * initialization runs out of stack.
  */
 final class StackReserve {
   private static final int FRAMES = 400;
@@ -27,7 +27,7 @@ final class StackReserve {
     }
   }
 
-  /** Each frame keeps all its numbers for the time after the call. */
+  /** Each frame uses all its numbers after the call, so they stay on the stack. */
   private static long take(
       int frames, long a, long b, long c, long d, long e, long f, long g, long h) {
     long below = frames == 0 ? 0 : take(frames - 1, b, c, d, e, f, g, h, a);

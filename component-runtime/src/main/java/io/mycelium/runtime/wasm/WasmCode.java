@@ -70,7 +70,7 @@ final class WasmCode implements SlotCode {
     String slot = request.slotName();
     int pages = limits.pages(slot, request.memoryBytes());
     HostFunctions host = new HostFunctions(clock, request.facilities());
-    // Here, where there is stack enough to initialize it.
+    // Called here, where there is enough stack to initialize the class.
     StackReserve.require();
     try {
       byte[] bytes = read(request);
@@ -122,7 +122,10 @@ final class WasmCode implements SlotCode {
         .classBytes();
   }
 
-  /** What an instance is made of; an instruction takes a hundred times its byte on the heap. */
+  /**
+   * The module without its code, which instances do not need; a parsed instruction takes a hundred
+   * times its size on the heap.
+   */
   private static WasmModule withoutCode(WasmModule module) {
     CodeSection.Builder none = CodeSection.builder();
     for (int i = 0; i < module.codeSection().functionBodyCount(); i++) {
@@ -201,7 +204,7 @@ final class WasmCode implements SlotCode {
     return WasmLimits.STACK_BYTES;
   }
 
-  /** The system shares the processor out among these, however long they run without a pause. */
+  /** Platform threads, which the system preempts however long they run without a pause. */
   @Override
   public Thread.Builder thread() {
     return Thread.ofPlatform().daemon().stackSize(WasmLimits.STACK_BYTES);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A module as a component: each task runs in an instance of its own. */
 final class WasmComponent implements Component {
-  /** How long a start waits for memory; well within what a start may take. */
+  /** How long a start waits for memory; well within the start limit. */
   private static final Duration START_PATIENCE = Duration.ofSeconds(1);
 
   private final WasmCode code;
@@ -26,7 +26,7 @@ final class WasmComponent implements Component {
 
   /**
    * @param function the exported function that runs a task
-   * @param memory of each attempt; one that gets none waits
+   * @param memory the memory of each attempt, which waits until that is free
    */
   WasmComponent(
       WasmCode code, HostFunctions host, String function, WasmLimits limits, MemoryShare memory) {
@@ -38,8 +38,8 @@ final class WasmComponent implements Component {
   }
 
   /**
-   * Makes an instance, so that a module that can't begin is refused before it has a task. When
-   * others have all the memory that is not done: it is not the fault of this one.
+   * Creates an instance, so that a module that can't start is refused before it gets a task. This
+   * is skipped if other modules have all the memory, which is not this module's fault.
    */
   @Override
   public void start(ComponentContext context) throws InterruptedException {

@@ -4,12 +4,12 @@ import io.mycelium.runtime.LoadException;
 import java.time.Duration;
 
 /**
- * What holds for components that were built to WebAssembly.
+ * The limits of WebAssembly components.
  *
  * @param defaultMemoryBytes the memory of an attempt when the manifest says nothing
  * @param maxMemoryBytes the most memory that all attempts of a slot have together; an attempt that
  *     does not fit waits for one to end
- * @param totalMemoryBytes the same for all slots of a node together
+ * @param totalMemoryBytes the most memory of all slots of a node together
  * @param attempt the longest that an attempt may run
  */
 public record WasmLimits(
@@ -23,7 +23,9 @@ public record WasmLimits(
   /** The largest module file. */
   public static final int MAX_MODULE_BYTES = 4 << 20;
 
-  /** The most code in it; to read and compile it takes some 300 times as much for a moment. */
+  /**
+   * The most code in a module; parsing and compiling briefly take some 300 times as much memory.
+   */
   public static final int MAX_CODE_BYTES = 512 * 1024;
 
   /** The most functions of a module. */
@@ -72,7 +74,7 @@ public record WasmLimits(
   /**
    * The pages of an attempt; refuses a component that asks for more than a slot may have.
    *
-   * @param wantedBytes what the manifest says; 0 for nothing
+   * @param wantedBytes the memory that the manifest declares; 0 for none
    */
   int pages(String slot, long wantedBytes) {
     if (wantedBytes > maxMemoryBytes) {

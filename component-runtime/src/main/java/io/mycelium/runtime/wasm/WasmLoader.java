@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The loader of what a module was compiled to. It bears the name of its slot, so that a frame of a
- * stack trace tells whose it is.
+ * The loader of a module's compiled classes. It has its slot's name, so that each frame of a stack
+ * trace shows its slot.
  */
 final class WasmLoader extends ClassLoader {
   static {

@@ -19,7 +19,7 @@ public final class WasmTier implements Tier {
 
   /**
    * @param runtime keeps the slots and proves that they are gone
-   * @param limits for modules
+   * @param limits the limits of modules
    * @param clock tells components the time
    */
   public WasmTier(ComponentRuntime runtime, WasmLimits limits, InstantSource clock) {
@@ -34,7 +34,7 @@ public final class WasmTier implements Tier {
     return runtime.load(request, () -> open(request));
   }
 
-  /** One at a time: it takes much memory for a moment. */
+  /** Compiles one module at a time, since that briefly takes much memory. */
   private SlotCode open(LoadRequest request) {
     compiling.lock();
     try {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What a backup holds: the last entry of its file, by which the others are checked.
+ * The index of a backup: the last entry of its file, against which the others are checked.
  *
  * @param format the version of the file's form
  * @param layout the version of the fleet directory's layout
@@ -28,7 +28,7 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
   /** The version that this program writes, and the newest that it reads. */
   static final int FORMAT = 1;
 
-  /** The entry that holds this. */
+  /** The name of this index's entry. */
   static final String NAME = "mycelium-backup.json";
 
   /** The entry that holds the journal. */
@@ -40,7 +40,7 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
   /** The most entries. */
   static final int MAX_ENTRIES = 10_000;
 
-  /** The longest form of this. */
+  /** The most bytes of this index. */
   static final int MAX_BYTES = 8 * 1024 * 1024;
 
   private static final int MAX_NAME_CHARS = 512;
@@ -67,7 +67,10 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
    */
   record Entry(String name, long bytes, String sha256) {}
 
-  /** Refuses what this program can't restore, and names that would lead out of the directory. */
+  /**
+   * Refuses a backup that this program can't restore, and names that would lead out of the
+   * directory.
+   */
   void check() {
     if (format > FORMAT || layout > FleetDirectory.LAYOUT) {
       throw new WardenException(
@@ -82,7 +85,7 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
     Set<String> names = new HashSet<>();
     for (Entry entry : entries) {
       checkName(entry.name());
-      // Two names that some file systems take for one.
+      // Some file systems do not distinguish names by case.
       if (!names.add(entry.name().toLowerCase(Locale.ROOT))) {
         throw new WardenException("entry '%s' occurs twice".formatted(entry.name()));
       }

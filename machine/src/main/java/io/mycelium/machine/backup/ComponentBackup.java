@@ -91,19 +91,19 @@ public final class ComponentBackup implements Closeable {
     return archives;
   }
 
-  /** Whether a backup has all that was collected. */
+  /** Whether a backup contains all collected archives. */
   public boolean areIn(Path backup) throws IOException {
     try (ZipFile zip = new ZipFile(backup.toFile())) {
       return collected(fleet).keySet().stream().allMatch(name -> zip.getEntry(name) != null);
     }
   }
 
-  /** Records what the written backup lacks, for the list of problems. */
+  /** Records the components that the written backup lacks, for the list of problems. */
   public void recordUnsaved() {
     LastBackup.recordUnsaved(fleet.root(), unsaved);
   }
 
-  /** Collects the files, and returns what is left out and why. */
+  /** Collects the files, and returns the omissions with their reasons. */
   public List<String> collect(Nodes nodes) throws IOException, InterruptedException {
     List<Instance> running = new ArrayList<>();
     for (String node : fleet.nodeNames()) {
@@ -164,7 +164,7 @@ public final class ComponentBackup implements Closeable {
     try (Stream<Path> all = Files.walk(data.toRealPath())) {
       return all.anyMatch(ComponentArchives::isFile);
     } catch (IOException | UncheckedIOException _) {
-      // Its component is changing it.
+      // The component is changing the folder.
       return true;
     }
   }

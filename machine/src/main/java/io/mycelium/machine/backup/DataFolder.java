@@ -36,7 +36,7 @@ record DataFolder(Path data, String name) {
     return Files.isDirectory(data.resolve(name), NOFOLLOW_LINKS);
   }
 
-  /** Deletes what is in it. */
+  /** Deletes the folder's content. */
   void empty() throws IOException {
     walk(
         (parent, entry, _, is) -> {

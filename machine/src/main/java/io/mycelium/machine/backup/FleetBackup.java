@@ -30,7 +30,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes what a fleet needs to live on elsewhere into one file: its identity, its journal, its
+ * Writes everything needed to restore a fleet into one file: its identity, its journal, its
  * bundles, and the files that {@link ComponentBackup} has collected. The file is as secret as the
  * fleet directory.
  */
@@ -73,7 +73,7 @@ public final class FleetBackup {
   /**
    * Writes the backup; refuses to replace a file.
    *
-   * @return what it holds, in words
+   * @return a description of the backup's content
    */
   public static synchronized String write(
       FleetDirectory fleet, JournalCopy journal, Path target, Consumer<String> progress) {

@@ -33,8 +33,8 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /**
- * Makes a fleet directory of a backup. It is put together beside its place and moved there when all
- * of it was checked, so that what is refused leaves nothing.
+ * Restores a fleet directory from a backup. The directory is assembled beside its target and moved
+ * there after all checks, so a refused backup leaves nothing behind.
  */
 public final class FleetRestore {
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -54,7 +54,7 @@ public final class FleetRestore {
   /**
    * Restores a backup into a directory that is empty or not there.
    *
-   * @return what was restored, in words
+   * @return a description of the restored fleet
    */
   public static String into(Path backup, Path root, Consumer<String> progress) {
     requireEmpty(root);
@@ -183,7 +183,7 @@ public final class FleetRestore {
     }
   }
 
-  /** Copies, and stops behind the limit: an entry may unpack to more than it says. */
+  /** Copies, and stops just past the limit: an entry may unpack to more than its declared size. */
   private static long copy(InputStream in, OutputStream out, long limit) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     long copied = 0;

@@ -24,13 +24,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Brings a machine and a keyspace together again after one of them was lost. */
+/** Restores a fleet on Cassandra after the loss of a machine or of its keyspace. */
 public final class JournalRestore {
   private JournalRestore() {}
 
   /** Switches a directory that was just restored to a keyspace that has its fleet's journal. */
   public static void attach(FleetDirectory fleet, CassandraSettings keyspace) throws IOException {
-    // Their checkpoints would say that the journal was restored.
+    // The nodes' restored checkpoints would wrongly say that the journal was restored.
     for (String node : fleet.nodeNames()) {
       for (Path file : CheckpointFile.filesOf(fleet.node(node))) {
         Files.deleteIfExists(file);
@@ -44,7 +44,7 @@ public final class JournalRestore {
    * Restores a backup's journal into an empty keyspace, and switches a stopped machine to it. The
    * machine keeps its keys and data, and gains the bundles and archives that it lacks.
    *
-   * @return what was restored, in words
+   * @return a description of the restored journal
    */
   public static String into(
       FleetDirectory fleet, Path backup, CassandraSettings keyspace, Consumer<String> progress)
@@ -100,7 +100,7 @@ public final class JournalRestore {
       PrivateFiles.createDirectories(aside);
       NodeFolders folders = new NodeFolders(node);
       moveAll(List.of(folders.seenReleases(), folders.witnesses(), folders.taskList()), aside);
-      // They would outlast a change to an event before their last one.
+      // These saved views would not notice a change to an event before their last one.
       moveAll(List.of(folders.timeline(), folders.replayPoints()), aside);
       moveAll(CheckpointFile.filesOf(node), aside);
       CheckpointFile.recordRestore(node, now);

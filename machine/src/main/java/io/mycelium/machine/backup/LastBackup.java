@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The time of the last backup of a fleet directory and what it lacks, kept in files there. */
+/**
+ * The time of a fleet directory's last backup and the components that it lacks, kept in files
+ * there.
+ */
 public final class LastBackup {
   private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
   static final String FILE = "last-backup.json";
@@ -21,7 +24,7 @@ public final class LastBackup {
 
   private LastBackup() {}
 
-  /** Keeps the time. The backup is good without it, so a failure is only logged. */
+  /** Stores the time. The backup is valid without it, so a failure is only logged. */
   public static void record(Path directory, Instant time) {
     try {
       PrivateFiles.write(directory.resolve(FILE), time.toString());

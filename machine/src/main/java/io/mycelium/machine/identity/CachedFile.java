@@ -27,7 +27,7 @@ public final class CachedFile<T> implements Supplier<T> {
 
   private record Read<T>(Stamp stamp, T value) {}
 
-  /** Caches what {@code reader} makes of the file. */
+  /** Caches the result of {@code reader} for the file. */
   public CachedFile(Path file, Supplier<T> reader, InstantSource clock) {
     this.file = file;
     this.reader = reader;

@@ -50,7 +50,10 @@ public final class DirectoryOwner {
     }
   }
 
-  /** The same for a step that root may take too, because it ends with {@link #handOver}. */
+  /**
+   * Like {@link #require}, for a step that root may take too because it ends with {@link
+   * #handOver}.
+   */
   public static void requireOrRoot(Path root) {
     if (!currentUser().equals(ROOT)) {
       require(root);
@@ -58,7 +61,8 @@ public final class DirectoryOwner {
   }
 
   /**
-   * Gives the directory's owner what root has made in it. Does nothing for other users.
+   * Gives the files that root has created in the directory to its owner. Does nothing for other
+   * users.
    *
    * @param entries files or folders directly in the directory; they may be missing
    */

@@ -8,20 +8,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node does about nodes that the root of the fleet has revoked.
+ * A node's response to the revocation of nodes by the fleet's root.
  *
  * @param self this node
- * @param revoked who that is so far
+ * @param revoked the nodes revoked so far
  * @param remove takes nodes out of the cluster and ends their connections
- * @param ended hears why this process must end
+ * @param ended receives the reason why this process must end
  */
 public record Expulsion(
     NodeId self, RevokedNodes revoked, Consumer<List<NodeId>> remove, Consumer<String> ended) {
   private static final Logger LOG = LoggerFactory.getLogger(Expulsion.class);
 
   /**
-   * Obeys what the root has signed and the log does not say yet. If it is this node that was
-   * revoked it goes on until the log says so, for it is the one that tells the log. Blocks.
+   * Applies revocations that the root has signed and the log does not have yet. If this node is
+   * revoked, it keeps running until the log says so, because it is the one that appends the
+   * statement. Blocks.
    *
    * @return whether this node is among them
    */
@@ -32,8 +33,8 @@ public record Expulsion(
   }
 
   /**
-   * Obeys the release log. It is told all who were revoked again and again, for one of them may
-   * have joined over a node that had not heard of it. Blocks.
+   * Applies the revocations in the release log. All of them are passed in repeatedly, since a
+   * revoked node may have joined through a node that had not heard of its revocation. Blocks.
    */
   public void obey(List<RevokedNode> all) {
     if (all.isEmpty()) {

@@ -7,7 +7,7 @@ import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.function.Predicate;
 
-/** Who belongs to the fleet: by the certificates of its authority, and by its cluster. */
+/** Decides who belongs to the fleet, by the certificates of its authority and by its cluster. */
 public final class FleetCertificates implements FleetKeys {
   private final NodeCertificates certificates;
   private final Predicate<NodeId> members;

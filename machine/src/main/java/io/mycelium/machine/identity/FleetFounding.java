@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class FleetFounding {
   private static final int FLEET_ID_BYTES = 8;
 
-  /** What says which fleet a directory is, besides the keys of its authority and its nodes. */
+  /**
+   * The files that identify a directory's fleet, besides the keys of its authority and its nodes.
+   */
   static final List<String> IDENTITY_FILES =
       List.of(
           "fleet.json",
@@ -36,7 +38,7 @@ final class FleetFounding {
           FleetTokens.FILE,
           "client.json");
 
-  // With these, what a founding that was cut short may have left.
+  // The further files that an interrupted founding may have left.
   private static final List<String> OWN =
       List.of(
           "lock",

@@ -17,7 +17,7 @@ public final class FleetLock implements AutoCloseable {
     return takeAsOwnerOrRoot(root);
   }
 
-  /** The same for a step after which root hands over what it has written. */
+  /** Takes the lock for a step after which root hands its files over to the owner. */
   public static FleetLock takeAsOwnerOrRoot(Path root) {
     DirectoryOwner.requireOrRoot(root);
     PrivateFiles.createDirectories(root);

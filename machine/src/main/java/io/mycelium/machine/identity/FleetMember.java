@@ -9,7 +9,7 @@ import java.util.Objects;
 /**
  * A node in the roster of a fleet of several machines.
  *
- * @param name what operators call it
+ * @param name its name for operators
  * @param id its node id
  * @param api the URL of its API; empty until its first start
  * @param warden the id of its warden's key; empty until its first start
@@ -57,7 +57,7 @@ public record FleetMember(
     this(name, id, api, warden, authority, removed, worker, gateway, false, 0, false, false);
   }
 
-  /** The same worker, with what its join token says. */
+  /** The same worker, with the terms of its join token. */
   public FleetMember withTerms(boolean mayBePromoted, long absentSeconds) {
     return new FleetMember(
         name,
@@ -113,7 +113,7 @@ public record FleetMember(
     return forgetAfterSeconds > 0;
   }
 
-  /** Whether it is a worker that has never had the certificate of a member. */
+  /** Whether the node is a worker that has never had the certificate of a member. */
   public boolean hasOnlyAWorkersKey() {
     return worker && !enlisted;
   }
@@ -124,7 +124,7 @@ public record FleetMember(
     this(name, id, api, warden, authority, removed, false, "");
   }
 
-  /** Whether workers can connect to it. */
+  /** Whether workers can connect to the node. */
   public boolean takesWorkers() {
     return !removed && !gateway.isEmpty();
   }

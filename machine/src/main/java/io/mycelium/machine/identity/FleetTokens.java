@@ -72,7 +72,7 @@ public final class FleetTokens {
     return copy().valid();
   }
 
-  /** The same for each request; the file is read only when it has changed. */
+  /** The valid tokens for each request; the file is read only when it has changed. */
   public Supplier<List<ApiToken>> cached(InstantSource clock) {
     return new CachedFile<>(root.resolve(FILE), this::all, clock);
   }
@@ -91,8 +91,8 @@ public final class FleetTokens {
   /**
    * Makes a token and returns its text, which is kept nowhere.
    *
-   * @param name what the log calls who uses it: 1 to 32 characters of a-z, 0-9 and hyphens,
-   *     starting with a letter
+   * @param name the token's name in the log: 1 to 32 characters of a-z, 0-9 and hyphens, starting
+   *     with a letter
    */
   public String create(String name, Role role, SecureRandom random) {
     try (LockFile _ = lock()) {

@@ -36,7 +36,7 @@ public final class JoinedDirectory {
   private record Pending(byte[] privateKey, byte[] publicKey) {}
 
   /**
-   * What identifies the fleet and the new node.
+   * The identity of the fleet and of the new node.
    *
    * @param endorsement the root's signature of the authority; may be empty
    * @param authority with its key, if this machine may admit nodes

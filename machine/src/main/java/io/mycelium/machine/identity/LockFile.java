@@ -15,7 +15,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A file that one process holds; the system lets go of it however that process ends. */
+/** A file lock of one process, which the system releases however that process ends. */
 public final class LockFile implements AutoCloseable {
   private static final int MAX_HOLDER_BYTES = 64;
 
@@ -25,7 +25,7 @@ public final class LockFile implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes it and writes down whose it is; empty while another holds it. */
+  /** Takes the lock and records its holder; empty while another process holds it. */
   public static Optional<LockFile> take(Path file) {
     try {
       FileChannel channel =
@@ -53,7 +53,7 @@ public final class LockFile implements AutoCloseable {
     }
   }
 
-  /** Whether somebody holds it now. */
+  /** Whether a process holds the lock now. */
   public static boolean isHeld(Path file) {
     if (Files.notExists(file)) {
       return false;
@@ -65,7 +65,7 @@ public final class LockFile implements AutoCloseable {
     }
   }
 
-  /** The process that took it last, as it wrote itself down. */
+  /** The last holder of the lock, as it recorded itself. */
   public static String holder(Path file) {
     try (FileChannel channel = FileChannel.open(file)) {
       ByteBuffer bytes = ByteBuffer.allocate(MAX_HOLDER_BYTES);

@@ -16,7 +16,7 @@ final class LoopbackAddresses {
 
   private LoopbackAddresses() {}
 
-  /** The first that no node has. */
+  /** The first address that no node has. */
   static String free(Set<String> taken) {
     for (int last = FIRST; last < FIRST + FleetDirectory.MAX_NODES; last++) {
       String address = NETWORK + last;

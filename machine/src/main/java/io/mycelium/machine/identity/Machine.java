@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How other machines reach this one: {@code machine.json}. A fleet directory without it runs on
- * loopback.
+ * This machine's address for other machines, stored in {@code machine.json}. A fleet directory
+ * without it runs on loopback.
  *
  * @param advertise the DNS name or IP address that others use; empty to take, at each start, the
  *     local address of the route to {@code peer}
@@ -48,7 +48,7 @@ public record Machine(
 
   private static final int DISCARD_PORT = 9;
 
-  /** Normalizes the addresses, and refuses what is none. */
+  /** Normalizes the addresses, and refuses invalid ones. */
   public Machine {
     advertise = advertise.isEmpty() ? "" : host(advertise);
     bind = bind.isEmpty() ? "" : bindAddress(bind);
@@ -60,7 +60,7 @@ public record Machine(
     this(advertise, bind, zone, peer, false);
   }
 
-  /** The same for a start on the embedded journal, or on Cassandra. */
+  /** A copy for a start on the embedded journal, or on Cassandra. */
   public Machine withEmbedded(boolean now) {
     return new Machine(advertise, bind, zone, peer, now);
   }
@@ -70,12 +70,12 @@ public record Machine(
     return PrivateFiles.read(root.resolve(FILE), Machine.class);
   }
 
-  /** Stores it in a fleet directory. */
+  /** Stores the machine in a fleet directory. */
   public void write(Path root) {
     PrivateFiles.write(root.resolve(FILE), this);
   }
 
-  /** The same with the options that were given. A new address drops the old bind address. */
+  /** A copy with the options that were given. A new address drops the old bind address. */
   public Machine with(
       @Nullable String newAdvertise, @Nullable String newBind, @Nullable String newZone) {
     String host = newAdvertise == null ? advertise : host(newAdvertise);

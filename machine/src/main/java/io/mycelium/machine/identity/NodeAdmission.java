@@ -80,7 +80,7 @@ final class NodeAdmission {
   void replace(String name) {
     Path old = fleet.root().resolve("replaced-" + name);
     try {
-      // Where its key is kept elsewhere, nobody can be admitted: the old node must not go then.
+      // Without the authority's key no node can be admitted, so the old node must then stay.
       var _ = IdentityFiles.loadAuthority(fleet.fleet(), fleet.authority());
       retire(old, name);
       // At once, so that no crash leaves half a node in its place.

@@ -26,7 +26,7 @@ public final class NodeNameFiles {
     return new NodeNames(names);
   }
 
-  /** The same for each request of a node; a long roster is parsed only when it has changed. */
+  /** The names for each request of a node; a long roster is parsed only when it has changed. */
   public static Supplier<NodeNames> cached(FleetDirectory fleet, String node, InstantSource clock) {
     return new CachedFile<>(FleetMember.copyIn(fleet.node(node)), () -> read(fleet.root()), clock);
   }

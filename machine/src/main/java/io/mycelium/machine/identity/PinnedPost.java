@@ -25,7 +25,7 @@ public record PinnedPost(String authority, Egress egress) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
   private static final int MAX_ANSWER_BYTES = 4 << 20;
 
-  /** One that uses no proxy. */
+  /** A client that uses no proxy. */
   public PinnedPost(String authority) {
     this(authority, Egress.DIRECT);
   }
@@ -53,7 +53,7 @@ public record PinnedPost(String authority, Egress egress) {
       return Json.MAPPER.readTree(body).findPath("message").asText("status " + status);
     }
 
-    /** Whether it is a refusal with this code. */
+    /** Whether the response is a refusal with this code. */
     public boolean is(ApiError error) throws IOException {
       return Json.MAPPER.readTree(body).findPath("code").asText().equals(error.code());
     }

@@ -34,7 +34,7 @@ public final class PrivateFiles {
     write(file, value, _ -> {});
   }
 
-  /** The same; {@code finish} gets the complete draft before it takes the file's place. */
+  /** Writes the file; {@code finish} gets the complete draft before it takes the file's place. */
   static void write(Path file, Object value, Consumer<Path> finish) {
     try {
       DurableFile.replace(

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The nodes that the root of the fleet has revoked: one file each, named by the node's id, with the
- * reason. All nodes of a machine share the folder, so that a node that was cut off learns why. What
- * is here holds before the release log can be read, and is never taken back.
+ * reason. All nodes of a machine share the folder, so that a node that was cut off learns why.
+ * These revocations apply before the release log can be read, and are never undone.
  *
  * <p>A member also holds the workers that have departed lately here, in memory only, so that each
  * check of a revocation covers them.
@@ -72,7 +72,7 @@ public final class RevokedNodes {
     return reasons;
   }
 
-  /** Stores what {@link #reasons} returned on another machine. */
+  /** Stores the result of {@link #reasons} from another machine. */
   public static void install(Path folder, Map<String, String> reasons) throws IOException {
     Files.createDirectories(folder);
     for (Map.Entry<String, String> each : reasons.entrySet()) {
@@ -97,10 +97,10 @@ public final class RevokedNodes {
   }
 
   /**
-   * Keeps what the release log says; when this returns it outlives a power loss, unless the folder
-   * can't be written. Then it holds all the same, and the next call tries again. Blocks.
+   * Stores the revocations of the release log, which survive a power loss once this returns. If the
+   * folder can't be written, they apply anyway, and the next call tries again. Blocks.
    *
-   * @return those that were not known here
+   * @return the revocations that were new here
    */
   public synchronized List<RevokedNode> keep(List<RevokedNode> revoked) {
     List<RevokedNode> fresh = new ArrayList<>();
@@ -126,7 +126,7 @@ public final class RevokedNodes {
     }
   }
 
-  /** Gives a revoked node nothing, and others what they may have. */
+  /** Wraps an access rule so that it refuses all revoked nodes. */
   public BundleAccess before(BundleAccess access) {
     return (root, asker) ->
         has(asker)

@@ -13,8 +13,8 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * The warden's own key: what it signs comes from the warden of this fleet on this machine,
- * whichever process that is just now.
+ * The warden's key. Its signatures prove that a message comes from this fleet's warden on this
+ * machine, whichever process that currently is.
  */
 public final class WardenKey {
   /** The private half, in the fleet directory. */
@@ -77,7 +77,7 @@ public final class WardenKey {
     return key.verifies(Algorithm.ED25519, statement.getBytes(StandardCharsets.UTF_8), decoded);
   }
 
-  /** What a warden signs to prove to a node that it is one. */
+  /** The text that a warden signs to authenticate itself to a node. */
   public static String welcome(String fleet, String nonce) {
     return "mycelium/welcome/1\n%s\n%s".formatted(fleet, nonce);
   }

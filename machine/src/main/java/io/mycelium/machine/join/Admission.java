@@ -171,7 +171,7 @@ public final class Admission {
     JoinTokens.Entry token = token(request.secret(), node);
     boolean worker = whyWorker(request, token).isPresent();
     requireNotDeparted(node);
-    // Whatever can fail comes before the first change.
+    // All steps that can fail come before the first change.
     FleetAuthority authority = authority();
     X509Certificate certificate = certify(authority, key, worker, request.host());
     FleetSettings settings =

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /**
  * The settings that a joining machine receives.
  *
- * @param config what is set on the admitting machine, in JSON, without what describes that machine
+ * @param config the settings of the admitting machine in JSON, without those that describe that
+ *     machine
  * @param files the content of the files that the settings name, by their path there
  * @param journal the journal's address; empty for a worker
  * @param password the journal's password
@@ -71,7 +72,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
     return of(config, "", "");
   }
 
-  /** The same for a member. */
+  /** The settings of the machine with this fleet directory, for a member. */
   static FleetSettings of(Path root) throws IOException {
     CassandraSettings journal = CassandraSetup.current(root).orElseThrow();
     Config config =
@@ -127,7 +128,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
         .toList();
   }
 
-  /** Writes them into the directory of the joining machine, readable by its owner only. */
+  /** Writes the settings into the directory of the joining machine, readable by its owner only. */
   void install(Path root) throws IOException {
     String text = config;
     Path folder = root.resolve(FleetDirectory.FLEET_FILES);

@@ -81,7 +81,7 @@ public final class JoinMessages {
    * @param timeMs the machine's clock
    * @param name the wanted name; may be empty
    * @param signature by the node's key, over {@link #joinStatement}
-   * @param nonce what the machine answers on its ports during the check
+   * @param nonce the text that the machine answers on its ports during the check
    * @param commit false to check only
    * @param role a worker sends no host, address, ports and nonce
    */

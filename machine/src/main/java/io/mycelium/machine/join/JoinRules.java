@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** What a joining machine must satisfy, whatever its token. Refusals are {@link ApiException}s. */
+/**
+ * The requirements for a joining machine, whatever its token. Refusals are {@link ApiException}s.
+ */
 public final class JoinRules {
   /** Beyond this, nodes would not accept the time stamps of each other's messages. */
   static final Duration MAX_SKEW = Duration.ofMinutes(1);
@@ -67,7 +69,7 @@ public final class JoinRules {
     }
   }
 
-  /** A loopback address means another machine to everybody else. */
+  /** A loopback address means a different machine on every other host. */
   static void requireSameScope(InetAddress machine, InetAddress fleet) {
     if (machine.isLoopbackAddress() != fleet.isLoopbackAddress()) {
       throw new ApiException(

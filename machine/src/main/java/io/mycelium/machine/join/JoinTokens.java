@@ -69,7 +69,7 @@ public final class JoinTokens {
       return sha256.substring(0, ID_LENGTH);
     }
 
-    /** Whether it admits only workers. */
+    /** Whether the token admits only workers. */
     public boolean forWorkers() {
       return sha256.endsWith(FOR_WORKERS);
     }

@@ -33,7 +33,7 @@ public final class MemberAddresses {
   private final X509Certificate authority;
   private final PinnedPost post;
 
-  /** Those of the worker in this directory. */
+  /** The addresses known to the worker in this directory. */
   public MemberAddresses(FleetDirectory fleet) {
     this.fleet = fleet;
     this.node = fleet.node(fleet.nodeNames().getFirst());
@@ -55,7 +55,9 @@ public final class MemberAddresses {
         members.stream().map(member -> URI.create(member.api())).toList());
   }
 
-  /** The same for these ports of data planes, and of APIs that may stand in for them. */
+  /**
+   * The first reachable gateway among these data planes, and the APIs that may stand in for them.
+   */
   static String requireGateway(PinnedPost post, List<String> gateways, List<URI> apis) {
     Egress egress = post.egress();
     List<String> failures = new ArrayList<>();

@@ -23,7 +23,7 @@ record Records<T>(SharedRecords store, String kind, Class<T> type) {
     return Optional.of(store.get(kind, name)).filter(text -> !text.isEmpty()).map(this::parse);
   }
 
-  /** Replaces what was read, null for nothing; false if it has changed since. */
+  /** Replaces the record that was read, or null for none; false if it has changed since. */
   boolean put(String name, @Nullable Read<T> before, T value) {
     return store.swap(kind, name, before == null ? "" : before.text(), Json.write(value));
   }

@@ -42,7 +42,7 @@ public final class Roster {
     this.revoked = revoked;
   }
 
-  /** Refuses what can't name a node and its directory. */
+  /** Refuses a name that is invalid for a node and its directory. */
   public static void requireName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new WardenException(
@@ -69,8 +69,8 @@ public final class Roster {
   }
 
   /**
-   * The same, but changes by other nodes may be 2 s late. A thousand workers that join or connect
-   * together must not each read the whole roster.
+   * All members, but changes by other nodes may be 2 s late. A thousand workers that join or
+   * connect together must not each read the whole roster.
    */
   synchronized List<FleetMember> recent() {
     return System.nanoTime() - readNanos >= RECENT.toNanos()
@@ -281,7 +281,7 @@ public final class Roster {
     return reserve(wanted, id, worker, entry -> entry.withPromotable(promotable));
   }
 
-  /** The same with any terms of a join token. */
+  /** Reserves a name under the terms of a join token. */
   FleetMember reserve(String wanted, String id, boolean worker, UnaryOperator<FleetMember> terms) {
     for (List<FleetMember> members = recent(); ; members = all()) {
       String name = nameFor(members, wanted, id, worker);

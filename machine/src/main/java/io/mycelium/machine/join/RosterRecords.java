@@ -51,7 +51,7 @@ final class RosterRecords {
         .map(Records.Read::value);
   }
 
-  /** Replaces what was read, null for nothing; false if it has changed since. */
+  /** Replaces the entry that was read, or null for none; false if it has changed since. */
   boolean put(Records.@Nullable Read<FleetMember> before, FleetMember member) {
     String name = member.name();
     if (before != null) {

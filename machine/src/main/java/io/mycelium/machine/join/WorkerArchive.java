@@ -22,7 +22,7 @@ public final class WorkerArchive {
             .formatted(data));
   }
 
-  /** Refuses what needs a member, unless the installation is a full one. */
+  /** Refuses an action that needs a member, unless the installation is a full one. */
   static void refuse(String situation) {
     if (isThis()) {
       throw new WardenException(

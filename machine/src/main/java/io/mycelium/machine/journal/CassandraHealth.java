@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What {@code doctor} says of a journal in Cassandra.
+ * The health of a journal in Cassandra, as {@code doctor} reports it.
  *
  * @param usable whether a fleet can run on it
  * @param durable whether an acknowledged event survives the loss of power and of one Cassandra node

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class CassandraSetup {
   private CassandraSetup() {}
 
-  /** Where the fleet in this directory has its journal, if that is in Cassandra. */
+  /** The settings of this fleet's journal, if that is in Cassandra. */
   public static Optional<CassandraSettings> current(Path root) {
     return refusing(
         () ->
@@ -62,7 +62,10 @@ public final class CassandraSetup {
         });
   }
 
-  /** Creates the keyspace and its tables, as far as they are missing; returns what it found. */
+  /**
+   * Creates the keyspace and its tables, as far as they are missing; returns a description of the
+   * result.
+   */
   public static String init(CassandraSettings settings) {
     return refusing(
         () -> {
@@ -168,7 +171,7 @@ public final class CassandraSetup {
   }
 
   /**
-   * Does the work, and turns what the store or the settings refuse into a {@link WardenException}.
+   * Does the work, and turns a refusal of the store or the settings into a {@link WardenException}.
    */
   static <T> T refusing(Supplier<T> work) {
     try {

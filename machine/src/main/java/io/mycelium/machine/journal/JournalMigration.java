@@ -42,12 +42,12 @@ public final class JournalMigration {
     this.progress = progress;
   }
 
-  /** Migrates the fleet in a directory; returns what was moved, in words. */
+  /** Migrates the fleet in a directory; returns a description of the moved data. */
   public static String run(Path root, String address, Consumer<String> progress) {
     return run(root, CassandraSetup.settings(root, address), progress);
   }
 
-  /** The same with the settings of any directory. */
+  /** Migrates the fleet with the settings of any directory. */
   public static String run(Path root, CassandraSettings settings, Consumer<String> progress) {
     FleetDirectory fleet =
         FleetDirectory.open(root)

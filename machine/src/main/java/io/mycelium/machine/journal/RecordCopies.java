@@ -38,7 +38,9 @@ public final class RecordCopies {
     return TASK_KEYS + Math.floorMod(task.value().hashCode(), TASK_KEY_KINDS);
   }
 
-  /** Copies into a store that no fleet uses yet, and replaces what an earlier attempt left. */
+  /**
+   * Copies into a store that no fleet uses yet, and replaces the leftovers of an earlier attempt.
+   */
   static void copy(SharedRecords source, SharedRecords target) {
     copy(source, target, JOIN_TOKENS, _ -> true);
     copy(source, target, ROSTER, RecordCopies::isWorker);

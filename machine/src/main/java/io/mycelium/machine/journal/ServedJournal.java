@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a warden needs of its fleet's journal. It serves the embedded one, and no other. */
+/** A warden's access to its fleet's journal. The warden serves only the embedded one. */
 public final class ServedJournal implements AutoCloseable {
   private final FleetDirectory fleet;
   private final Optional<JournalServer> server;
@@ -36,7 +36,7 @@ public final class ServedJournal implements AutoCloseable {
         embedded -> embedded.backup(file), () -> backupStopped(fleet, file, progress));
   }
 
-  /** The same for a journal that this machine does not serve now. */
+  /** Backs up a journal that this machine does not serve now. */
   public static void backupStopped(FleetDirectory fleet, Path file, Consumer<String> progress) {
     fleet.requireMember("journal");
     CassandraSetup.current(fleet.root())

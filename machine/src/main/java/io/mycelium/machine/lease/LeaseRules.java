@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** How long a node's lease lasts, and from which moment. */
+/** The rules for the length and the start of a node's lease. */
 final class LeaseRules {
   /** The time between the expiry of a lease and the earliest removal of its node. */
   private static final Duration MARGIN = Duration.ofSeconds(2);

@@ -137,12 +137,15 @@ public final class LeaseWatch {
         .forEach(lease -> lease.processes().end(Optional.empty(), KILL_LIMIT).join());
   }
 
-  /** The same for the processes that no lease names; completes with those that still run. */
+  /** Ends the processes that no lease names; completes with those that still run. */
   public static CompletableFuture<List<Long>> endAll(Path directory, String node) {
     return ProcessTree.of(files(directory).owner(node) + ":").end(Optional.empty(), KILL_LIMIT);
   }
 
-  /** Ends what a node has left running before its directory was moved, under its former marks. */
+  /**
+   * Ends the processes that a node left running before its directory was moved, under its former
+   * marks.
+   */
   public static void endBeforeMove(Path directory, Path former) {
     files(directory)
         .leftAt(files(former).folder())

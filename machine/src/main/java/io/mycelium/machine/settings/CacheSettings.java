@@ -13,11 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What an operator may set for the disk cache, read from {@code mycelium.cache}.
+ * The settings of the disk cache, read from {@code mycelium.cache}.
  *
  * @param maxBytes the most bytes of all bundles on the node
- * @param rules what is kept
- * @param scrub how fast it is read through
+ * @param rules the rules for keeping bundles
+ * @param scrub the pace at which the cache is verified
  * @param healAfter how long a bundle has too few copies before others fetch it; zero for never
  */
 public record CacheSettings(

@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the operator has set for components on this node, read from {@code mycelium.configuration}.
+ * The operator's settings for the components on this node, read from {@code
+ * mycelium.configuration}.
  *
- * @param components the settings of each
+ * @param components the settings of each component
  */
 public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
   private static final String KEY = "mycelium.configuration";
@@ -23,8 +24,8 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
   /**
    * One value. It may be a secret, so nothing shows it.
    *
-   * @param text as it was written
-   * @param origin where that is: a file and a line, or a variable of the environment
+   * @param text the value as it was written
+   * @param origin its source: a file and a line, or an environment variable
    */
   record Value(String text, String origin) {
     @Override
@@ -37,7 +38,7 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
     components = Map.copyOf(components);
   }
 
-  /** Reads the settings of all components; refuses what is none by its key, without the value. */
+  /** Reads the settings of all components; refuses an invalid one by its key, without its value. */
   static ComponentValues from(Config configuration) {
     Map<ComponentId, Map<String, Value>> components = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> each : configuration.root().entrySet()) {
@@ -82,12 +83,12 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
     return texts;
   }
 
-  /** What a component sees; empty when nothing is set for it. */
+  /** The configuration of a component; empty when nothing is set for it. */
   public Configuration of(ComponentId component) {
     return new HeldConfiguration(texts(components.getOrDefault(component, Map.of())));
   }
 
-  /** Which keys a component has, each with where it was set. */
+  /** The keys of a component, each with its origin. */
   public Map<String, String> origins(ComponentId component) {
     Map<String, String> origins = new TreeMap<>();
     components
@@ -96,7 +97,7 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
     return origins;
   }
 
-  /** The same with one value set; refuses it if the component's settings would exceed a limit. */
+  /** A copy with one value set; refuses it if the component's settings would exceed a limit. */
   public ComponentValues with(ComponentId component, String key, String text, String origin) {
     Map<String, Value> values = new TreeMap<>(components.getOrDefault(component, Map.of()));
     values.put(key, new Value(text, origin));

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How a node gives bundles to others, read from {@code mycelium.data-plane}.
+ * The settings for serving bundles to other nodes, read from {@code mycelium.data-plane}.
  *
- * @param protection what goes around the protocol; the same on all nodes of a fleet
+ * @param protection the protection of connections; the same on all nodes of a fleet
  * @param compression whether content is compressed on its way; the same on all nodes of a fleet
  * @param maxBytesPerSecond the most that it sends to all others together; 0 for no limit
- * @param entitled who may have restricted bundles, by the name of the component
- * @param fromZones what the nodes of this zone together may fetch from another one, by its name
+ * @param entitled the nodes that may have restricted bundles, by the name of the component
+ * @param fromZones the budget of this zone's nodes for fetching from another zone, by that zone's
+ *     name
  */
 public record DataPlaneSettings(
     Protection protection,
@@ -27,7 +28,7 @@ public record DataPlaneSettings(
     Map<String, ByteBudget.Limit> fromZones) {
   private static final String PATH = "mycelium.data-plane";
 
-  /** What goes around the protocol. */
+  /** The protection of the data plane's connections. */
   public enum Protection {
     /** Plain TCP, opened by a ticket that is good once. */
     TICKET,

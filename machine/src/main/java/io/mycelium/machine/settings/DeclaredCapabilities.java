@@ -10,7 +10,7 @@ public final class DeclaredCapabilities {
 
   private DeclaredCapabilities() {}
 
-  /** Their names; refuses a malformed one. */
+  /** Reads their names; refuses a malformed one. */
   public static List<String> from(Config config) {
     try {
       return Capability.names(config.getStringList(KEY));

@@ -10,27 +10,26 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The settings that there are: those that {@code reference.conf} lists. Where that has an empty
- * object, the names in it are the operator's own.
+ * The known settings, which are those that {@code reference.conf} lists. Below an empty object
+ * there, the operator may choose any names.
  */
 final class KnownSettings {
   private static final String OWN = "mycelium";
   private static final String NODES = "nodes";
 
-  /** What Pekko knows is more than its own reference lists. */
+  /** Pekko knows more settings than its own reference lists. */
   private static final Set<String> ROOTS = Set.of(OWN, "pekko");
 
   private KnownSettings() {}
 
   /**
-   * Refuses a setting that there is not: most often its name was misspelt, and what was meant would
-   * not hold.
+   * Refuses an unknown setting: usually its name is misspelt, and the intended one would not apply.
    *
-   * @param set what the operator has set, resolved
+   * @param set the operator's settings, resolved
    */
   static void require(Config set) {
     set.root().forEach((name, value) -> requireName(ROOTS, "", name, value));
-    // Not the resolved one, in which properties of this process are too.
+    // Not the resolved reference, which includes this process's system properties.
     if (ConfigFactory.defaultReferenceUnresolved().root().get(OWN) instanceof ConfigObject known
         && set.root().get(OWN) instanceof ConfigObject own) {
       requireNames(known, OWN, own);

@@ -14,13 +14,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What makes a process a member of its fleet.
+ * The settings that make a process a member of its fleet.
  *
- * @param name how the operator calls it, for example {@code node-2}
- * @param identity who it is
+ * @param name the node's name for operators, for example {@code node-2}
+ * @param identity the node's key and certificate
  * @param address where it listens
  * @param journalConnection the file by which the warden says where the journal is
- * @param operator the file in which an operator may set what {@code reference.conf} lists
+ * @param operator the operator's file, with the keys of {@code reference.conf}
  */
 public record MemberSettings(
     String name,
@@ -31,8 +31,8 @@ public record MemberSettings(
   private static final String OF_ONE_NODE = "mycelium.nodes.";
 
   /**
-   * The whole configuration of the actor system. What the operator set for this node alone, under
-   * {@code mycelium.nodes.NAME}, stands above what holds for all.
+   * The whole configuration of the actor system. The operator's settings for this node alone, under
+   * {@code mycelium.nodes.NAME}, override those for all nodes.
    */
   public Config config() {
     Map<String, Object> own =
@@ -83,7 +83,7 @@ public record MemberSettings(
         : ConfigFactory.empty();
   }
 
-  /** What the command line has set for this machine. */
+  /** The settings that the command line has stored for this machine. */
   private Config listening() {
     Map<String, Object> values = new HashMap<>();
     if (address.isAdvertised()) {
@@ -99,7 +99,7 @@ public record MemberSettings(
     return ConfigFactory.parseMap(values);
   }
 
-  /** One for the whole fleet. */
+  /** The cluster profile, which is the same for the whole fleet. */
   private static ClusterProfile profile(Config all) {
     try {
       return ClusterProfile.parse(all.getString("mycelium.profile"));

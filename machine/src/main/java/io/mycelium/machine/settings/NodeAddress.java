@@ -81,7 +81,7 @@ public record NodeAddress(
     return "https://%s:%d".formatted(bracketed(host), apiPort);
   }
 
-  /** Where workers connect: the port of the data plane. */
+  /** The address to which workers connect: the port of the data plane. */
   public String gateway() {
     return bracketed(host) + ":" + dataPort;
   }

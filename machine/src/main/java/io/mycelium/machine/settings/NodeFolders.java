@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 
 /**
- * Where one node keeps what is its own, below its directory.
+ * The files and folders of one node, below its directory.
  *
  * @param root the directory of the node
  */
@@ -19,7 +19,7 @@ public record NodeFolders(Path root) {
     return root.toAbsolutePath().resolveSibling("").resolveSibling("");
   }
 
-  /** The clock for what can't be undone; see {@link ClockRecord#settled}. */
+  /** The clock for irreversible actions; see {@link ClockRecord#settled}. */
   public SettledClock settledClock() {
     return ClockRecord.settled(fleet(), InstantSource.system());
   }
@@ -39,7 +39,7 @@ public record NodeFolders(Path root) {
     return root.resolve("dumps");
   }
 
-  /** What the JVM leaves when it lacks memory. */
+  /** The heap dump that the JVM writes when it runs out of memory. */
   public Path fullHeap() {
     return root.resolve("full-heap");
   }
@@ -54,7 +54,7 @@ public record NodeFolders(Path root) {
     return root.resolve("scratch");
   }
 
-  /** How far the node has ever read the release log. */
+  /** The furthest position that the node has ever reached in the release log. */
   public Path seenReleases() {
     return root.resolve("releases.seen");
   }
@@ -89,7 +89,7 @@ public record NodeFolders(Path root) {
     return root.resolve("attempts");
   }
 
-  /** What a worker needs to run residents without a link, and its notes of those runs. */
+  /** A worker's data for running residents without a link, and its records of those runs. */
   public Path offline() {
     return root.resolve("offline");
   }
@@ -104,17 +104,17 @@ public record NodeFolders(Path root) {
     return offline().resolve("active");
   }
 
-  /** What the node thinks of its peers. */
+  /** The reputation of the node's peers. */
   public Path reputation() {
     return root.resolve("reputation");
   }
 
-  /** What came over metered links. */
+  /** The bytes that were received over metered links. */
   public Path budgets() {
     return root.resolve("budgets");
   }
 
-  /** Which component ended the JVM of the node the last time. */
+  /** The record of the component that last terminated the node's JVM. */
   public Path endedBy() {
     return root.resolve("ended.by");
   }

@@ -14,22 +14,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What an operator may set for a node, read from {@code mycelium} in the configuration.
+ * The settings of a node, read from {@code mycelium} in the configuration.
  *
- * @param zone where the node stands; nodes of a zone may fail together
+ * @param zone the node's zone; nodes of a zone may fail together
  * @param sources where bundles may come from, after peers and the fleet's own folder
- * @param witnesses where those sign the release log that the root names outside of the fleet
- * @param cache what the disk cache keeps
- * @param dataPlane how bundles are given to other nodes
+ * @param witnesses the sources of the signatures of the external witnesses that the root names
+ * @param cache the settings of the disk cache
+ * @param dataPlane the settings for serving bundles to other nodes
  * @param collectionInterval between two collections that are forced to prove an unload
  * @param heapInterval between two measurements of the heap of all components; zero for none
  * @param startLimit how long a start may take before the node gives up
  * @param checkpointInterval between two checkpoints of the event log
- * @param isolation how far components are kept from the node
- * @param processes what holds for components in processes of their own
- * @param modules what holds for components that were built to WebAssembly
- * @param programs what holds for components that are programs
- * @param components what is set for components, which they read themselves
+ * @param isolation the minimum isolation of components
+ * @param processes the limits of components in processes of their own
+ * @param modules the limits of WebAssembly components
+ * @param programs the settings of components that are programs
+ * @param components the settings that components read themselves
  */
 public record NodeSettings(
     String zone,
@@ -64,7 +64,7 @@ public record NodeSettings(
   }
 
   public static NodeSettings from(Config config) {
-    // The entity reads it when it starts, which is too late to stop the node.
+    // The entity reads the limit only when it starts, which is too late to stop the node.
     var _ = ReleaseLogLimit.from(config);
     var _ = PromotionSettings.from(config);
     var _ = ViewSettings.from(config);

@@ -17,7 +17,7 @@ public final class OperatorFile {
     return all;
   }
 
-  /** What is set for this machine, resolved and without the defaults. */
+  /** This machine's settings, resolved and without the defaults. */
   public static Config readSet(Path file) {
     return parse(file).resolveWith(read(file));
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads the trusted sources of a node: each is an address, or an address with more about it. */
+/** Reads the trusted sources of a node: each is an address, or an address with options. */
 final class SourceList {
   private static final String URL = "url";
   private static final String CA = "ca";

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the API is served to other machines, in addition to its loopback port.
+ * The TLS listener that serves the API to other machines, in addition to its loopback port.
  *
  * @param host the name or address by which clients reach the node
  * @param bind the address to listen on
@@ -41,13 +41,13 @@ public record TlsListener(
     allowedHosts = Set.copyOf(allowedHosts);
   }
 
-  /** One for the API alone. */
+  /** A listener for the API alone. */
   public TlsListener(
       String host, String bind, int port, Set<String> allowedHosts, SSLContext context) {
     this(host, bind, port, allowedHosts, context, null);
   }
 
-  /** The same, also for the data plane of a node with an advertised address. */
+  /** A copy that also serves the data plane of a node with an advertised address. */
   public TlsListener withDataPlaneOf(NodeAddress node) {
     if (!node.isAdvertised()) {
       return this;

@@ -13,7 +13,7 @@ public record UncopiedLogs(NodeFolders node) {
   /** The relayed route that counts the {@link #finished} ones; it is no part of the HTTP API. */
   public static final String ROUTE = "GET uncopied-logs";
 
-  /** All of them as {@code TASK@ATTEMPT}, also those of running attempts. */
+  /** All such logs as {@code TASK@ATTEMPT}, also those of running attempts. */
   public List<String> all() {
     try (Stream<Path> notes = Files.list(node.attemptLogs().resolve("running"))) {
       return notes.map(note -> String.valueOf(note.getFileName())).sorted().toList();
@@ -24,7 +24,7 @@ public record UncopiedLogs(NodeFolders node) {
     }
   }
 
-  /** Those whose attempts have ended. */
+  /** The logs whose attempts have ended. */
   public List<String> finished() {
     Path ended = node.attemptLogs().resolve("ended");
     return all().stream().filter(log -> Files.exists(ended.resolve(log))).toList();

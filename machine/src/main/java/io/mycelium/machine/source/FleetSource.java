@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * The folder that the nodes of a fleet fetch from when no peer has a bundle. A bundle appears in it
  * whole and on disk, or not at all.
  *
- * @param folder where it is
+ * @param folder the path of the folder
  */
 public record FleetSource(Path folder) {
   private static final String ENDING = ".bundle";
@@ -20,11 +20,11 @@ public record FleetSource(Path folder) {
   /**
    * A bundle in the folder.
    *
-   * @param file where it is
-   * @param added whether it was not there before
+   * @param file the bundle's file
+   * @param added whether the bundle is new in the folder
    */
   public record Place(Path file, boolean added) {
-    /** Undoes what was done: a bundle that was there before stays. */
+    /** Deletes the bundle, unless it was there before. */
     public void giveBack() throws IOException {
       if (added) {
         Files.deleteIfExists(file);
@@ -43,7 +43,7 @@ public record FleetSource(Path folder) {
     new Place(folder.resolve(root.hex() + ENDING), true).giveBack();
   }
 
-  /** Puts a bundle where it is looked for by the root of its content. */
+  /** Stores a bundle under the root of its content. */
   public Place put(Path bundle, Digest root) throws IOException {
     Path target = folder.resolve(root.hex() + ENDING);
     boolean added = !Files.exists(target);

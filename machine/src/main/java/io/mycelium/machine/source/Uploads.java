@@ -79,7 +79,7 @@ public final class Uploads {
    * Checks every chunk against the release and stores the bundle. The upload is gone afterwards.
    */
   public void store(String upload, VerifiedManifest release) throws IOException {
-    // Under a name that is no id, so that no later part changes what has been verified.
+    // Under a name that is no id, so that no later part changes the verified file.
     Path file = Files.move(file(upload), folder.resolve(upload + ".complete"));
     try (BundleReader bundle = BundleReader.open(file)) {
       bundle.verifyContent(release);

@@ -47,7 +47,7 @@ public sealed interface ControlLine {
    */
   record Dead(String node, MemberAddress artery, long pid, String at, String signature)
       implements ControlLine {
-    /** What the warden signs. */
+    /** The text that the warden signs. */
     String statement(String fleet) {
       return statement(fleet, node, artery, pid, at);
     }
@@ -84,12 +84,12 @@ public sealed interface ControlLine {
     }
   }
 
-  /** As one line. */
+  /** The message as one line. */
   default String line() {
     return Json.write(this);
   }
 
-  /** Reads a line; refuses what is none. */
+  /** Reads a line; refuses a malformed one. */
   static ControlLine parse(String line) {
     try {
       return Json.MAPPER.readValue(line, ControlLine.class);

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes calls on loopback: orders of the command line, and the lines of the nodes. Who calls shows
- * the secret of the state file first.
+ * Accepts connections on loopback: orders of the command line, and the lines of the nodes. Each
+ * caller first presents the secret of the state file.
  */
 final class ControlServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
@@ -32,18 +32,18 @@ final class ControlServer implements AutoCloseable {
   private final WardenKey key;
   private final Desk desk;
 
-  /** Who handles the calls. Each method may refuse with a {@link WardenException}. */
+  /** The handler of the calls. Each method may refuse with a {@link WardenException}. */
   interface Desk {
-    /** Carries out an order; returns what was done, in words. */
+    /** Carries out an order; returns a description of the result. */
     String order(WardenCall.Order order, Consumer<String> progress);
 
-    /** Hears why a node can't run. */
+    /** Receives the reason why a node can't run. */
     void report(WardenCall.Report report);
 
     /** Takes a node's line. */
     void open(WardenCall.Hello hello, NodeLine line);
 
-    /** Hears what a node says over its line. */
+    /** Receives a report from a node's line. */
     void said(WardenCall.Hello hello, ControlLine report);
 
     /** A node's line has broken. */
@@ -118,7 +118,7 @@ final class ControlServer implements AutoCloseable {
     }
   }
 
-  // Who has gone meanwhile does not stop the work that was ordered.
+  // A caller that has disconnected does not stop the work that it ordered.
   private static void tell(LineSocket line, String progress) {
     try {
       line.write(new Answer(Kind.PROGRESS, progress));

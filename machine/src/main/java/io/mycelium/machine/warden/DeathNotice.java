@@ -18,7 +18,7 @@ import java.util.List;
  * @param wardenKey the public key that signed it
  */
 public record DeathNotice(ControlLine.Dead dead, byte[] wardenKey) {
-  /** The route that takes it. */
+  /** The route that takes the notice. */
   public static final Operation<DeathNotice, DeathAccepted> REPORT =
       MachinesApi.API
           .post(
@@ -33,7 +33,7 @@ public record DeathNotice(ControlLine.Dead dead, byte[] wardenKey) {
   /** The answer to a valid notice. */
   public record DeathAccepted(boolean accepted) implements ApiRecord {}
 
-  /** Whether it is signed by the warden that the roster lists for the dead node. */
+  /** Whether the notice is signed by the warden that the roster lists for the dead node. */
   public boolean isValid(String fleet, List<FleetMember> roster) {
     String keyId = Digest.of(wardenKey).hex();
     return roster.stream()

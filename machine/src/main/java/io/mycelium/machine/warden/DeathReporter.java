@@ -25,7 +25,7 @@ record DeathReporter(
     WardenLoop loop,
     Predicate<MemberAddress> stillTrue,
     Consumer<ControlLine.Dead> nodes) {
-  /** Shorter than a start, so that what a node starts next is not taken for a leftover. */
+  /** Shorter than a start, so that the node's next processes are not taken for leftovers. */
   private static final Duration LEFTOVERS_LIMIT = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(DeathReporter.class);

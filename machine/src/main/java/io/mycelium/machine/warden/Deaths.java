@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Attests deaths, signed by the warden's key, and remembers those of the last while for nodes whose
- * line was down when they happened.
+ * Signs death notices with the warden's key, and remembers the recent ones for nodes whose line was
+ * down at the time.
  */
 final class Deaths {
   private static final Duration REMEMBERED = Duration.ofMinutes(1);
@@ -29,7 +29,7 @@ final class Deaths {
     this(fleet, key, clock, _ -> {});
   }
 
-  /** The relay hears each attestation, and must not block. */
+  /** The relay receives each attestation, and must not block. */
   Deaths(String fleet, WardenKey key, InstantSource clock, Consumer<ControlLine.Dead> relay) {
     this.relay = relay;
     this.fleet = fleet;
@@ -38,8 +38,8 @@ final class Deaths {
   }
 
   /**
-   * Signs that a process is gone; the caller has seen it. Nothing is to be said of one that was not
-   * ready, for it listened nowhere that others know.
+   * Signs that a process is gone, which the caller has seen. A process that was never ready gets no
+   * notice, since no other node knows its address.
    */
   Optional<ControlLine.Dead> attest(ControlLine.@Nullable Ready ready, long pid) {
     if (ready == null) {
@@ -57,12 +57,15 @@ final class Deaths {
     return Optional.of(dead);
   }
 
-  /** A living process listens there now, so what was said of the dead one must not be repeated. */
+  /**
+   * A live process listens at the address now, so the notice about the dead one must not be
+   * repeated.
+   */
   void forget(MemberAddress artery) {
     recent.removeIf(dead -> dead.artery().equals(artery));
   }
 
-  /** Those of the last while, oldest first. */
+  /** The recent notices, oldest first. */
   List<ControlLine.Dead> recent() {
     Instant oldest = clock.instant().minus(REMEMBERED);
     recent.removeIf(dead -> Instant.parse(dead.at()).isBefore(oldest));

@@ -56,8 +56,8 @@ public final class HeapShrinker {
   }
 
   /**
-   * The same, and also collects under load. The pages that pass through the journal's cache would
-   * otherwise grow the heap to its limit.
+   * Like {@link #start}, and also collects under load. The pages that pass through the journal's
+   * cache would otherwise grow the heap to its limit.
    */
   static void startForWarden() {
     startThread(true);

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where the API of each node listens: {@code node-1} on the first port, {@code node-2} on the next.
+ * The API ports of the nodes: {@code node-1} on the first port, {@code node-2} on the next.
  *
  * @param first the first port; 0 lets the system choose all of them
  */
@@ -22,7 +22,7 @@ public record HttpPorts(int first) {
   private static final int MAX_FIRST = MAX_PORT - FleetDirectory.MAX_NODES + 1;
   private static final Pattern NUMBERED = Pattern.compile("node-([1-9][0-9]{0,4})");
 
-  /** Refuses what leaves no room for all nodes. */
+  /** Refuses a first port that leaves no room for all nodes. */
   public HttpPorts {
     if (first < 0 || first > MAX_FIRST) {
       throw new WardenException(

@@ -32,7 +32,7 @@ public record KeptPort(Path root, String node) {
    * Drops the ports that came with a copy of a fleet directory. The copy would take them while the
    * original is stopped, and answer the original's clients. A directory that was moved keeps them.
    *
-   * @param moved hears the former place of such a directory
+   * @param moved receives the former place of such a directory
    */
   static void dropIfCopied(Path root, Consumer<Path> moved) {
     Path ports = root.resolve("ports");

@@ -46,7 +46,7 @@ final class LineSocket implements AutoCloseable {
     socket.setSoTimeout((int) limit.toMillis());
   }
 
-  /** Reads a line as a value; the end of the connection and what is no such value are failures. */
+  /** Reads a line as a value; the end of the connection and a malformed line are failures. */
   <T> T read(Class<T> type) throws IOException {
     String line = readLine(in);
     if (line == null) {
@@ -55,7 +55,7 @@ final class LineSocket implements AutoCloseable {
     return Json.MAPPER.readValue(line, type);
   }
 
-  /** Writes a value as a line; whole lines, whoever writes. */
+  /** Writes a value as a line; concurrent writers do not mix their lines. */
   void write(Object value) throws IOException {
     byte[] line = (Json.write(value) + '\n').getBytes(StandardCharsets.UTF_8);
     synchronized (writing) {

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node's process and its warden say to each other, from the side of the node. The first
- * order is on the standard input; all others come over a line that outlives the warden.
+ * The node's side of its communication with the warden. The first order comes on the standard
+ * input; all others come over a line that outlives the warden.
  */
 public final class NodeChannel {
   private static final Logger LOG = LoggerFactory.getLogger(NodeChannel.class);
@@ -79,7 +79,7 @@ public final class NodeChannel {
     }
   }
 
-  /** Reports to the warden, and what stays true to each that will succeed it. */
+  /** Reports to the warden; the report of readiness is repeated to each of its successors. */
   public void report(ControlLine report) {
     switch (report) {
       case ControlLine.Ready ready when line != null -> line.ready(ready);

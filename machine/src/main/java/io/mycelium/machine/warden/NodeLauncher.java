@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * touches nothing of the fleet before its first order.
  */
 final class NodeLauncher implements AutoCloseable {
-  /** A warden starts its first node at once, or else has a reason not to. */
+  /** A warden that starts its first node at all does so within this time. */
   private static final Duration UNUSED_LIMIT = Duration.ofSeconds(5);
 
   private final Map<Path, Process> ahead = new ConcurrentHashMap<>();

@@ -20,7 +20,7 @@ final class NodeLine implements AutoCloseable {
   /**
    * A line that is silent until it is started.
    *
-   * @param welcome what is sent before any order
+   * @param welcome the message that is sent before any order
    */
   NodeLine(LineSocket socket, Object welcome) {
     this.socket = socket;
@@ -47,7 +47,9 @@ final class NodeLine implements AutoCloseable {
     }
   }
 
-  /** Sends an order; a node that takes none for so long loses its line and has to call again. */
+  /**
+   * Sends an order; a node that lets too many orders queue up loses its line and must reconnect.
+   */
   void order(ControlLine order) {
     if (!orders.offer(order)) {
       LOG.warn("a node left {} commands unread; closing its connection", MAX_WAITING);

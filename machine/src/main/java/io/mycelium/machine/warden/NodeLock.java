@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps a second process off a node's directory, whoever started it. It is held until the process
- * ends: there is no way to let go of it before.
+ * Keeps a second process off a node's directory, whoever started it. The lock is held until the
+ * process ends, and can't be released before.
  */
 final class NodeLock {
-  // What is not referenced is closed, and a lock with it.
+  // Keeps the locks referenced, since a collected channel is closed and releases its lock.
   private static final ConcurrentHashMap<Path, LockFile> HELD = new ConcurrentHashMap<>();
 
   private NodeLock() {}
@@ -32,7 +32,7 @@ final class NodeLock {
     HELD.put(directory, lock);
   }
 
-  /** Whether a process holds it. */
+  /** Whether a process holds the lock. */
   static boolean isHeld(Path directory) {
     return LockFile.isHeld(file(directory));
   }

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * The log of a node: all that its process prints. The warden opens the file; the process holds it
- * to its size, for it may outlive its warden. A full log is copied and emptied, not renamed: the
- * JVM itself writes to it as well, and would go on writing to the old one.
+ * The log of a node: all that its process prints. The warden opens the file; the process limits its
+ * size, since it may outlive its warden. A full log is copied and emptied, not renamed: the JVM
+ * itself writes to it as well, and would go on writing to the old one.
  */
 public final class NodeLog extends OutputStream {
   /** The most bytes of a log; the one before it is kept beside it. */
@@ -32,17 +32,20 @@ public final class NodeLog extends OutputStream {
     this.out = out;
   }
 
-  /** Where a node prints to. */
+  /** The log file of a node. */
   public static Path of(Path directory) {
     return directory.resolve("node.log");
   }
 
-  /** From now on this process, which prints to the log of a node, holds it to its size. */
+  /** Makes this process, which prints to a node's log, limit that log's size from now on. */
   public static void hold(Path directory) {
     holdFile(of(directory));
   }
 
-  /** The same for any process whose output is appended to this file, such as a detached warden. */
+  /**
+   * Like {@link #hold}, for any process whose output is appended to this file, such as a detached
+   * warden.
+   */
   public static void holdFile(Path file) {
     NodeLog log = new NodeLog(file, MAX_BYTES, new FileOutputStream(FileDescriptor.out));
     System.setOut(new PrintStream(log, true, System.out.charset()));

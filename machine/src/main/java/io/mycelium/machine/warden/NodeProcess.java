@@ -46,7 +46,7 @@ final class NodeProcess {
     return mark;
   }
 
-  /** Calls once when it has ended; of an adopted process {@link #isGone} tells. */
+  /** Calls back once when the process has ended; for an adopted one, poll {@link #isGone}. */
   void onEnd(Consumer<String> how) {
     if (child != null) {
       var _ = child.onExit().thenAccept(ended -> how.accept("code " + ended.exitValue()));
@@ -57,12 +57,12 @@ final class NodeProcess {
     return child == null;
   }
 
-  /** Whether an adopted process has ended; the system tells only a parent by itself. */
+  /** Whether an adopted process has ended; the system notifies only a parent. */
   boolean isGone() {
     return child == null && mark.running().isEmpty();
   }
 
-  /** Asks it to end in good order. */
+  /** Asks the process to shut down cleanly. */
   void end() {
     handle.destroy();
   }

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A node as its warden knows it; immutable.
  *
  * @param name its name on this machine, also of its directory
- * @param phase where it is
+ * @param phase its lifecycle phase
  * @param process its process, or none
- * @param ready what it reported when it became ready; null before
+ * @param ready its report when it became ready; null before
  * @param problem why it could not run when it was tried last, or empty
  * @param failures how often it ended since it was last ready for a while
  * @param notBeforeNanos when it may be started again, on the monotonic clock
@@ -25,17 +25,17 @@ record NodeStatus(
     int failures,
     long notBeforeNanos) {
 
-  /** Where a node is. */
+  /** The lifecycle phase of a node. */
   enum Phase {
-    /** It is to be started. */
+    /** The node is to be started. */
     WAITING,
-    /** Its process runs and has not reported yet. */
+    /** The node's process runs and has not reported yet. */
     STARTING,
-    /** It takes requests. */
+    /** The node takes requests. */
     READY,
-    /** Its process was told to stop, and is started again after its exit. */
+    /** The node's process was told to stop, and is started again after its exit. */
     STOPPING,
-    /** It stays down until it is let go. */
+    /** The node stays down until it is released. */
     HELD
   }
 
@@ -47,7 +47,7 @@ record NodeStatus(
   }
 
   /**
-   * As the warden before left it.
+   * The status as the previous warden left it.
    *
    * @param runs whether its process still runs
    */
@@ -63,7 +63,7 @@ record NodeStatus(
     return new NodeStatus(name, Phase.STARTING, by, null, problem, failures, notBeforeNanos);
   }
 
-  /** A process that another warden has started runs it. */
+  /** The status after adopting a process that another warden has started. */
   NodeStatus adopted(ProcessMark by, ControlLine.@Nullable Ready report) {
     Phase running = report == null ? Phase.STARTING : Phase.READY;
     return new NodeStatus(
@@ -79,7 +79,10 @@ record NodeStatus(
     return new NodeStatus(name, phase, process, ready, message, failures, notBeforeNanos);
   }
 
-  /** Its process has ended; it waits twice as long after each end that followed no steady run. */
+  /**
+   * The status after the process has ended; the delay doubles with each end that followed no steady
+   * run.
+   */
   NodeStatus ended(long nowNanos, boolean wasSteady) {
     int counted = wasSteady ? 1 : failures + 1;
     long delay = new Backoff(FIRST_DELAY, MAX_DELAY).after(counted).toNanos();
@@ -91,7 +94,7 @@ record NodeStatus(
     return new NodeStatus(name, Phase.HELD, process, ready, problem, failures, notBeforeNanos);
   }
 
-  /** Its process was told to stop, so it must not count as ready until another one has started. */
+  /** The status after an order to stop: the node is not ready until another process has started. */
   NodeStatus stopping() {
     return new NodeStatus(name, Phase.STOPPING, process, ready, problem, failures, notBeforeNanos);
   }
@@ -115,7 +118,7 @@ record NodeStatus(
   }
 
   /**
-   * What the state file says of it.
+   * The node's entry in the state file.
    *
    * @param startTook how long its process took until it was ready
    */

@@ -23,7 +23,7 @@ public final class OrphanNodes {
     this.nodes = nodes;
   }
 
-  /** Those that the last warden's state names; none while a warden runs. */
+  /** The running nodes in the last warden's state; none while a warden runs. */
   public static OrphanNodes of(Path root) {
     return new OrphanNodes(
         root,
@@ -39,8 +39,8 @@ public final class OrphanNodes {
   }
 
   /**
-   * Ends them, gracefully first. No warden can start meanwhile. Each process is checked by its id
-   * and its start once more, so that nothing else is ended.
+   * Ends the nodes, gracefully first. No warden can start meanwhile. Each process is checked by its
+   * id and its start once more, so that nothing else is ended.
    */
   public void end() {
     try (FleetLock lock = FleetLock.take(root)) {
@@ -60,7 +60,7 @@ public final class OrphanNodes {
     }
   }
 
-  // A warden that died between the start of a process and the note of it has left one unnamed.
+  // A warden that died between starting a process and recording it has left one unlisted.
   private void refuseOthers() {
     FleetDirectory.open(root).stream()
         .flatMap(fleet -> fleet.nodeNames().stream().map(fleet::node))

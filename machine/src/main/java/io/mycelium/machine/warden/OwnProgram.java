@@ -39,7 +39,10 @@ public final class OwnProgram {
   private static final String WARDEN_CACHE = "warden.aot";
   static final String MAIN = "io.mycelium.node.Mycelium";
 
-  /** What people give to verbs; a component in a node could read it, and the keys it opens. */
+  /**
+   * The secrets that users pass to commands; a component in a node could read them, and the keys
+   * that they open.
+   */
   private static final Set<String> SECRETS =
       Set.of(
           KeyFiles.PASSPHRASE_VARIABLE,
@@ -56,7 +59,7 @@ public final class OwnProgram {
 
   private OwnProgram() {}
 
-  /** A process that is to outlive the verb which starts it, and does not get its secrets. */
+  /** A process that is to outlive the command which starts it, and does not get its secrets. */
   public static ProcessBuilder process(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeAll(SECRETS);

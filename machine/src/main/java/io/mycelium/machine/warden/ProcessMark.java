@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which process: its id, and when it started, by which a later process with the same id is told
- * apart. That does not go by the clock where the system has something better: a clock that is set,
- * or a machine that slept, would make another process of each.
+ * Identifies a process by its id and its start, which tells it from a later process with the same
+ * id. The start does not come from the wall clock where the system has something better, since
+ * setting the clock or suspending the machine would change every process's mark.
  *
  * @param pid its id, 0 for none
  * @param start names the start of the system and the moment in it; empty if the system does not say
@@ -24,7 +24,7 @@ public record ProcessMark(long pid, String start) {
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
   private static final long POLL_MS = 50;
 
-  // Of proc_pid_stat(5), counted behind the name.
+  // Fields of proc_pid_stat(5), counted after the name.
   private static final int STATE = 0;
   private static final int THREADS = 17;
   private static final int START = 19;
@@ -63,8 +63,8 @@ public record ProcessMark(long pid, String start) {
         .filter(handle -> handle.isAlive() && !hasEnded(pid));
   }
 
-  // A process that nobody has waited for has ended all the same, and Java calls it alive. While its
-  // other threads are still ending, it has not let go of its files and ports yet.
+  // A zombie has ended, although Java calls it alive. While its other threads are still ending, it
+  // has not released its files and ports yet.
   private static boolean hasEnded(long pid) {
     try {
       String[] fields = stat(pid);

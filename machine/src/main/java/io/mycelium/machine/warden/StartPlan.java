@@ -6,9 +6,10 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Which nodes to start now and whom they join. One node alone founds the cluster while nobody is
- * ready; all others wait for it, so that there are never two clusters of one fleet. Nor do more
- * start at once than the machine can carry: a node that takes too long gives up, and begins again.
+ * Decides which nodes to start now, and their seeds. One node alone founds the cluster while no
+ * node is ready; all others wait for it, so that there are never two clusters of one fleet. Nor do
+ * more start at once than the machine can carry: a node that takes too long gives up, and begins
+ * again.
  */
 final class StartPlan {
   private StartPlan() {}

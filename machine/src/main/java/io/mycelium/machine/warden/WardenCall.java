@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.jspecify.annotations.Nullable;
 
-/** The first line of a connection to a warden: who wants what. */
+/** The first line of a connection to a warden, which identifies the caller and its request. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = WardenCall.Order.class, name = "order"),
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = WardenCall.Hello.class, name = "hello")
 })
 sealed interface WardenCall {
-  /** The secret of the state file; only who can read that file knows it. */
+  /** The secret of the state file; only readers of that file know it. */
   String secret();
 
   /**
-   * What the command line asks; the answers are lines of progress and then the outcome.
+   * An order of the command line; the answers are lines of progress and then the outcome.
    *
    * @param secret the secret of the state file
    * @param verb {@code stop}, {@code hold}, {@code release}, {@code kill}, {@code end}, {@code
@@ -26,12 +26,12 @@ sealed interface WardenCall {
   record Order(String secret, String verb, String argument) implements WardenCall {}
 
   /**
-   * What the process of a node says that can't run and so keeps no line.
+   * The report of a node's process that can't run, and so keeps no line.
    *
    * @param secret the secret of the state file
    * @param name the node
    * @param process the process
-   * @param why for the operator
+   * @param why the reason, for the operator
    */
   record Report(String secret, String name, ProcessMark process, ControlLine.Refused why)
       implements WardenCall {}
@@ -46,7 +46,7 @@ sealed interface WardenCall {
    * @param fleet the id of the node's fleet
    * @param name the node
    * @param process its process
-   * @param nonce what the warden has to sign
+   * @param nonce the text that the warden must sign
    * @param ready its report if it takes requests already
    */
   record Hello(
@@ -61,17 +61,17 @@ sealed interface WardenCall {
   /**
    * A line of the warden's answer.
    *
-   * @param kind what it is
+   * @param kind the kind of answer
    * @param text for the operator, or the signature of a welcome
    */
   record Answer(Kind kind, String text) {
-    /** What an answer is. */
+    /** The kinds of answers. */
     enum Kind {
       /** The order was carried out. */
       DONE,
-      /** It was not, and nothing was changed. */
+      /** The order was refused, and nothing has changed. */
       REFUSED,
-      /** What long work is at. */
+      /** The progress of a long operation. */
       PROGRESS,
       /** The node has its line. */
       WELCOME

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 public final class WardenClient {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
 
-  // Long work tells every second that it goes on.
+  // A long operation reports its progress every second.
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
   private final WardenState state;
@@ -26,7 +26,7 @@ public final class WardenClient {
     return WardenState.read(root).filter(WardenState::isRunning).map(WardenClient::new);
   }
 
-  /** What the state file said when this was found. */
+  /** The state file's content when the warden was found. */
   public WardenState state() {
     return state;
   }
@@ -40,7 +40,7 @@ public final class WardenClient {
    * Gives an order and waits for its end.
    *
    * @param argument the name of a node, a file, or nothing; as the verb wants it
-   * @param progress takes what long work is at
+   * @param progress receives the progress of a long operation
    */
   public String order(String verb, String argument, Consumer<String> progress) {
     return call(new WardenCall.Order(state.secret(), verb, argument), progress);

@@ -66,7 +66,7 @@ final class WardenLine implements AutoCloseable {
     return orders.take();
   }
 
-  /** Tells the warden, and each that will succeed it, that the node takes requests. */
+  /** Tells the warden, and each of its successors, that the node takes requests. */
   synchronized void ready(ControlLine.Ready report) {
     ready = report;
     if (current != null) {
@@ -96,7 +96,7 @@ final class WardenLine implements AutoCloseable {
     }
   }
 
-  /** One connection from its call to its break; tells whether the warden took it. */
+  /** Runs one connection until it breaks; returns whether the warden accepted it. */
   private boolean session() throws InterruptedException {
     boolean open = false;
     try {
@@ -121,7 +121,7 @@ final class WardenLine implements AutoCloseable {
     return open;
   }
 
-  /** Says hello; returns what was told of being ready. */
+  /** Says hello; returns the report of readiness that was sent with it. */
   private ControlLine.@Nullable Ready call(LineSocket socket, String secret) throws IOException {
     byte[] bytes = new byte[NONCE_BYTES];
     random.nextBytes(bytes);

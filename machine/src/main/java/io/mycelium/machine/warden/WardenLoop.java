@@ -65,7 +65,7 @@ final class WardenLoop implements AutoCloseable {
     };
   }
 
-  /** Does something some time. */
+  /** Queues an action without waiting for it. */
   void later(Runnable action) {
     try {
       thread.execute(() -> guarded(thenReview(action)));
@@ -74,7 +74,7 @@ final class WardenLoop implements AutoCloseable {
     }
   }
 
-  /** Does something now, and passes its refusal on. */
+  /** Runs an action, waits for it, and passes its refusal on. */
   void now(Runnable action) {
     try {
       thread.submit(thenReview(action)).get();
@@ -91,7 +91,7 @@ final class WardenLoop implements AutoCloseable {
     }
   }
 
-  // One event that went wrong must not end the watch over all nodes.
+  // One failed action must not end the supervision of all nodes.
   private static void guarded(Runnable action) {
     try {
       action.run();
@@ -100,7 +100,7 @@ final class WardenLoop implements AutoCloseable {
     }
   }
 
-  /** Ends when all that was begun is done. */
+  /** Ends when all queued actions are done. */
   @Override
   public void close() {
     stopReviews();

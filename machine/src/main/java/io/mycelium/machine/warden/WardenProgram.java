@@ -37,7 +37,7 @@ public final class WardenProgram {
   private WardenProgram() {}
 
   /**
-   * What to run.
+   * The settings of the warden.
    *
    * @param root the fleet directory
    * @param nodes how many nodes; 0 for as many as the fleet had before
@@ -56,8 +56,8 @@ public final class WardenProgram {
   }
 
   /**
-   * Keeps the nodes of a fleet running until told to stop; refuses what can't work. Nodes that run
-   * already, because their warden has died, are adopted.
+   * Keeps the nodes of a fleet running until told to stop; refuses unusable settings. Nodes that
+   * run already, because their warden has died, are adopted.
    *
    * @param changes called with each change of the state
    */
@@ -78,7 +78,7 @@ public final class WardenProgram {
             Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory())) {
       FleetDirectory fleet = FleetDirectory.openOrFound(root, CLOCK, random);
       List<String> names = names(fleet.nodeNames(), settings);
-      // What is wrong with the nodes that are there is said before one is added.
+      // Reports problems of the existing nodes before one is added.
       fleet.nodeIds();
       KeptPort.dropIfCopied(root, former -> endLeftovers(fleet, former));
       LastBackup.of(root)
@@ -154,7 +154,7 @@ public final class WardenProgram {
                 PrivateFiles.write(WardenState.file(fleet.root()), state);
                 changes.accept(state);
               });
-      // Whatever ends this process in an orderly way ends its nodes first, and then the journal.
+      // Any orderly end of this process ends its nodes first, and then the journal.
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> end(warden, finished)));
       launcher.closeSoon();

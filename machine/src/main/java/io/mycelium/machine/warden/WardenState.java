@@ -16,14 +16,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a warden tells the command line, its nodes and its successor through a file of its fleet
- * directory.
+ * The state file in the fleet directory, which a warden writes for the command line, its nodes and
+ * its successor.
  *
  * @param root the fleet directory; a copy of the directory is another fleet, so this tells them
  *     apart
  * @param process the warden's process
  * @param controlPort where it takes calls, on loopback
- * @param secret what a call must carry
+ * @param secret the secret that a call must present
  * @param nodes its nodes
  */
 public record WardenState(
@@ -39,13 +39,13 @@ public record WardenState(
     return root.resolve(FILE);
   }
 
-  /** What the last warden of this directory wrote, whether it still runs or not. */
+  /** The state that this directory's last warden wrote, whether it still runs or not. */
   public static Optional<WardenState> read(Path root) {
     return PrivateFiles.read(file(root), WardenState.class)
         .filter(state -> isSameDirectory(Path.of(state.root()), root));
   }
 
-  /** The same for each request; the file is read only when it has changed. */
+  /** The state for each request; the file is read only when it has changed. */
   public static Supplier<Optional<WardenState>> cached(Path root, InstantSource clock) {
     return new CachedFile<>(file(root), () -> read(root), clock);
   }
@@ -80,7 +80,7 @@ public record WardenState(
    * @param name its name on this machine
    * @param phase {@code waiting}, {@code starting}, {@code ready}, {@code stopping} or {@code held}
    * @param process its process, or none
-   * @param ready what it reported when it became ready, null while it is not
+   * @param ready its report when it became ready; null while it is not
    * @param problem why it could not run when it was tried last, or empty
    * @param startMs how long its process took from its start until it was ready, in milliseconds; 0
    *     while it is not, and for a process that another warden has started
@@ -92,35 +92,35 @@ public record WardenState(
       ControlLine.@Nullable Ready ready,
       String problem,
       long startMs) {
-    /** Whether it takes requests. */
+    /** Whether the node takes requests. */
     @JsonIgnore
     public boolean isReady() {
       return phase.equals("ready");
     }
 
-    /** Whether it was told to stay down. */
+    /** Whether the node was told to stay down. */
     @JsonIgnore
     public boolean isHeld() {
       return phase.equals("held");
     }
 
-    /** Whether its process runs, whoever watches it. */
+    /** Whether the node's process runs, with or without a warden. */
     @JsonIgnore
     public boolean isRunning() {
       return process.running().isPresent();
     }
 
-    /** Its process id, 0 for none. */
+    /** The node's process id; 0 for none. */
     public long pid() {
       return process.pid();
     }
 
-    /** Its id, empty while it is not ready. */
+    /** The node's id; empty while it is not ready. */
     public String node() {
       return ready == null ? "" : ready.node();
     }
 
-    /** Where its API is, empty while it is not ready and for a worker. */
+    /** The address of the node's API; empty while it is not ready, and for a worker. */
     public String http() {
       return ready == null || ready.httpPort() == 0
           ? ""

@@ -2,17 +2,17 @@ package io.mycelium.actors.agent.fetch;
 
 import java.io.Serial;
 
-/** A bundle can't be had; the message is for the operator. */
+/** A bundle can't be obtained; the message is for the operator. */
 public final class BundleException extends RuntimeException {
-  /** What kind of failure it is. */
+  /** The kind of failure. */
   public enum Kind {
-    /** It may be had later. */
+    /** The bundle may be available later. */
     UNAVAILABLE,
-    /** It can't be had as things are: no room, no release. */
+    /** The bundle can't be fetched for now: the disk has no room, or the release is unknown. */
     REFUSED,
-    /** This node may not have it, or can't read it; others may. */
+    /** This node may not have the bundle, or can't read it; other nodes may. */
     UNENTITLED,
-    /** It is not what was published, or was signed by a stranger. */
+    /** The bundle differs from the published one, or its signer is not trusted. */
     FORGED
   }
 
@@ -20,13 +20,13 @@ public final class BundleException extends RuntimeException {
 
   private final Kind kind;
 
-  /** Says what happened and what to do. */
+  /** Creates the exception; the message gives the cause and the remedy. */
   public BundleException(Kind kind, String message) {
     super(message);
     this.kind = kind;
   }
 
-  /** What kind of failure it is. */
+  /** The kind of failure. */
   public Kind kind() {
     return kind;
   }

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which bundles the slots of a node are made of, or will be. The manager notes it; the disk cache
- * asks, on other threads, before it deletes one.
+ * The bundles that a node's slots use or are about to use. The manager updates the set; the disk
+ * cache checks it, on other threads, before it deletes a bundle.
  */
 public final class BundleUses {
   private final Map<Digest, Integer> slots = new ConcurrentHashMap<>();
 
-  /** Whether a slot uses it. */
+  /** Whether a slot uses the bundle. */
   public boolean holds(Digest root) {
     return slots.containsKey(root);
   }

@@ -11,25 +11,25 @@ import java.util.Set;
 
 /** The bundles of a node: on its disk, or to be fetched. Calls block; virtual threads make them. */
 public interface Bundles {
-  /** Hears how a fetch goes, from any thread. */
+  /** Receives the progress of a fetch, on any thread. */
   interface Progress {
     /** Bytes arrive. */
     void downloading(Download download);
 
-    /** All bytes are here and are judged. */
+    /** The download is complete and is being verified. */
     void verifying();
   }
 
   /**
-   * Makes sure that a verified bundle is on disk: what is here is used, the rest comes from peers
-   * first and from trusted sources second. It stays until {@link #retention} is asked for.
+   * Ensures that a verified bundle is on disk. Local chunks are reused; the rest comes from peers
+   * first and from trusted sources second. The bundle is kept until {@link #retention} is called.
    *
-   * @return why a fetched bundle was accepted; nothing when it was here already
-   * @throws BundleException when it can't be had, or is not what was published
+   * @return why a fetched bundle was accepted; empty if it was already on disk
+   * @throws BundleException when the bundle is unavailable or differs from the published one
    */
   Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress);
 
-  /** The complete bundles, whosever they are. */
+  /** The complete bundles of all components. */
   Set<Digest> roots();
 
   /** The components of which there are complete bundles; one may belong to several. */
@@ -39,18 +39,18 @@ public interface Bundles {
   List<AgentReport.Holding> holdings(ComponentId component);
 
   /**
-   * How much longer a bundle stays that nobody uses: for as long as any release with its content
-   * wants it to. The time runs from the first call, also over restarts, until {@link #fetch} asks
-   * for the bundle again.
+   * The remaining retention of an unused bundle, which is the longest that any release with its
+   * content asks for. The time runs from the first call, also across restarts, until {@link #fetch}
+   * asks for the bundle again.
    *
-   * @return nothing when its time is over or it is not here
+   * @return zero if the retention is over or the bundle is not on disk
    */
   Duration retention(Digest root);
 
-  /** Why a bundle stays although its retention is over, for people; nothing when it may go. */
+  /** The human-readable reason to keep a bundle past its retention; empty if it may be deleted. */
   Optional<String> kept(Digest root);
 
-  /** Where the manager notes which bundles its slots use: those are not deleted to make room. */
+  /** The bundles that slots use, as the manager records them; these are not evicted. */
   BundleUses uses();
 
   /** Deletes a bundle; returns the bytes that became free, 0 when it was not here. */

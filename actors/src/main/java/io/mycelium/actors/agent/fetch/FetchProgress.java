@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What is told of one download: at once from whom it comes, then now and then how far it is. Peers
- * are found while it goes on, by other threads.
+ * Reports the progress of one download: first its sources, then periodically the bytes received.
+ * Other threads find further peers during the download.
  */
 final class FetchProgress implements Progress {
   /** How often progress is passed on at most. */
@@ -32,14 +32,14 @@ final class FetchProgress implements Progress {
   private long toldNanos;
 
   /**
-   * What is downloaded.
+   * The bundle being downloaded.
    *
-   * @param contentBytes what it has
-   * @param report what its sources have done so far; nothing before it begins
+   * @param contentBytes the size of its content
+   * @param report the sources' contributions so far; empty before the download begins
    */
   record Subject(Wanted wanted, long contentBytes, Supplier<Optional<DownloadReport>> report) {}
 
-  /** Nothing is told yet. */
+  /** Creates the reporter without sending a report. */
   FetchProgress(
       Bundles.Progress progress, Subject subject, List<Source> trusted, LongSupplier nanos) {
     this.progress = progress;
@@ -52,7 +52,7 @@ final class FetchProgress implements Progress {
     return new SourceBytes(source.id().value(), source.kind(), 0);
   }
 
-  /** The same finder, which is listened to. */
+  /** Wraps the finder, so that the peers it finds appear in the reports. */
   PeerFinder heard(PeerFinder finder) {
     return () -> {
       PeerFinder.Found found = finder.find();
@@ -62,7 +62,7 @@ final class FetchProgress implements Progress {
     };
   }
 
-  /** Tells from whom it comes, once; also of a download that somebody else has begun. */
+  /** Reports the sources once, also for a download that another caller has started. */
   synchronized void begin() {
     if (!begun) {
       begun = true;
@@ -96,7 +96,7 @@ final class FetchProgress implements Progress {
             sources(report)));
   }
 
-  /** What each source has given. */
+  /** The bytes received from each source. */
   static List<SourceBytes> sources(DownloadReport report) {
     return report.sources().entrySet().stream()
         .map(

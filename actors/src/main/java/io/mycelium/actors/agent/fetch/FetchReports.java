@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How the fetch of a bundle is reported.
+ * Turns the progress of a bundle's fetch into reports.
  *
- * @param generation the load that it is for
- * @param reports hears them, from any thread
+ * @param generation the generation of the slot that needs the bundle
+ * @param reports receives the reports, on any thread
  */
 public record FetchReports(long generation, Consumer<AgentReport> reports)
     implements Bundles.Progress {
@@ -29,7 +29,7 @@ public record FetchReports(long generation, Consumer<AgentReport> reports)
     reports.accept(new AgentReport.Cached(generation, evidence));
   }
 
-  /** What is reported of a fetch that failed. */
+  /** The report for a failed fetch. */
   public static AgentReport failure(long generation, Throwable failure) {
     if (failure instanceof BundleException bundle) {
       return bundle.kind() == BundleException.Kind.FORGED

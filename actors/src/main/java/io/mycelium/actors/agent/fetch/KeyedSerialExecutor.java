@@ -9,9 +9,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Runs work that blocks: what concerns one bundle in the order in which it was ordered, so that a
- * bundle is not fetched while it is being removed, and the last word on its retention stands. One
- * thread orders.
+ * Runs blocking work, for each bundle in the order of submission. A bundle is thus not fetched
+ * while it is being removed, and the latest change of its retention wins. Only one thread may
+ * submit work.
  */
 public final class KeyedSerialExecutor {
   private final Executor blocking;
@@ -37,7 +37,7 @@ public final class KeyedSerialExecutor {
     return CompletableFuture.supplyAsync(work, blocking);
   }
 
-  /** Why work failed. */
+  /** The cause of a failure of submitted work. */
   public static Throwable cause(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()

@@ -37,14 +37,14 @@ public final class PeerFirstBundles implements Bundles {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFirstBundles.class);
 
   /**
-   * Where bundles come from.
+   * The sources of bundles.
    *
    * @param releases the manifest of the release that is wanted, verified against the log that this
    *     node knows
    * @param contents a manifest of a content, of any release that has it
-   * @param peers who offers a bundle now
-   * @param trusted asked for what no usable peer has, in order
-   * @param refusal why this node may not have a content, whoever would give it
+   * @param peers finds the peers that offer a bundle now
+   * @param trusted asked in order for the chunks that no usable peer has
+   * @param refusal why this node may not have a content, from any source
    */
   public record Origins(
       Function<Wanted, Optional<VerifiedManifest>> releases,
@@ -57,7 +57,7 @@ public final class PeerFirstBundles implements Bundles {
       trusted = List.copyOf(trusted);
     }
 
-    /** The same for a node that may have everything. */
+    /** The sources of a node that may have every bundle. */
     public Origins(
         Function<Wanted, Optional<VerifiedManifest>> releases,
         Function<Digest, Optional<VerifiedManifest>> contents,
@@ -68,10 +68,10 @@ public final class PeerFirstBundles implements Bundles {
   }
 
   /**
-   * Where bundles are kept.
+   * The local storage of bundles.
    *
    * @param cache the files
-   * @param uses which of them slots use
+   * @param uses the bundles that slots use
    */
   public record Disk(ComponentDiskCache cache, BundleUses uses) {}
 
@@ -86,7 +86,7 @@ public final class PeerFirstBundles implements Bundles {
    * Bundles of one cache.
    *
    * @param nanos a monotonic clock
-   * @param clock says until when an unused bundle stays, also over restarts
+   * @param clock dates the end of an unused bundle's retention, which survives restarts
    */
   public PeerFirstBundles(
       Disk disk,
@@ -256,7 +256,7 @@ public final class PeerFirstBundles implements Bundles {
   /**
    * Fetches the chunks of a bundle that the disk has lost, and no others.
    *
-   * @throws BundleException when they can't be had, or nothing is known of the bundle
+   * @throws BundleException when the chunks are unavailable, or the bundle is unknown
    */
   public void repair(Digest root) {
     VerifiedManifest manifest =

@@ -8,9 +8,9 @@ import io.mycelium.distribution.peer.RateClass;
 /** Other nodes as sources. */
 @FunctionalInterface
 public interface Peers {
-  /** What finds those that have a bundle, or fetch it too, for one download. */
+  /** A finder, for one download, of the peers that have a bundle or are fetching it too. */
   PeerFinder finder(Digest root, RateClass rateClass);
 
-  /** Hears what a download from them was like, also of one that failed. */
+  /** Receives the report of a download from peers, also of a failed one. */
   default void learn(DownloadReport report) {}
 }

@@ -9,9 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/**
- * Fetches bundles that are only to be kept. Who ordered hears of it from the thread that fetches.
- */
+/** Fetches bundles without loading them. Reports are sent from the fetching thread. */
 public final class Preheats {
   private final Bundles bundles;
   private final KeyedSerialExecutor inTurn;

@@ -7,22 +7,22 @@ import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.peer.RateClass;
 
 /**
- * What a node was ordered to have.
+ * A release that a node was ordered to fetch or load.
  *
  * @param component the component
  * @param version its release
- * @param root the name of its content
- * @param generation the load that it is for; 0 for a copy that is only to be kept
- * @param isolation how far the instance wants it kept from the node at least
+ * @param root the root digest of its content
+ * @param generation the generation of its slot; 0 for a copy that is not to be loaded
+ * @param isolation the minimum isolation that the instance asks for
  */
 public record Wanted(
     ComponentId component, Version version, Digest root, long generation, Isolation isolation) {
-  /** Wants no isolation beyond what others ask for. */
+  /** A release for which the instance asks for no extra isolation. */
   public Wanted(ComponentId component, Version version, Digest root, long generation) {
     this(component, version, root, generation, Isolation.LAYER);
   }
 
-  /** A copy that nobody waits for must not slow down a bundle that somebody does. */
+  /** The download's priority: a spare copy must not slow down a bundle that a slot waits for. */
   RateClass rateClass() {
     return generation == 0 ? RateClass.BACKGROUND : RateClass.NORMAL;
   }

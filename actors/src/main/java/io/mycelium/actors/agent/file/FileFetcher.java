@@ -43,7 +43,7 @@ public final class FileFetcher {
   private final FileJobs jobs = new FileJobs();
   private final Map<StoredFile, Long> verifiedBytes = new ConcurrentHashMap<>();
 
-  // Together below the connections that a peer allows one node, and small ones wait for no large.
+  // Together they stay below a peer's connection limit; small files never wait for large ones.
   private final Semaphore small = new Semaphore(8, true);
   private final Semaphore large = new Semaphore(4, true);
 

@@ -116,7 +116,7 @@ public record FilePeers(
     return survey;
   }
 
-  /** The same for one file, without a renewal. */
+  /** Surveys one file without renewing it. */
   public Survey survey(Digest digest) {
     return survey(List.of(digest), false, ANSWER_LIMIT);
   }
@@ -174,7 +174,7 @@ public record FilePeers(
                         .formatted(file.digest())));
   }
 
-  /** Returns when a node has the file on its disk; else why it has not. */
+  /** Waits until a node has the file on its disk; returns the failure if it does not get it. */
   Optional<Reply.Failed> order(NodeId node, FileCopy copy, Set<NodeId> holders) {
     while (true) {
       Reply reply =

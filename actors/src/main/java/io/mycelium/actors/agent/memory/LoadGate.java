@@ -12,19 +12,19 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Lets loads through for which there is memory. Others wait for idle slots to leave, up to a limit,
- * or are refused. One thread uses it.
+ * Admits the loads that fit into memory. Others wait a limited time for idle slots to be unloaded,
+ * or are refused. Not thread-safe.
  */
 public final class LoadGate {
-  /** What becomes of a load that came to the gate. */
+  /** Receives the outcome of a load's admission. */
   public interface Outcomes {
-    /** There is memory for it. */
+    /** The load fits into memory. */
     void load(SlotKey key, HeldSlot slot);
 
-    /** There is none, and none to wait for. */
+    /** The load does not fit, and waiting will not help. */
     void refuse(SlotKey key, String reason);
 
-    /** Nobody wants it any more. */
+    /** The load is no longer wanted. */
     void callOff(SlotKey key, HeldSlot slot);
   }
 
@@ -36,9 +36,9 @@ public final class LoadGate {
   private final Outcomes outcomes;
 
   /**
-   * A gate before the memory of a node.
+   * Creates the gate of a node.
    *
-   * @param demand what a load will take
+   * @param demand estimates the memory of a load
    * @param nanos a monotonic clock
    */
   public LoadGate(
@@ -74,7 +74,7 @@ public final class LoadGate {
     }
   }
 
-  /** It is time to look whether too much is held. */
+  /** Requests any evictions that are due, retries waiting loads, and publishes a reading. */
   public void look() {
     evict(keeper.excess(slots, nanos.getAsLong()));
     tryWaiting();
@@ -85,7 +85,7 @@ public final class LoadGate {
     chosen.forEach((key, reason) -> memory.evict().ask(key.component(), key.generation(), reason));
   }
 
-  /** Memory may have become free: tries those that wait, in the order of their keys. */
+  /** Retries the waiting loads in the order of their keys, since memory may have become free. */
   public void tryWaiting() {
     Map<SlotKey, Long> waiting = new TreeMap<>();
     slots.forEach(

@@ -4,7 +4,7 @@ import io.mycelium.api.ComponentId;
 import java.util.function.Consumer;
 
 /**
- * What a node needs to keep its components within their memory limits.
+ * The settings and ports for keeping a node's components within their memory limits.
  *
  * @param settings the limits
  * @param evict asks an instance to unload an idle slot; the instance checks again that it is idle

@@ -7,18 +7,18 @@ import io.mycelium.runtime.memory.SlotKey;
 import java.util.List;
 
 /**
- * What the components of a node hold, as it was measured last.
+ * The latest measurement of the memory that a node's components use.
  *
- * @param limits what they may hold
- * @param usedBytes what is in memory, on its way there, or on its way out
- * @param idleBytes the part that nobody uses
- * @param leakedBytes the part of slots that were to leave and are held
- * @param evictions how many slots were told to leave for memory since the node started
+ * @param limits their limits
+ * @param usedBytes the memory of slots that are loading, loaded or unloading
+ * @param idleBytes the part that idle slots use
+ * @param leakedBytes the part that leaked slots use
+ * @param evictions how many slots were evicted for memory since the node started
  * @param regretted how many of their components were loaded again within {@link
  *     MemoryKeeper#REGRET}
- * @param idleRegretted the same of slots that have left because nobody held them
- * @param refusals how many loads were refused because all is in use
- * @param slots what each slot holds
+ * @param idleRegretted the same count for slots that were unloaded for being idle
+ * @param refusals how many loads were refused for lack of memory
+ * @param slots the memory of each slot
  */
 public record MemoryReading(
     MemoryLimits limits,
@@ -31,14 +31,14 @@ public record MemoryReading(
     long refusals,
     List<SlotMemory> slots) {
   /**
-   * What one slot holds.
+   * The memory of one slot.
    *
-   * @param slot which
-   * @param version of its component
+   * @param slot the slot's key
+   * @param version the version of its component
    * @param state {@code loaded}, {@code leaving} or {@code leaked}
-   * @param users how many hold a lease of it
-   * @param bytes what it is counted with
-   * @param figures the parts of that; none of a slot that leaks
+   * @param users the number of its leases
+   * @param bytes the memory that counts against the limits
+   * @param figures the parts of that memory; empty for a leaked slot
    */
   public record SlotMemory(
       SlotKey slot,
@@ -53,12 +53,12 @@ public record MemoryReading(
     slots = List.copyOf(slots);
   }
 
-  /** Of a node that has loaded nothing yet. */
+  /** The reading of a node that has loaded nothing yet. */
   public static MemoryReading nothingHeld(MemoryLimits limits) {
     return new MemoryReading(limits, 0, 0, 0, 0, 0, 0, 0, List.of());
   }
 
-  /** What a component that is loaded now may take: what is free, and what may be evicted. */
+  /** The memory available for a new load: free memory plus that of evictable slots. */
   public long availableBytes() {
     return Math.max(0, limits.hardBytes() - (usedBytes - idleBytes));
   }

@@ -10,15 +10,15 @@ import java.util.Map;
 /**
  * How much memory the components of a node may hold.
  *
- * @param limits of all of them together
+ * @param limits the limits of all components together
  * @param publishers the most that the components of one publisher may hold together, in bytes, by
  *     the id of its key
- * @param every how often the node looks whether it is too much
- * @param waitLimit how long a load waits for others to leave
+ * @param every how often the node checks the limits
+ * @param waitLimit how long a load waits for other slots to be unloaded
  */
 public record MemorySettings(
     MemoryLimits limits, Map<String, Long> publishers, Duration every, Duration waitLimit) {
-  /** The least that a publisher may be given, in bytes: less holds no component. */
+  /** The smallest quota of a publisher, in bytes; no component fits into less. */
   public static final long MIN_QUOTA = 4_096;
 
   private static final String PATH = "mycelium.memory";

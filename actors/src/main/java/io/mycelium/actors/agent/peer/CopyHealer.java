@@ -50,7 +50,7 @@ public final class CopyHealer {
   public record Held(ReleaseFacts release, boolean loaded) {}
 
   /**
-   * What the healer works with.
+   * The collaborators of the healer.
    *
    * @param held the bundles of this node whose releases are not withdrawn
    * @param cards the cards of the members that can be reached

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
-/** Signs for what this node sends, when a peer says that a chunk came wrong; one at a time. */
+/** Signs a delivery note for a chunk that a peer reports as corrupt, one note at a time. */
 public final class DeliveryNotes {
   /** No note. */
   static final byte[] NONE = {};

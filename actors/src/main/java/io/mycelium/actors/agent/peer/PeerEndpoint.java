@@ -31,7 +31,7 @@ public final class PeerEndpoint {
     /** Asks whether this node holds any of the bundle and will serve the requester's node. */
     record AskHolding(Digest root, ActorRef<Holding> replyTo) implements Command {}
 
-    /** The same from a gateway, on behalf of one of its workers. */
+    /** Like {@link AskHolding}, from a gateway on behalf of one of its workers. */
     record AskHoldingFor(NodeId worker, Digest root, ActorRef<Holding> replyTo)
         implements Command {}
 

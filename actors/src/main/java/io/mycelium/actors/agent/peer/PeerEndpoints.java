@@ -38,8 +38,8 @@ public final class PeerEndpoints {
   record Answer(InetAddress address, PeerEndpoint.Holding holding) {}
 
   /**
-   * An IP address as it is written; nothing for a name. Nodes have none, and whoever makes one up
-   * also says how long it takes to look it up.
+   * Parses an IP address; empty for a host name. Nodes have no host names, and a peer that invents
+   * one would control how long its lookup takes.
    */
   static Optional<InetAddress> literal(String host) {
     try {
@@ -78,7 +78,7 @@ public final class PeerEndpoints {
                                     .filter(_ -> node.equals(holding.node()))));
   }
 
-  /** What a node signs for that chunk; fails if it does not say so in time. */
+  /** A node's signed delivery note for the chunk; fails without a timely answer. */
   CompletionStage<PeerEndpoint.Noted> noteOf(NodeId node, Digest root, int chunk) {
     return ask(
         PeerEndpoint.keyOf(node),
@@ -87,7 +87,7 @@ public final class PeerEndpoints {
         NOTE_LIMIT);
   }
 
-  /** Which bundles a node has; fails if it does not say so in time. */
+  /** The bundles that a node has; fails without a timely answer. */
   public CompletionStage<PeerEndpoint.Inventory> inventoryOf(NodeId node) {
     return ask(
         PeerEndpoint.keyOf(node), node, PeerEndpoint.Command.AskInventory::new, INVENTORY_LIMIT);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node learns of its peers, and what it says of them: it asks who sent a wrong chunk to
- * sign for it, complains to those who ask it for a bundle, and hears the complaints of others.
+ * This node's record of its peers' reliability. It asks the sender of a corrupt chunk for a signed
+ * note, passes complaints to nodes that ask for a bundle, and takes in others' complaints.
  */
 public final class PeerReputation {
   /** The most complaints that one answer carries, the latest. */
@@ -36,13 +36,13 @@ public final class PeerReputation {
   private static final Logger LOG = LoggerFactory.getLogger(PeerReputation.class);
 
   /**
-   * What it works with.
+   * The collaborators of the reputation.
    *
-   * @param opinions what is thought of peers
-   * @param file keeps that over restarts
+   * @param opinions the standing of each peer
+   * @param file stores the standings across restarts
    * @param stated the chunks of the releases that this node knows
    * @param signer the node's key
-   * @param clock dates what is signed
+   * @param clock dates the signed complaints
    */
   public record Ports(
       Reputation opinions,
@@ -55,25 +55,25 @@ public final class PeerReputation {
   private final Ports ports;
   private final SequencedMap<NodeId, Complaint> complaints = new LinkedHashMap<>();
 
-  /** What one node learns; {@code doors} is where it asks who sent a wrong chunk. */
+  /** Creates the record of one node; {@code doors} reaches the senders of corrupt chunks. */
   public PeerReputation(PeerEndpoints doors, Ports ports) {
     this.doors = doors;
     this.ports = ports;
   }
 
-  /** Whom to ask, best first. */
+  /** The candidates to ask, best first. */
   List<NodeId> order(List<NodeId> candidates) {
     return ports.opinions().order(candidates);
   }
 
-  /** A peer as a source, which is asked for little at once until it has proven itself. */
+  /** Wraps a peer's source, limiting its concurrent requests until the peer has proven reliable. */
   Source bounded(NodeId node, Source peer) {
     return ports.opinions().of(node).standing() == SourceStanding.PROVEN
         ? peer
         : new UnprovenSource(peer);
   }
 
-  /** Learns from a download, and has those who sent wrong chunks say what they sent. */
+  /** Records a download's results, and asks the senders of corrupt chunks for delivery notes. */
   void learn(DownloadReport report) {
     ports.opinions().learn(report);
     ports.file().keep();
@@ -122,7 +122,7 @@ public final class PeerReputation {
     }
   }
 
-  /** What this node says against others, signed; for those who are about to choose a peer. */
+  /** This node's signed complaints, for nodes that are about to choose a peer. */
   public List<byte[]> complaints() {
     synchronized (complaints) {
       return complaints.values().stream().map(Complaint::signed).toList();
@@ -130,8 +130,8 @@ public final class PeerReputation {
   }
 
   /**
-   * Hears the complaints of a node. One without proof counts only from who makes it; one with proof
-   * is told on.
+   * Takes in a node's complaints. One without proof counts only if it comes from its author; one
+   * with proof is passed on.
    */
   public void hear(NodeId from, InetAddress address, List<byte[]> signed) {
     for (byte[] each : signed.subList(0, Math.min(MAX_COMPLAINTS, signed.size()))) {

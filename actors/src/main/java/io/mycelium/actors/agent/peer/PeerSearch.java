@@ -37,17 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the nodes that may have a bundle, as their spores say, and a few that anybody who fetches it
- * asks: these know who else does. Each that answers with a ticket becomes a source. A node that
- * does not answer in time is left out.
+ * Finds peers for a download. It asks the nodes whose spores may list the bundle, and a few
+ * rendezvous nodes that every downloader asks and that therefore know the other downloaders. Each
+ * node that answers with a ticket becomes a source; one that does not answer in time is left out.
  */
 public final class PeerSearch implements Peers {
-  /** The most nodes that are asked at once, besides those that know others. */
+  /** The most nodes that are asked at once, besides the rendezvous nodes. */
   public static final int MAX_ASKED = 16;
 
-  /**
-   * How many nodes know who fetches a bundle: the first ones in the order of {@link SourceTurns}.
-   */
+  /** The number of a bundle's rendezvous nodes: the first in the order of {@link SourceTurns}. */
   static final int MEETING_PLACES = 3;
 
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
@@ -61,11 +59,11 @@ public final class PeerSearch implements Peers {
   private final RandomGenerator random;
 
   /**
-   * What a node knows of the others without asking.
+   * A node's local knowledge of the other nodes.
    *
-   * @param holders whose spores say that they may have a bundle, best first
+   * @param holders the nodes whose spores may list a bundle, best first
    * @param zones the zone of each node that can be reached, this one included
-   * @param seekers who has asked this node
+   * @param seekers the nodes that have recently asked this node for a bundle
    * @param urgent which bundles are fetched before all others
    */
   public record Sight(
@@ -75,9 +73,9 @@ public final class PeerSearch implements Peers {
       Predicate<Digest> urgent) {}
 
   /**
-   * @param doors where the others are asked
+   * @param doors the endpoints of the other nodes
    * @param reputation which nodes are asked before others, and which are not
-   * @param random spreads the askers over those who are asked; for several threads
+   * @param random spreads the requests over the peers; must be thread-safe
    */
   public PeerSearch(
       PeerEndpoints doors,
@@ -99,7 +97,7 @@ public final class PeerSearch implements Peers {
     return new Search(root, sight.urgent().test(root) ? RateClass.URGENT : rateClass, List.of());
   }
 
-  /** The search for content that no card lists: these holders know who else fetches it. */
+  /** The search for content that no card lists: these holders know the other downloaders. */
   public Peers among(List<NodeId> holders) {
     return (root, rateClass) -> new Search(root, rateClass, holders);
   }
@@ -117,7 +115,7 @@ public final class PeerSearch implements Peers {
     /** The holders, if they are known; else the cards name them. */
     private final List<NodeId> known;
 
-    /** The look in which a node was asked last. */
+    /** The round of the search in which each node was last asked. */
     private final Map<NodeId, Integer> asked = new HashMap<>();
 
     private int looks;
@@ -128,7 +126,7 @@ public final class PeerSearch implements Peers {
       this.rateClass = rateClass;
     }
 
-    /** Blocks until all have answered or their time is over, twice. */
+    /** Asks in two waves, and blocks each time until all have answered or timed out. */
     @Override
     public synchronized Found find() {
       looks++;
@@ -149,7 +147,7 @@ public final class PeerSearch implements Peers {
       return new Found(sources(answers, zones), fetching(seekers, answers, zones));
     }
 
-    /** Those that were not asked for longest; of them those of this zone first. */
+    /** Chooses the nodes that were asked least recently, and among them this zone's first. */
     private List<NodeId> choose(List<NodeId> nodes, Map<NodeId, String> zones) {
       List<NodeId> spread = new ArrayList<>(nodes);
       Collections.shuffle(spread, random);
@@ -208,7 +206,7 @@ public final class PeerSearch implements Peers {
     }
   }
 
-  /** A node of which no zone is known counts as one of another. */
+  /** A node with an unknown zone counts as being in another zone. */
   private SourceKind kind(NodeId node, Map<NodeId, String> zones) {
     String zone = zones.get(node);
     return zone != null && zone.equals(zones.get(self)) ? SourceKind.PEER : SourceKind.DISTANT_PEER;
@@ -232,7 +230,7 @@ public final class PeerSearch implements Peers {
             });
   }
 
-  /** Hears what a node says of others before any of them is chosen. */
+  /** Takes in the complaints of an answer before any peer is chosen. */
   private PeerEndpoint.Holding heard(PeerEndpoints.Answer answer) {
     if (answer.holding() instanceof PeerEndpoint.Holding.Offered offered) {
       reputation.hear(offered.node(), answer.address(), offered.complaints());

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Who has asked this node for a bundle lately, and so is fetching it. Told to whoever asks for the
- * same one, this is how nodes that fetch at the same time find each other.
+ * The nodes that have recently asked this node for a bundle, and so are fetching it. Each requester
+ * is told of the others, which is how concurrent downloaders find each other.
  */
 public final class RecentRequesters {
-  /** How many bundles are remembered, those that were asked for last. */
+  /** The most bundles that are remembered; the most recently requested ones are kept. */
   public static final int MAX_BUNDLES = 256;
 
-  /** How many nodes of each, those that have asked last. */
+  /** The most nodes remembered for each bundle; the most recent ones are kept. */
   public static final int MAX_NODES = 128;
 
   /** How long a node is remembered; it asks again in half that time while it fetches. */
@@ -24,11 +24,11 @@ public final class RecentRequesters {
 
   private final LongSupplier nanos;
 
-  /** When each node has asked; those that have asked last are last. */
+  /** The time of each node's latest request, oldest first. */
   private final Map<Digest, Map<NodeId, Long>> askedAtNanos = new LinkedHashMap<>();
 
   /**
-   * Nobody yet.
+   * Creates an empty record.
    *
    * @param nanos a monotonic clock in nanoseconds
    */
@@ -53,7 +53,7 @@ public final class RecentRequesters {
     }
   }
 
-  /** Who else has asked for a bundle lately. */
+  /** The other nodes that have recently asked for a bundle. */
   synchronized List<NodeId> besides(Digest root, NodeId asker) {
     long since = nanos.getAsLong() - KEPT.toNanos();
     return askedAtNanos.getOrDefault(root, Map.of()).entrySet().stream()

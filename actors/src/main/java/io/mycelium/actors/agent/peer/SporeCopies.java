@@ -17,12 +17,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Who else has a bundle, by the cards that were heard: of nodes that are members and can be
- * reached. The filter on a card says yes wrongly, and the more often the more bundles its node has.
- * Where that is too often, a node counts only for what it has listed when it was asked.
+ * Finds the other holders of a bundle by the cards of the reachable members. A card's filter gives
+ * false positives, more often the more bundles its node has. Where they are too frequent, a node
+ * counts only for the bundles that it listed when it was asked.
  */
 public final class SporeCopies implements Copies {
-  /** How many cards may say yes wrongly to one bundle, on average. */
+  /** The most false positives for one bundle, on average over all cards. */
   static final double MAX_WRONG = 0.05;
 
   private final NodeId self;
@@ -32,16 +32,16 @@ public final class SporeCopies implements Copies {
   private final Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories;
   private final Map<NodeId, Listed> listed = new ConcurrentHashMap<>();
 
-  /** What a node has listed when its card had this digest of all its bundles. */
+  /** A node's inventory at the time when its card had this digest of its bundles. */
   private record Listed(Digest holdings, PeerEndpoint.Inventory inventory) {}
 
   /**
-   * Copies as a node sees them.
+   * Creates one node's view of the copies.
    *
    * @param self the node
-   * @param spores what was heard
-   * @param reach who is there
-   * @param withdrawn whether what was released with a content was yanked or revoked
+   * @param spores the received cards
+   * @param reach the members and their reachability
+   * @param withdrawn whether the release with a content was yanked or revoked
    * @param inventories asks a node which bundles it has
    */
   public SporeCopies(
@@ -57,7 +57,7 @@ public final class SporeCopies implements Copies {
     this.inventories = inventories;
   }
 
-  /** Asks the nodes whose cards are not enough and whose bundles are others than they listed. */
+  /** Fetches the inventories of nodes whose filter is too inexact and whose bundles changed. */
   public void ask() {
     Map<NodeId, NodeCard> cards = spores.get().cards();
     listed.keySet().retainAll(cards.keySet());
@@ -92,7 +92,7 @@ public final class SporeCopies implements Copies {
     }
     SporeView view = spores.get();
     if (view.cards().keySet().stream().allMatch(self::equals)) {
-      // Nobody was heard: that says nothing about who is there.
+      // Without any received card, the other holders are unknown.
       return Optional.empty();
     }
     SporeFleetViews.Reach now = reach.get();

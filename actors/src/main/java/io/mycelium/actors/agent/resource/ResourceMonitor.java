@@ -13,19 +13,19 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/** Watches what the machine has left, remembers the last minutes, and tells the spore client. */
+/** Samples the machine's free resources, keeps the last minutes, and tells the spore client. */
 public final class ResourceMonitor {
   /** How many readings are kept: ten minutes of one every five seconds. */
   public static final int MAX_SAMPLES = 120;
 
   private static final int AVERAGED = 6;
 
-  // A card changes only for what placement can see.
+  // A card changes only in steps that matter to placement.
   private static final int LOAD_STEP_PERMILLE = 50;
   private static final long MEMORY_STEP_BYTES = 16L << 20;
   private static final long DISK_STEP_BYTES = 256L << 20;
 
-  /** What the monitor is told. */
+  /** The commands of the monitor. */
   public sealed interface Command {
     /** Asks for the readings of the last minutes, the oldest first. */
     record History(ActorRef<Readings> replyTo) implements Command {}
@@ -46,12 +46,12 @@ public final class ResourceMonitor {
   private record ReadFailed(String reason) implements Command {}
 
   /**
-   * What the monitor works with.
+   * The collaborators of the monitor.
    *
-   * @param resources what it reads
-   * @param blocking where it reads
+   * @param resources the source of the readings
+   * @param blocking runs the readings
    * @param every how often it reads
-   * @param changed hears of what is left now, in steps
+   * @param changed receives the free capacity, rounded to steps
    */
   public record Ports(
       Resources resources, Executor blocking, Duration every, Consumer<CardCapacity> changed) {}

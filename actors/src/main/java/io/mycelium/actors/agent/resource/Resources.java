@@ -2,21 +2,21 @@ package io.mycelium.actors.agent.resource;
 
 import io.mycelium.actors.spore.CardCapacity;
 
-/** What the machine has and does now; asks the operating system, so calls may block shortly. */
+/** The machine's current load and free resources. Calls ask the OS and may block briefly. */
 public interface Resources {
-  /** Reads it. */
+  /** Takes a reading. */
   Sample sample();
 
   /**
    * One reading.
    *
    * @param cpuLoad the part of all processors that is busy, from 0 to 1
-   * @param memoryFreeBytes what components and tasks may still take
-   * @param memoryTotalBytes what they may take in all
+   * @param memoryFreeBytes the memory still available to components and tasks
+   * @param memoryTotalBytes the total memory available to them
    * @param diskFreeBytes room for bundles
    */
   record Sample(double cpuLoad, long memoryFreeBytes, long memoryTotalBytes, long diskFreeBytes) {
-    /** The same on a card. */
+    /** The reading as the capacity on a node's card. */
     CardCapacity card(double averageLoad) {
       long total = Math.max(0, memoryTotalBytes);
       return new CardCapacity(

@@ -21,10 +21,10 @@ public final class SystemResources implements Resources {
   private final Supplier<MemoryReading> components;
 
   /**
-   * The machine.
+   * Creates the view of this machine.
    *
-   * @param cacheDirectory where the bundle cache is
-   * @param components what the components of this JVM hold
+   * @param cacheDirectory the directory of the bundle cache
+   * @param components the memory use of this JVM's components
    */
   public SystemResources(Path cacheDirectory, Supplier<MemoryReading> components) {
     this.cacheDirectory = cacheDirectory;

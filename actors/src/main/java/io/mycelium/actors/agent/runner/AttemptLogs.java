@@ -19,8 +19,8 @@ public interface AttemptLogs {
     void append(String line);
 
     /**
-     * The stored bytes that it takes before it drops lines. A log that is nearly full answers with
-     * what it can take and still keep its beginning and its latest lines.
+     * The bytes that the log can still store before it drops lines. A log that is nearly full
+     * answers with what it can take and still keep its beginning and its latest lines.
      */
     long roomBytes();
 

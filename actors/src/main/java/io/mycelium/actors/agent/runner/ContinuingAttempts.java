@@ -22,7 +22,7 @@ public final class ContinuingAttempts implements Extension {
 
   private ContinuingAttempts() {}
 
-  /** Those of the node that the system belongs to. */
+  /** The attempts of the node that runs this actor system. */
   public static ContinuingAttempts of(ActorSystem<?> system) {
     return ID.apply(system);
   }

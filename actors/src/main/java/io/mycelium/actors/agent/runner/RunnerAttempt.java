@@ -11,7 +11,9 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt in a slot: what it has said, what of that was passed on, and how it ended. */
+/**
+ * One attempt in a slot: its progress and log lines, which of them were reported, and its outcome.
+ */
 final class RunnerAttempt {
   /** The most log lines that wait to be sent. */
   private static final int MAX_LINES_PER_REPORT = 100;
@@ -48,18 +50,18 @@ final class RunnerAttempt {
     return lease;
   }
 
-  /** What else it has leased, as its holder says. */
+  /** The attempt's other leases, as reported by its holder. */
   List<Lease> beside() {
     return beside;
   }
 
-  /** It has this leased beside from now on. */
+  /** Replaces the attempt's other leases. */
   RunnerAttempt beside(List<Lease> now) {
     beside = now;
     return this;
   }
 
-  /** Whether it was told to stop. */
+  /** Whether the attempt was told to stop. */
   boolean isCancelled() {
     return cancelled;
   }
@@ -70,12 +72,12 @@ final class RunnerAttempt {
     return stopping;
   }
 
-  /** It runs, and can be stopped by this. */
+  /** Records that the attempt runs, with the handle that stops it. */
   void runs(SlotTasks.Running now) {
     running = now;
   }
 
-  /** Stops it. */
+  /** Stops the attempt. */
   void cancel() {
     cancelled = true;
     running.cancel();
@@ -86,7 +88,7 @@ final class RunnerAttempt {
     givenBack = givenBack || running.giveBack();
   }
 
-  /** Reports to somebody else from now on, who hears at once how it is. */
+  /** Sends further reports to a new watcher, starting with the current status. */
   void watch(ActorRef<RunnerReport> newWatcher) {
     watcher = newWatcher;
     watcher.tell(outcome == null ? progress() : outcome);
@@ -127,7 +129,7 @@ final class RunnerAttempt {
     }
   }
 
-  /** It ended; what it said before is passed on first. */
+  /** Records the outcome, after sending the pending progress and log lines. */
   void end(RunnerReport how) {
     report();
     outcome =
@@ -135,7 +137,7 @@ final class RunnerAttempt {
     watcher.tell(outcome);
   }
 
-  /** Passes on what is new. */
+  /** Sends the progress and log lines that were not reported yet. */
   void report() {
     LeaseHolder holder = lease.holder();
     if (!lines.isEmpty()) {

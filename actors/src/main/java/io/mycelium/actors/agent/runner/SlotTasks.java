@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public interface SlotTasks {
-  /** Begins an attempt. Exactly one of the listener's three ends follows, also after a cancel. */
+  /**
+   * Begins an attempt. Exactly one of the listener's three outcomes follows, also after a cancel.
+   */
   Running run(Call call, Listener listener);
 
   /**
@@ -41,7 +43,7 @@ public interface SlotTasks {
       this(new LeaseHolder(task, attempt), operation, input, List.of(), null, 0, false, false);
     }
 
-    /** The same in a folder. */
+    /** This call with its private folder. */
     public Call in(Path root) {
       return new Call(holder, operation, input, files, root, priority, erasable, standing);
     }
@@ -49,32 +51,32 @@ public interface SlotTasks {
 
   /** An attempt that was begun. */
   interface Running {
-    /** Tells it to stop; its end is still reported. */
+    /** Tells the attempt to stop; its outcome is still reported. */
     void cancel();
 
-    /** The memory for which it waits among the node's programs; 0 if it does not. */
+    /** The memory that the attempt's program waits for on the node; 0 if it does not wait. */
     default long awaitedBytes() {
       return 0;
     }
 
-    /** Cancels it only if it still waits there; true if it will never start. */
+    /** Cancels the attempt only if it still waits for memory; true if it will never start. */
     default boolean giveBack() {
       return false;
     }
   }
 
-  /** Hears of one attempt: core types only, errors as rendered text. */
+  /** Receives the updates of one attempt: core types only, errors as rendered text. */
   interface Listener {
-    /** How far it is, from 0 to 1. */
+    /** The attempt's progress, from 0 to 1. */
     void progress(double fraction, String message);
 
-    /** Its structured status as JSON text, or empty. */
+    /** The attempt's structured status as JSON text, or empty. */
     default void status(String json) {}
 
-    /** Its health has changed; only for an operation with a health check. */
+    /** The attempt's health has changed; only for an operation with a health check. */
     default void health(Health health) {}
 
-    /** A line of its log. */
+    /** A line of the attempt's log. */
     void log(String line);
 
     /** The attempt has stored these files; its outcome follows on the same thread. */
@@ -86,13 +88,13 @@ public interface SlotTasks {
     /** The code of its failure, which follows; without one, the operation itself has failed. */
     default void failing(FailureCode code) {}
 
-    /** It ended well. */
+    /** The attempt has succeeded. */
     void succeeded(byte[] result);
 
-    /** It ended with an error. */
+    /** The attempt has failed. */
     void failed(String reason);
 
-    /** It ended because it was told to. */
+    /** The attempt has stopped on request. */
     void cancelled();
   }
 }

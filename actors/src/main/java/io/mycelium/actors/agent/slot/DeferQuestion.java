@@ -7,11 +7,14 @@ import io.mycelium.api.Component;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
 
-/** The question to a component for how long it puts off its replacement. */
+/** Asks a component how long it wants to defer its replacement. */
 public final class DeferQuestion {
   private DeferQuestion() {}
 
-  /** Asks it apart, and tells the instance; what is not there, fails or leaves puts nothing off. */
+  /**
+   * Asks off the actor's thread and reports the answer. A slot that is missing, fails or is
+   * unloading defers nothing.
+   */
   public static void ask(AgentCommand.AskDefer order, SlotTable slots, KeyedSerialExecutor inTurn) {
     HeldSlot slot = slots.get(new SlotKey(order.component(), order.generation()));
     Slots.Loaded loaded = slot == null || slot.unloading ? null : slot.loaded;
@@ -29,7 +32,7 @@ public final class DeferQuestion {
     order.replyTo().tell(new AgentReport.DeferAnswered(order.generation(), order.next(), millis));
   }
 
-  /** What a component has answered may be more than fits. */
+  /** The answer in milliseconds, capped at the longest deferral so that it can't overflow. */
   private static long millis(Duration answer) {
     return answer.compareTo(Component.MAX_DEFER) < 0
         ? answer.toMillis()

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node bears witness to when an attempt fails on it: the version that ran it, and those that
- * it had leased beside. Each leased version failed beside the one that ran; that one failed beside
- * what it had leased if that was one, else by itself, for nobody knows which of several it was.
- * What a holder says of versions is held to what the node has loaded.
+ * Reports which versions were involved when an attempt fails on this node. Each leased version is
+ * reported as failing together with the one that ran the attempt. That one is reported together
+ * with its leased version if there was exactly one, and otherwise alone, since the culprit is
+ * unknown. The versions that a holder names are checked against those that the node has loaded.
  */
 public final class FailureEvidence {
   private static final Logger LOG = LoggerFactory.getLogger(FailureEvidence.class);
@@ -28,9 +28,9 @@ public final class FailureEvidence {
   private final Consumer<? super ObservationSigner.Seen> witness;
 
   /**
-   * The testimony of one node.
+   * Creates the reporter of one node.
    *
-   * @param incarnation the present start of the node
+   * @param incarnation the node's current incarnation
    */
   public FailureEvidence(
       LongSupplier incarnation, SlotTable slots, Consumer<? super ObservationSigner.Seen> witness) {

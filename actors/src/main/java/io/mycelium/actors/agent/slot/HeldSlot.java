@@ -9,45 +9,45 @@ import io.mycelium.distribution.bundle.Isolation;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** One slot of a node, from the order to have it to the proof that it is gone. */
+/** The mutable state of one slot of a node, from the command to load it to its verified unload. */
 public final class HeldSlot {
-  /** What it holds. */
+  /** The release in the slot. */
   public final Wanted wanted;
 
-  /** When it was ordered, on the monotonic clock. */
+  /** When the load was ordered, on the monotonic clock. */
   public final long orderedNanos;
 
-  /** Who ordered last, and hears of it. */
+  /** The sender of the latest command, which receives the reports. */
   public ActorRef<AgentReport> replyTo;
 
-  /** What is in memory; null before it is. */
+  /** The loaded component; null before the load has ended. */
   public Slots.@Nullable Loaded loaded;
 
-  /** How many leases of it there are, as its instance has said last. */
+  /** The number of leases, as last reported by the instance. */
   public int leases;
 
-  /** Whether it is on disk and waits for memory, and since when on the monotonic clock. */
+  /** Since when the load waits for memory, on the monotonic clock; null if it does not wait. */
   public @Nullable Long waitingSinceNanos;
 
-  /** When its load began, on the monotonic clock; its bundle was on disk then. */
+  /** When the load began, with the bundle on disk, on the monotonic clock. */
   public long loadNanos;
 
-  /** From the order until it was in memory. */
+  /** The time from the command to the end of the load. */
   public long durationMs;
 
-  /** Its runner as a child of the manager. */
+  /** The slot's runner, a child of the manager. */
   public @Nullable ActorRef<TaskRunner.Message> runnerActor;
 
-  /** Where its runner takes orders; null before it works. */
+  /** The recipient of the runner's commands; null until the runner has started. */
   public @Nullable ActorRef<RunnerCommand> runner;
 
-  /** The order to unload it, be it that this is not possible yet. */
+  /** The command to unload the slot, even if it can't be carried out yet. */
   public AgentCommand.@Nullable Unload unload;
 
-  /** Whether it is on its way out of memory. */
+  /** Whether the slot is being unloaded. */
   public boolean unloading;
 
-  /** What it held when it was told to leave. */
+  /** The slot's memory when its unload began. */
   public long heldBytes;
 
   public HeldSlot(Wanted wanted, ActorRef<AgentReport> replyTo, long orderedNanos) {
@@ -56,7 +56,7 @@ public final class HeldSlot {
     this.orderedNanos = orderedNanos;
   }
 
-  /** Says that it works, if it does. */
+  /** Reports the slot as loaded, if it is. */
   public void reportLoaded() {
     if (runner != null && loaded != null && !unloading) {
       IsolationPolicy.Choice isolation = loaded.isolation();
@@ -70,14 +70,14 @@ public final class HeldSlot {
     }
   }
 
-  /** Says that it wants to be asked before it is replaced, if it does. */
+  /** Reports that the component wants to be asked before it is replaced, if it does. */
   void reportMayDefer(ActorRef<AgentReport> to) {
     if (loaded != null && loaded.mayDefer()) {
       to.tell(new AgentReport.MayDefer(wanted.generation()));
     }
   }
 
-  /** Says what became of it. */
+  /** Reports the slot as unloaded or leaked. */
   public void reportGone(Slots.Proof proof) {
     replyTo.tell(
         switch (proof) {

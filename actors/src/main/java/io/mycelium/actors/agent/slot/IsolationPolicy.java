@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How far the operator wants components kept from the node. The strictest of all that is asked for
- * holds: nobody can ask for less than another.
+ * The isolation that the operator requires for components. The strictest of all requirements
+ * applies, so no party can weaken another's.
  *
- * @param minimum for every component
- * @param components for some, beyond that
+ * @param minimum the minimum for every component
+ * @param components further minimums for single components
  */
 public record IsolationPolicy(Isolation minimum, Map<ComponentId, Isolation> components) {
-  /** Asks for nothing. */
+  /** The policy without requirements. */
   public static final IsolationPolicy NONE = new IsolationPolicy(Isolation.LAYER, Map.of());
 
   private static final String MINIMUM = "mycelium.isolation.minimum";
@@ -28,13 +28,13 @@ public record IsolationPolicy(Isolation minimum, Map<ComponentId, Isolation> com
   }
 
   /**
-   * What was chosen.
+   * The chosen isolation and its reason.
    *
-   * @param isolation how far
-   * @param why who asked for it; empty for a layer
+   * @param isolation the tier
+   * @param why the party that required it; empty for a layer
    */
   public record Choice(Isolation isolation, String why) {
-    /** A layer, which nobody has to ask for. */
+    /** A module layer, the default. */
     public static final Choice LAYER = new Choice(Isolation.LAYER, "");
   }
 
@@ -74,10 +74,10 @@ public record IsolationPolicy(Isolation minimum, Map<ComponentId, Isolation> com
   }
 
   /**
-   * The strictest of what is asked for.
+   * Chooses the strictest of the required tiers.
    *
    * @param declared by the publisher, in the manifest
-   * @param raised by the instance, for what the component did
+   * @param raised by the instance, after the component misbehaved
    */
   public Choice choose(ComponentId component, Isolation declared, Isolation raised) {
     List<Wish> wishes =

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node offers to the components that it loads.
+ * The API version and platform that a node offers to components.
  *
  * @param api the version of the component API
  * @param platform like {@code linux-x86_64}

@@ -76,7 +76,7 @@ public final class SlotTable {
     return failure != null;
   }
 
-  /** Which version a slot is or was made of; null if there was none of late. */
+  /** The version of a current or recent slot; null for an unknown slot. */
   @Nullable Version versionOf(SlotKey key) {
     return known.get(key);
   }
@@ -85,12 +85,12 @@ public final class SlotTable {
     slots.forEach(action);
   }
 
-  /** Whether a slot is made of this content, or will be. */
+  /** Whether a slot uses this bundle, or is about to. */
   public boolean uses(Digest root) {
     return slots.values().stream().anyMatch(slot -> slot.wanted.root().equals(root));
   }
 
-  /** Says which slots of a component that work want to be asked before they are replaced. */
+  /** Reports the component's running slots that want to be asked before they are replaced. */
   public void reportMayDefer(ComponentId component, ActorRef<AgentReport> to) {
     slots.forEach(
         (key, slot) -> {
@@ -100,7 +100,7 @@ public final class SlotTable {
         });
   }
 
-  /** The slots of a component that work. */
+  /** The running slots of a component. */
   public List<AgentReport.LoadedSlot> working(ComponentId component) {
     List<AgentReport.LoadedSlot> working = new ArrayList<>();
     slots.forEach(

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Loads bundles into memory. Nothing of a component is in what this returns or throws. */
+/** Loads bundles into memory. No return value or exception exposes an object of a component. */
 public interface Slots {
   /**
    * Loads and starts a bundle that is on disk. Blocks; a virtual thread calls it.
@@ -19,46 +19,46 @@ public interface Slots {
    */
   Loaded load(Wanted wanted);
 
-  /** What this node lacks for a bundle, as far as that is known before it is fetched. */
+  /** Why this node can't load a bundle, as far as that is known before the fetch. */
   default Optional<String> refusal(Wanted wanted) {
     return Optional.empty();
   }
 
-  /** What a bundle that is on disk will take, as far as that is known before it is loaded. */
+  /** The estimated memory of a bundle on disk, before it is loaded. */
   default Demand demand(Wanted wanted) {
     return Demand.UNKNOWN;
   }
 
   /**
-   * What a load will take.
+   * The estimated memory of a load.
    *
-   * @param bytes of memory, as its manifest says, or what all take in its tier; 0 if not known
+   * @param bytes the memory that the manifest declares, or the tier's default; 0 if not known
    * @param publisher the id of the key that signed it; empty if not known
    */
   record Demand(long bytes, String publisher) {
-    /** Of which nothing is known. */
+    /** An unknown demand. */
     public static final Demand UNKNOWN = new Demand(0, "");
   }
 
-  /** A slot that works. */
+  /** A loaded and started slot. */
   interface Loaded {
-    /** Its tasks. */
+    /** Runs the slot's tasks. */
     SlotTasks tasks();
 
-    /** The memory that it is counted with. */
+    /** The memory that counts against the limits. */
     long memoryBytes();
 
-    /** The parts of that, each with how it was found. */
+    /** The parts of that memory, each with its method of measurement. */
     default List<MemoryFigure> memory() {
       return List.of();
     }
 
-    /** The memory that goes with it: all but that of programs beside it. */
+    /** The memory that an unload frees: all but that of programs which outlive the slot. */
     default long ownBytes() {
       return MemoryFigure.bytesWithoutPrograms(memory(), memoryBytes());
     }
 
-    /** How far it is kept from the node. */
+    /** The slot's isolation tier. */
     default IsolationPolicy.Choice isolation() {
       return IsolationPolicy.Choice.LAYER;
     }
@@ -68,44 +68,46 @@ public interface Slots {
       return false;
     }
 
-    /** Whether it has a say in when it is replaced. */
+    /** Whether the component may defer its replacement. */
     default boolean mayDefer() {
       return false;
     }
 
-    /** Asks it for how long to put off its replacement; zero for not. Blocks for a while. */
+    /** Asks the component how long to defer its replacement; zero for no delay. May block. */
     default Duration defer(Version next) {
       return Duration.ZERO;
     }
 
-    /** Completes with the reason when it ends by itself; never in the JVM of the node. */
+    /** Completes with the reason when the slot dies; never for a slot in the node's JVM. */
     default CompletionStage<String> died() {
       return new CompletableFuture<>();
     }
 
-    /** Completes when nothing of it is left, also after it was reported as leaked; or never. */
+    /**
+     * Completes when nothing of the slot is left, also after a reported leak; may never complete.
+     */
     default CompletionStage<Void> gone() {
       return new CompletableFuture<>();
     }
 
-    /** Stops and unloads it; completes with the proof, or with what holds it. */
+    /** Stops and unloads the slot; completes with the proof of the unload, or with the leak. */
     CompletionStage<Proof> unload(Duration deadline);
   }
 
   /**
-   * What a slot has begun whose start has failed.
+   * The remains of a slot whose start has failed.
    *
-   * @param slot unloads already; its answer to another unload says how that ends
-   * @param bytes that it held until then
+   * @param slot is already unloading; another unload returns the result
+   * @param bytes its memory until then
    */
   record Left(Loaded slot, long bytes) {}
 
-  /** What became of a slot. */
+  /** The result of an unload. */
   sealed interface Proof {
-    /** Nothing of it is left. */
+    /** Nothing of the slot is left in memory. */
     record Unloaded(long durationMs, long freedBytes, int collections) implements Proof {}
 
-    /** Something holds it: the path from a root to it. */
+    /** The slot is still referenced; {@code path} leads from a root to it. */
     record Leaked(String path) implements Proof {}
   }
 }

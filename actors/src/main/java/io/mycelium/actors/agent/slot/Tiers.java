@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The tiers of a node, and who comes into which.
+ * The isolation tiers of a node, and the policy that assigns components to them.
  *
- * @param policy what the operator wants
- * @param tiers those that this node has
+ * @param policy the operator's requirements
+ * @param tiers the tiers that this node has
  */
 public record Tiers(IsolationPolicy policy, Map<Isolation, Tier> tiers) {
   /** Copies the map. */
@@ -17,14 +17,14 @@ public record Tiers(IsolationPolicy policy, Map<Isolation, Tier> tiers) {
     tiers = Map.copyOf(tiers);
   }
 
-  /** The same with one more tier. */
+  /** A copy with one more tier. */
   public Tiers with(Isolation isolation, Tier tier) {
     Map<Isolation, Tier> all = new HashMap<>(tiers);
     all.put(isolation, tier);
     return new Tiers(policy, all);
   }
 
-  /** Everything in the JVM of the node. */
+  /** The tiers of a node that loads every component into its own JVM. */
   public static Tiers layerOnly(Tier layer) {
     return new Tiers(IsolationPolicy.NONE, Map.of(Isolation.LAYER, layer));
   }

@@ -15,12 +15,12 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 
-/** Who belongs to the cluster and can be reached, as the cluster itself believes. */
+/** The members of the cluster and their reachability, according to the cluster's state. */
 public final class ClusterReach implements Supplier<SporeFleetViews.Reach> {
   private final Cluster cluster;
   private volatile @Nullable Seen last;
 
-  /** The cluster keeps one object until something changes, and so does this. */
+  /** Caches the result for as long as the cluster returns the same state object. */
   private record Seen(CurrentClusterState state, SporeFleetViews.Reach reach) {}
 
   /** The cluster that the system is a member of. */
@@ -29,7 +29,7 @@ public final class ClusterReach implements Supplier<SporeFleetViews.Reach> {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // Whether it is the same object is the question.
+  @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
   public SporeFleetViews.Reach get() {
     CurrentClusterState state = cluster.state();
     Seen seen = last;

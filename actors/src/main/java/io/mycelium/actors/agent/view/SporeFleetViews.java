@@ -31,10 +31,10 @@ public final class SporeFleetViews implements FleetViews {
   private static final Duration THINNING = Duration.ofSeconds(1);
 
   /**
-   * Who belongs to the cluster; answers from memory.
+   * The members of the cluster; answers from memory.
    *
-   * @param members all of them
-   * @param reachable those that can be reached from here
+   * @param members all members
+   * @param reachable the members that can be reached from here
    */
   public record Reach(Set<NodeId> members, Set<NodeId> reachable) {
     /** Copies the sets. */
@@ -52,7 +52,9 @@ public final class SporeFleetViews implements FleetViews {
   private final ScheduledExecutorService timer;
   private volatile @Nullable Seen last;
 
-  /** What was made of what was heard: every step of every task asks, and little of it changes. */
+  /**
+   * The cached view with its inputs: every step of every task asks, and the inputs rarely change.
+   */
   private record Seen(
       SporeView heard,
       Reach reach,
@@ -62,8 +64,8 @@ public final class SporeFleetViews implements FleetViews {
   /**
    * Views of a fleet.
    *
-   * @param releases what of the registry is taken where
-   * @param timer calls those back who subscribe
+   * @param releases decides which releases of the registry are used on which node
+   * @param timer calls the subscribers back
    */
   public SporeFleetViews(
       SporeBoard spores,
@@ -81,7 +83,7 @@ public final class SporeFleetViews implements FleetViews {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // Whether it is the same object is the question.
+  @SuppressWarnings("ReferenceEquality") // The comparison by identity is intended.
   public FleetView current() {
     SporeView heard = spores.current();
     Reach now = reach.get();

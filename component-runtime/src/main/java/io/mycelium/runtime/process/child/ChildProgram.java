@@ -17,7 +17,7 @@ public final class ChildProgram {
   private ChildProgram() {}
 
   /**
-   * Connects, loads what it is told to, and ends when the node does.
+   * Connects, loads the component that the node names, and ends when the node does.
    *
    * @param arguments the path of the socket
    */

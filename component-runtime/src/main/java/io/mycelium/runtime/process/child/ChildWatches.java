@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
-/** What a component in a child watches at its node. The listeners are wrappers of the runtime. */
+/** The watches of a child's component at its node. The listeners are wrappers of the runtime. */
 final class ChildWatches {
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Consumer<KeyValueStore.Entry>> entries = new ConcurrentHashMap<>();

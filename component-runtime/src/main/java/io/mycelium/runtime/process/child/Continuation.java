@@ -34,7 +34,7 @@ final class Continuation {
   /**
    * Cancels each attempt when its time is over, and returns when none may run any more.
    *
-   * @param mark of this process
+   * @param mark the mark of this process
    * @return false if an attempt ignores its cancellation, so that the process must end at once
    */
   boolean await(LeaseFiles leases, String mark) {

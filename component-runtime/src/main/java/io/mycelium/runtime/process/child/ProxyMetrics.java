@@ -7,7 +7,7 @@ import io.mycelium.runtime.process.protocol.FacilityPorts.Figures.Kind;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Figures of a child, which the node shows; each change is one frame. */
+/** The metrics of a child, which the node exposes; each change is one frame. */
 final class ProxyMetrics implements Metrics {
   private record Known(int number, Kind kind) {}
 
@@ -43,7 +43,9 @@ final class ProxyMetrics implements Metrics {
     return taken -> oneWay.time(figure, Math.max(0, taken.toNanos()));
   }
 
-  /** Asks the node once for each name: it refuses names, and kinds that do not agree. */
+  /**
+   * Registers each name with the node once; the node refuses invalid names and conflicting kinds.
+   */
   private synchronized int figure(String name, Kind kind) {
     Known known = figures.get(name);
     if (known != null && known.kind() == kind) {

@@ -81,13 +81,13 @@ final class ProxyPrograms implements SlotPrograms {
     }
   }
 
-  /** The node measures them. */
+  /** The node measures the programs. */
   @Override
   public Held held() {
     return Held.NOTHING;
   }
 
-  /** The node leaves them when this process has ended. */
+  /** The node passes the programs on when this process has ended. */
   @Override
   public void close() {}
 
@@ -112,7 +112,7 @@ final class ProxyPrograms implements SlotPrograms {
       return is.pid();
     }
 
-    /** Only who holds a program changes its state, so what was read or kept last is true. */
+    /** Only a program's owner changes its state, so the value last read or stored is current. */
     @Override
     public byte[] state() {
       return state.clone();
@@ -129,7 +129,7 @@ final class ProxyPrograms implements SlotPrograms {
       state = mine;
     }
 
-    /** The node refuses what concerns a program that has ended, and has told its exit before. */
+    /** The node refuses calls for a program that has ended, and has reported its exit before. */
     private void untilItsExit(Runnable action) {
       if (exit.isDone()) {
         return;
@@ -154,7 +154,7 @@ final class ProxyPrograms implements SlotPrograms {
         untilItsExit(() -> launcher.stop(is.program(), grace));
       } catch (IllegalStateException e) {
         if (Thread.interrupted()) {
-          // As in a layer: who waits no longer leaves nothing behind.
+          // As in a layer, a caller that stops waiting leaves no program behind.
           untilItsExit(() -> uninterruptible.stop(is.program(), Duration.ZERO));
           throw new InterruptedException(e.getMessage());
         }

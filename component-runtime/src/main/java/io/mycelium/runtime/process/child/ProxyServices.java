@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The services of a node as a child sees them. Limits of time are those of the node. */
+/** The services of a node as a child sees them. The node enforces the time limits. */
 final class ProxyServices implements ServiceEndpoint {
   /** Longer than the node takes for any call. */
   private static final Duration SEND_LIMIT = Duration.ofSeconds(2L * Services.MAX_CALL_SECONDS);
@@ -59,7 +59,7 @@ final class ProxyServices implements ServiceEndpoint {
     }
   }
 
-  /** The node has looked before it has started this process. */
+  /** The node has checked the services before it started this process. */
   @Override
   public List<Contract> missing(List<Contract> required) {
     return List.of();
@@ -99,7 +99,7 @@ final class ProxyServices implements ServiceEndpoint {
     pages.add(page);
   }
 
-  /** Starts what the node calls; waits for nothing. */
+  /** Starts a call from the node without waiting for it. */
   void called(ToChild.ServiceCalled called) {
     ServiceCall call = pages.whole(called.what());
     Incoming incoming = new Incoming(called.call());
@@ -143,7 +143,7 @@ final class ProxyServices implements ServiceEndpoint {
         end -> ToNodeCodec.encode(last.apply(end)));
   }
 
-  /** A call of the node's. One thread starts and interrupts it: the one that reads. */
+  /** A call from the node. The reading thread both starts and interrupts it. */
   private final class Incoming implements Consumer<ServiceAnswer> {
     private final long number;
     private Target.Running atTarget = () -> {};

@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** How the JVM of a slot is started: with the API and the runtime on its path and nothing else. */
+/** The command that starts a slot's JVM, with only the API and the runtime on its path. */
 final class ChildCommand {
   private static final String API = "io.mycelium.api";
 
-  /** What a child keeps of the environment of the node; passwords and tokens are not among it. */
+  /** The variables that a child inherits from the node; passwords and tokens are not among them. */
   private static final Set<String> KEPT =
       Set.of("PATH", "HOME", "LANG", "LC_ALL", "TZ", "TMPDIR", "LD_LIBRARY_PATH");
 
   private ChildCommand() {}
 
   /**
-   * @param files the most that it and its children have open each; only a shell can set that, and
-   *     the JVM would raise a limit that could be raised
+   * @param files the limit of open files for the child and each of its children; only a shell can
+   *     set it, and the JVM would raise a soft limit
    */
   static List<String> of(long heapBytes, int files, Path socket, Path folder) {
     return List.of(
@@ -60,7 +60,7 @@ final class ChildCommand {
     return folder.resolve("tmp");
   }
 
-  /** Leaves in an environment what a child may know, and the mark by which it is found. */
+  /** Reduces an environment to the variables that a child may know, plus its mark. */
   static void reduce(Map<String, String> environment, String mark) {
     environment.keySet().retainAll(KEPT);
     environment.put(ProcessTree.VARIABLE, mark);

@@ -12,8 +12,8 @@ interface ChildLink {
   /**
    * Sends a value in as many frames as it needs; waits for room.
    *
-   * @param last makes the frame with its end
-   * @return whether it is on its way
+   * @param last creates the frame with the value's last part
+   * @return whether the value was queued for sending
    */
   boolean tell(byte[] value, Function<byte[], ToChild> last, Duration atMost)
       throws InterruptedException;

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The process of a slot with all that descends from it, and what it prints. */
+/** The process of a slot, with its descendants and its output. */
 final class ChildProcess {
   private static final int MAX_LINE_BYTES = 4096;
   private static final int SIGNALS = 128;
 
-  /** How long its last words may take once nothing of it runs. */
+  /** How long to wait for the remaining output once all its processes have ended. */
   private static final Duration LAST_WORDS = Duration.ofMillis(500);
 
   private final Process process;
@@ -43,9 +43,9 @@ final class ChildProcess {
   }
 
   /**
-   * Starts one.
+   * Starts a process.
    *
-   * @param lines hears what it prints, line by line
+   * @param lines receives its output, line by line
    */
   static ChildProcess start(
       List<String> command, Path folder, String mark, Duration killLimit, Consumer<String> lines)
@@ -108,29 +108,29 @@ final class ChildProcess {
     return process.onExit();
   }
 
-  /** Completes when nothing of it runs any more, with what could not be ended. */
+  /** Completes when no process of the tree runs any more, with the ids of any that survived. */
   CompletableFuture<List<Long>> ended() {
     return ended;
   }
 
-  /** Kills it and all that descends from it. */
+  /** Kills the process and its descendants. */
   void kill() {
     if (!ended.isDone()) {
       var _ = tree.end(Optional.of(process.toHandle()), killLimit);
     }
   }
 
-  /** Kills it unless it ends by itself meanwhile. */
+  /** Kills the process unless it ends by itself within the grace period. */
   void killAfter(Duration grace) {
     CompletableFuture.delayedExecutor(grace.toMillis(), TimeUnit.MILLISECONDS).execute(this::kill);
   }
 
-  /** The memory that it holds now, with what descends from it. */
+  /** The current memory of the process and its descendants. */
   long memoryBytes() {
     return process.isAlive() ? ProcessTree.memoryBytes(process.toHandle()) : 0;
   }
 
-  /** How it ended, for people; only after it did. */
+  /** Describes how the process ended; valid only after its end. */
   String howItEnded() {
     int code = process.exitValue();
     String how = "its process ended with " + code;

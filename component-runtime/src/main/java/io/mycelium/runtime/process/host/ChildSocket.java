@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Where one child finds its node: a socket in a folder of the owner, gone once it has come. */
+/**
+ * The socket on which one child connects to its node. Only the owner can enter its folder, and it
+ * is removed once the child has connected.
+ */
 final class ChildSocket implements AutoCloseable {
   /** The longest path that every system takes for a Unix domain socket. */
   private static final int MAX_PATH_BYTES = 100;
@@ -60,8 +63,8 @@ final class ChildSocket implements AutoCloseable {
   /**
    * Waits for the child.
    *
-   * @param limit how long
-   * @param gone completes when there is nobody to wait for any more
+   * @param limit how long to wait
+   * @param gone completes when the child has exited
    */
   SocketChannel accept(Duration limit, CompletableFuture<?> gone) throws IOException {
     try (Selector selector = Selector.open()) {
@@ -91,7 +94,7 @@ final class ChildSocket implements AutoCloseable {
         Files.deleteIfExists(temporary);
       }
     } catch (IOException left) {
-      // An empty socket file harms nobody; the next of its name replaces it.
+      // A leftover socket file is harmless; the next socket of that name replaces it.
       return;
     }
   }

@@ -35,7 +35,7 @@ final class FacilityHost
   /** The most bytes of an entry besides its value. */
   private static final int ENTRY_BYTES = 3 * KeyValueStore.MAX_KEY_LENGTH + 64;
 
-  /** Stands where a watch of the child does, whose numbers begin with 1. */
+  /** The watch number reserved for settings; the child's own watches begin with 1. */
   private static final long SETTINGS = 0;
 
   private record WatchedKey(long watch, String key) {}
@@ -48,7 +48,7 @@ final class FacilityHost
   private volatile boolean closed;
 
   /**
-   * @param send sends a frame in place of what waits under the same key
+   * @param send sends a frame, replacing a queued one with the same key
    */
   FacilityHost(NodeFacilities lent, BiConsumer<Object, ToChild> send) {
     this.lent = lent;
@@ -85,7 +85,7 @@ final class FacilityHost
         (method, arguments) -> send.accept(key, new ToChild.Invoke(method, arguments)));
   }
 
-  /** Tells the settings, and again after each change: the child reads them without a call. */
+  /** Sends the settings now and after each change, so that the child reads them without a call. */
   void tellSettings() {
     Configuration settings = lent.configuration();
     if (settings != null) {
@@ -94,7 +94,7 @@ final class FacilityHost
     }
   }
 
-  // One at a time: else what was read first could be told last.
+  // Synchronized, since otherwise older settings could be sent after newer ones.
   private synchronized void tell(Configuration settings) {
     child(new WatchedKey(SETTINGS, "")).settings(HeldConfiguration.valuesOf(settings));
   }

@@ -4,12 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the bytes of values that a node holds for one child in one direction. */
 final class HeldBytes {
-  /** The most of them. */
+  /** The most bytes that are held. */
   static final long MAX_HELD_BYTES = 32L << 20;
 
   private final AtomicLong held = new AtomicLong();
 
-  /** Counts so many, or refuses to. */
+  /** Adds this many bytes; false if they would exceed the limit. */
   boolean take(int bytes) {
     if (held.addAndGet(bytes) <= MAX_HELD_BYTES) {
       return true;

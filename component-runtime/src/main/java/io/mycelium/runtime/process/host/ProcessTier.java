@@ -28,17 +28,17 @@ import java.util.function.Supplier;
 /** Loads each component in a JVM of its own. */
 public final class ProcessTier implements Tier {
   /**
-   * What the tier works with.
+   * The settings and collaborators of the tier.
    *
-   * @param folder where it keeps sockets and the working folders of its children
+   * @param folder the folder for the sockets and working folders of children
    * @param owner stands for the node in the marks of its processes; no other node here has it
-   * @param limits for processes
-   * @param runtime the limits of time for components
+   * @param limits the limits of processes
+   * @param runtime the time limits of components
    * @param services where components offer and call services, those in children too
-   * @param calls runs what children call; one virtual thread for each
-   * @param confinement holds processes to limits of the system, where it can
+   * @param calls runs the calls of children, each on its own virtual thread
+   * @param confinement limits processes through the operating system, where it can
    * @param nanos a monotonic clock
-   * @param marks a new text that nobody can guess, for each child
+   * @param marks supplies an unguessable text for each child
    */
   public record Settings(
       Path folder,
@@ -51,22 +51,22 @@ public final class ProcessTier implements Tier {
       LongSupplier nanos,
       Supplier<String> marks) {}
 
-  /** A JVM takes memory beside its heap: as much again, and so much for its code and classes. */
+  /** A JVM needs memory besides its heap: as much again, plus this for its code and classes. */
   private static final long BESIDE_HEAP_BYTES = 192L << 20;
 
-  /** What is resident of a JVM with a component that does nothing; 71 to 77 MB were measured. */
+  /** The resident memory of a JVM with an idle component; 71 to 77 MB were measured. */
   private static final long LEAST_BYTES = 72L << 20;
 
   private final Settings settings;
 
-  /** A tier with these. */
+  /** Creates the tier. */
   public ProcessTier(Settings settings) {
     this.settings = settings;
   }
 
   /**
-   * Ends what processes of slots an earlier start of this node has left, should any not have ended
-   * with it, except those of continuing attempts. Completes with those that are left.
+   * Kills the slot processes that survived an earlier process of this node, except those of
+   * continuing attempts. Completes with the ids of any that are left.
    */
   public CompletableFuture<List<Long>> endLeftovers() {
     List<String> kept = new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong());
@@ -78,7 +78,7 @@ public final class ProcessTier implements Tier {
         .end(Optional.empty(), settings.limits().kill());
   }
 
-  /** What the system holds the processes to, for people. */
+  /** A human-readable description of the processes' confinement. */
   public String describe() {
     return settings.confinement().describe();
   }

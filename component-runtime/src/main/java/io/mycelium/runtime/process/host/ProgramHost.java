@@ -76,7 +76,9 @@ final class ProgramHost implements FacilityPorts.Launcher, AutoCloseable {
     }
   }
 
-  /** A child that does not watch what it starts would have them kept for ever. */
+  /**
+   * Without a limit, the programs of a child that never watches their exits would be kept forever.
+   */
   private void requireRoom() {
     if (known.size() >= MAX_PROGRAMS) {
       throw new IllegalStateException(
@@ -99,7 +101,7 @@ final class ProgramHost implements FacilityPorts.Launcher, AutoCloseable {
     return kept;
   }
 
-  /** The child knows the number before its exit is told, for it has asked with it. */
+  /** The child has asked with this number, so it knows the number before the exit is reported. */
   @Override
   public void watchExit(long number) {
     SlotPrograms.Kept kept = program(number);
@@ -109,7 +111,8 @@ final class ProgramHost implements FacilityPorts.Launcher, AutoCloseable {
     Registration watching =
         kept.onExit(
             status -> {
-              // Told before it is forgotten: who is refused it by then knows why.
+              // Reported before the program is forgotten, so that a caller refused afterwards knows
+              // why.
               child.get().exited(number, status);
               known.remove(number);
               watched.remove(number);
@@ -120,7 +123,7 @@ final class ProgramHost implements FacilityPorts.Launcher, AutoCloseable {
     }
   }
 
-  /** Leaves what runs to the next slot. */
+  /** Leaves the running programs to the next slot. */
   @Override
   public void close() {
     closed = true;

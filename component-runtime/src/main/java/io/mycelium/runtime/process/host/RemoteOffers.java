@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** What one child offers to others, as its node holds it, and the calls that go there. */
+/** The node's record of the services that one child offers, and of the calls to them. */
 final class RemoteOffers {
   private static final ServiceAnswer HELD =
       new ServiceAnswer.Failed(
@@ -35,8 +35,8 @@ final class RemoteOffers {
   private record Known(String contract, Offer offer) {}
 
   /**
-   * @param request what is loaded in the child, and may be offered by it
-   * @param door where it is offered
+   * @param request the child's load request, which lists the services that it may offer
+   * @param door the endpoint at which they are offered
    */
   RemoteOffers(LoadRequest request, ServiceEndpoint door, ChildLink link) {
     this.request = request;
@@ -70,7 +70,7 @@ final class RemoteOffers {
     }
   }
 
-  /** Sends no more calls there; those that run go on. */
+  /** Withdraws an offer; its running calls continue. */
   synchronized void withdrawn(long number) {
     Known known = offers.remove(number);
     if (known != null) {
@@ -78,13 +78,13 @@ final class RemoteOffers {
     }
   }
 
-  /** Sends no more calls to any, and takes no more offers: the child stops or has ended. */
+  /** Withdraws all offers and takes no new ones: the child is stopping or has ended. */
   synchronized void withdraw() {
     closed = true;
     List.copyOf(offers.keySet()).forEach(this::withdrawn);
   }
 
-  /** Passes on what the child has answered. */
+  /** Forwards an answer of the child. */
   void answered(long call, ServiceAnswer answer) {
     calls.answered(call, answer);
   }
@@ -125,7 +125,7 @@ final class RemoteOffers {
         }
         return sent;
       } finally {
-        // Interrupted: whom it was for is told by the exception.
+        // Interrupted: the exception tells the caller.
         if (!done && calls.forget(sent.number)) {
           held.give(bytes);
         }
@@ -160,7 +160,7 @@ final class RemoteOffers {
               : answer);
     }
 
-    /** Answers that nobody has taken yet count. */
+    /** An answer counts against the limit until it is taken. */
     private synchronized boolean keep(int size) {
       if (!closed && !answers.take(size)) {
         return false;
@@ -176,7 +176,7 @@ final class RemoteOffers {
       answerBytes = 0;
     }
 
-    /** It is held until the child says that it has ended. */
+    /** The call stays open until the child reports its end. */
     @Override
     public void interrupt() {
       if (calls.waits(number)) {

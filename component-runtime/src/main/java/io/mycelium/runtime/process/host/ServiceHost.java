@@ -30,7 +30,7 @@ final class ServiceHost {
   private volatile boolean closed;
 
   /**
-   * @param request what is loaded in the child, and what it may call
+   * @param request the child's load request, which lists the services that it may call
    * @param threads one for each call
    */
   ServiceHost(LoadRequest request, ServiceEndpoint door, Executor threads, ChildLink link) {
@@ -84,7 +84,7 @@ final class ServiceHost {
     }
   }
 
-  /** The child is gone: whom it has called is told. */
+  /** The child is gone: cancels its running calls. */
   void close() {
     closed = true;
     List.copyOf(running.values()).forEach(Relay::cancel);

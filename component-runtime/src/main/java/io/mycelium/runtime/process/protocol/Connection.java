@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * One end of the socket between a node and the process of a slot. One thread reads; any thread
- * sends. The channel does not block, so that neither an actor waits nor an interrupted thread of a
- * component closes it; what the socket does not take waits here, up to a limit.
+ * sends. The channel does not block, so that no actor waits and no interrupted thread of a
+ * component closes it. Bytes that the socket does not take are queued here, up to a limit.
  */
 public final class Connection implements AutoCloseable {
   /** The most bytes that wait to be sent. */
@@ -64,9 +64,8 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * Sends, and waits for room if there is none, be the thread interrupted or not: what an attempt
-   * says last must not be lost because it was told to stop. Does nothing once the other end is
-   * gone.
+   * Sends a frame, waiting uninterruptibly for room: an attempt's last frames must not be lost
+   * because it was cancelled. Does nothing once the other end is gone.
    */
   public void put(ByteBuffer frame) {
     lock.lock();
@@ -83,8 +82,8 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * The same, and waits until the socket has taken the frame, which then survives this process. The
-   * thread that reads must not call this.
+   * Like {@link #put}, and waits until the socket has taken the frame, which then survives this
+   * process. The thread that reads must not call this.
    */
   public void putAndWait(ByteBuffer frame) {
     lock.lock();
@@ -99,10 +98,10 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
-   * Sends the frames of a value, one behind the other, once there is room for all of them. A value
-   * is on its way as a whole or not at all.
+   * Sends the frames of a value, consecutively, once there is room for all of them. A value is sent
+   * as a whole or not at all.
    *
-   * @return whether it is; not when the other end is gone or made no room in time
+   * @return whether the value is sent; false if the other end is gone or made no room in time
    */
   public boolean putAll(List<ByteBuffer> frames, Duration atMost) throws InterruptedException {
     int bytes = frames.stream().mapToInt(ByteBuffer::remaining).sum();
@@ -121,7 +120,7 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /** The same without a limit, be the thread interrupted or not. */
+  /** Sends the frames of a value, waiting uninterruptibly and without a limit. */
   public void putAll(List<ByteBuffer> frames) {
     int bytes = frames.stream().mapToInt(ByteBuffer::remaining).sum();
     lock.lock();
@@ -174,7 +173,7 @@ public final class Connection implements AutoCloseable {
         key.interestOpsAnd(~SelectionKey.OP_WRITE);
       }
     } catch (IOException | RuntimeException gone) {
-      // The reading thread finds the end of the channel and tells.
+      // The reading thread finds the end of the channel and reports it.
       markClosed();
     }
   }
@@ -182,7 +181,7 @@ public final class Connection implements AutoCloseable {
   /**
    * Reads until the other end closes; the caller's thread does it.
    *
-   * @param frames hears each frame without its length; may throw to end the connection
+   * @param frames receives each frame without its length; may throw to end the connection
    * @throws IOException when the channel breaks or a frame is too long
    */
   public void read(Consumer<ByteBuffer> frames) throws IOException {
@@ -222,7 +221,7 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /** Passes on what is complete; returns a buffer with room for the rest of the next frame. */
+  /** Passes on the complete frames; returns a buffer with room for the rest of the next one. */
   private static ByteBuffer takeFrames(ByteBuffer buffer, Consumer<ByteBuffer> frames)
       throws IOException {
     buffer.flip();

@@ -3,9 +3,9 @@ package io.mycelium.runtime.process.protocol;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Reads the parts of one frame; refuses what is longer than allowed or not there. */
+/** Reads the fields of one frame; refuses a field that is too long or missing. */
 public final class FrameReader {
-  /** The most bytes of one frame behind its length. */
+  /** The most bytes of one frame after its length. */
   public static final int MAX_FRAME_BYTES = 1 << 20;
 
   /** The bytes of the length in front of a frame. */
@@ -55,7 +55,7 @@ public final class FrameReader {
     return new String(bytes(mostBytes), StandardCharsets.UTF_8);
   }
 
-  /** A text for people: control characters other than line ends and tabs are replaced. */
+  /** A text for display: control characters other than line ends and tabs are replaced. */
   String cleanText(int mostBytes) {
     return text(mostBytes).replaceAll("[\\p{Cntrl}&&[^\n\t]]", " ");
   }

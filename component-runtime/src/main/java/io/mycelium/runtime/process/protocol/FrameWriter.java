@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes the parts of one frame: big-endian numbers, and bytes behind their length. */
+/** Writes the parts of one frame: big-endian numbers, and bytes preceded by their length. */
 final class FrameWriter {
   private static final int FIRST_BYTES = 256;
 

@@ -15,15 +15,15 @@ public final class OutgoingCalls {
   private volatile @Nullable ServiceAnswer closed;
 
   /**
-   * Counts a call.
+   * Registers a call.
    *
-   * @param end hears its answer, at most once
+   * @param end receives its answer, at most once
    * @return its number
    */
   public long open(Consumer<ServiceAnswer> end) {
     long call = numbers.incrementAndGet();
     waiting.put(call, end);
-    // Checked after it waits: either the close sees this call, or this call the close.
+    // Checked after the call is registered: either the close sees the call, or the call the close.
     ServiceAnswer answer = closed;
     if (answer != null) {
       answered(call, answer);
@@ -31,7 +31,7 @@ public final class OutgoingCalls {
     return call;
   }
 
-  /** Whether nobody has answered it yet. */
+  /** Whether a call is still unanswered. */
   public boolean waits(long call) {
     return waiting.containsKey(call);
   }
@@ -44,7 +44,7 @@ public final class OutgoingCalls {
   /**
    * Passes an answer on. One that is late is dropped.
    *
-   * @throws IllegalArgumentException when nobody has made such a call
+   * @throws IllegalArgumentException when no such call was made
    */
   public void answered(long call, ServiceAnswer answer) {
     if (call < 1 || call > numbers.get()) {
@@ -57,7 +57,7 @@ public final class OutgoingCalls {
     }
   }
 
-  /** Answers all that wait, and all that come: the other end is gone. */
+  /** Fails all pending and later calls: the other end is gone. */
   public void close(String why) {
     ServiceAnswer answer = new ServiceAnswer.Failed(why);
     closed = answer;

@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 
 /**
  * Puts the pages of a value together. The pages of a value follow each other, so there is never
- * more than one value here. Of one thread: the one that reads.
+ * more than one value here. Only the reading thread uses it.
  */
 public final class PageBuffer {
   private final ByteArrayOutputStream pages = new ByteArrayOutputStream();

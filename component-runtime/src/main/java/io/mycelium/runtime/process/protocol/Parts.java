@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** The values that frames of both directions are made of. */
 final class Parts {
-  /** The most bytes of a text for people. */
+  /** The most bytes of a human-readable text. */
   static final int MAX_TEXT_BYTES = 16 * 1024;
 
   private static final int MAX_RESULT_BYTES = io.mycelium.api.TaskContext.MAX_RESULT_BYTES;

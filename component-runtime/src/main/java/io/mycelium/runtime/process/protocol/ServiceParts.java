@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/** What frames about services are made of; the same in both directions. */
+/** The fields of the frames about services, in both directions. */
 public final class ServiceParts {
-  /** The most bytes of a value in one frame; what is longer comes in pages. */
+  /** The most bytes of a value in one frame; a longer value is sent in pages. */
   static final int MAX_PAGE_BYTES = 128 * 1024;
 
   /** The most bytes of the name of a contract. */
@@ -97,7 +97,9 @@ public final class ServiceParts {
     return in.cleanText(Parts.MAX_TEXT_BYTES);
   }
 
-  /** A text of a failure may have grown on its way: who reads it ends at its limit. */
+  /**
+   * Cuts a failure's text, which may have grown on its way, to the limit that the reader enforces.
+   */
   private static String cut(String text) {
     return text.substring(0, Math.min(text.length(), Parts.MAX_TEXT_BYTES / BYTES));
   }
@@ -106,7 +108,7 @@ public final class ServiceParts {
    * The frames of a value, in their order.
    *
    * @param page makes the frame of a page
-   * @param last makes the frame with the end of the value
+   * @param last creates the frame with the value's last part
    */
   public static List<ByteBuffer> frames(
       byte[] value, Function<byte[], ByteBuffer> page, Function<byte[], ByteBuffer> last) {

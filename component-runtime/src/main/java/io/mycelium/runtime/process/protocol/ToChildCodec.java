@@ -181,7 +181,10 @@ public final class ToChildCodec {
     return Path.of(in.text(MAX_PATH_BYTES));
   }
 
-  /** The limits of collections stay as they are by default: a process needs no such proof. */
+  /**
+   * The intervals of garbage collections keep their defaults: a process needs no proof of its
+   * unload.
+   */
   private static RuntimeLimits limits(FrameReader in) {
     return new RuntimeLimits(
         Parts.time(in),
