@@ -15,9 +15,7 @@ import picocli.CommandLine.ParseResult;
 
 /** The commands that work on this machine's directory and processes, whatever the context is. */
 final class LocalCommands {
-  /**
-   * These only read the directory, leave the writing to its warden, or check the user themselves.
-   */
+  /** The commands that only read the directory, write through its warden, or check the user. */
   private static final Set<String> FOR_ANY_USER =
       Set.of(
           "down",
@@ -28,7 +26,7 @@ final class LocalCommands {
           "autostart enable",
           "autostart disable");
 
-  /** These write into the directory. */
+  /** The commands that write into the directory, and so must run as its owner. */
   private static final Set<String> FOR_THE_OWNER =
       Set.of(
           "up",
@@ -44,7 +42,7 @@ final class LocalCommands {
 
   private LocalCommands() {}
 
-  /** Says so in their help. */
+  /** Notes in the help of each local command that it acts on this machine. */
   static void describe(CommandLine line) {
     if (isLocal(line.getCommandSpec())) {
       line.getCommandSpec()

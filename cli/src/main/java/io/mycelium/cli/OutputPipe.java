@@ -22,7 +22,7 @@ final class OutputPipe {
 
   private OutputPipe() {}
 
-  /** Whether it is a terminal. {@code System.console()} also depends on standard input. */
+  /** Whether standard output is a terminal. {@code System.console()} also checks standard input. */
   @SuppressWarnings("restricted")
   static boolean isTerminal() {
     if (!mayBeDevice()) {

@@ -175,7 +175,7 @@ public final class RootCommand extends BaseCommand {
     line.registerConverter(Path.class, new PathConverter());
     line.registerConverter(Duration.class, RootCommand::duration);
     line.setCaseInsensitiveEnumValuesAllowed(true);
-    // A verb reads @FILE itself: what is in the file is no part of the command line.
+    // A verb reads @FILE itself, so picocli must not expand the file into arguments.
     line.setExpandAtFiles(false);
     LocalCommands.describe(line);
     GroupedHelp.describe(line);
@@ -186,8 +186,8 @@ public final class RootCommand extends BaseCommand {
   }
 
   /**
-   * The command line with one verb alone, because reading the options of all takes longer than most
-   * verbs do. Nothing for a word that is no verb, and for the verb that describes the others.
+   * The command line with only the called verb, because building all verbs takes longer than most
+   * of them run. Empty for an unknown verb, and for the verb that describes the others.
    */
   public static Optional<CommandLine> commandLineOf(String... arguments) {
     return commandLineOf(PrivateKeys.ofProcess(), arguments);
@@ -303,7 +303,7 @@ public final class RootCommand extends BaseCommand {
     }
   }
 
-  /** Makes the commands, and gives keys to those that use them. */
+  /** Creates the commands, and passes the private keys to those that sign. */
   private record Commands(PrivateKeys keys) implements CommandLine.IFactory {
     @Override
     public <K> K create(Class<K> type) throws Exception {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** Gives verbs for one fleet to the program inside this process, as a command line would. */
+/** Runs commands for one fleet inside this process, and captures their output. */
 public final class Verbs {
   private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle", "init", "--version");
 
@@ -23,12 +23,12 @@ public final class Verbs {
   }
 
   /**
-   * How a verb ended.
+   * The result of a command.
    *
-   * @param verb what was given
-   * @param code 0 when it was done, 1 when it was refused or failed, 2 when it was not understood
-   * @param output what it has printed
-   * @param errors what it has printed as errors
+   * @param verb the arguments
+   * @param code 0 for success, 1 for a refusal or a failure, 2 for wrong usage
+   * @param output its standard output
+   * @param errors its standard error
    */
   public record Ended(List<String> verb, int code, String output, String errors) {
     /** Copies the list. */
@@ -36,7 +36,7 @@ public final class Verbs {
       verb = List.copyOf(verb);
     }
 
-    /** All of it in one line. */
+    /** The whole result in one line. */
     @Override
     public String toString() {
       return "'mycelium %s' ended with %d: %s %s"

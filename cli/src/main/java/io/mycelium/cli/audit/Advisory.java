@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * The versions of libraries that an auditor asks about.
  *
  * @param id the advisory's id; empty for a package URL that was typed
- * @param lacksPackage whether it is also, or only, about something that it does not name
+ * @param lacksPackage whether it has an entry that names no package, or no entry at all
  */
 record Advisory(String id, Function<PackageUrl, Verdict> affects, boolean lacksPackage) {
   private static final Pattern BOUND =
@@ -91,7 +91,7 @@ record Advisory(String id, Function<PackageUrl, Verdict> affects, boolean lacksP
     if (order != VersionOrder.DEBIAN) {
       return exact;
     }
-    // Whoever types no epoch or no revision may mean the version of the upstream project.
+    // A version typed without an epoch or a revision may mean the upstream version.
     String typed = bound.group(2);
     String upstream =
         found

@@ -85,7 +85,7 @@ final class AuditWhyCommand extends QueryCommand {
     return TerminalText.line(named.replaceAll("\\b[Nn]ode (?=node-)", ""));
   }
 
-  /** A whole digest means itself, also if a local file has that name. */
+  /** A whole digest is taken as a digest, even if a local file has that name. */
   private String digest(String typed) {
     String digits = typed.toLowerCase(Locale.ROOT).replaceFirst("^sha256:", "");
     Path file = Path.of(typed);

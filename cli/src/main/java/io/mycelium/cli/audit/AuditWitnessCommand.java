@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Countersigns a checkpoint outside of the fleet. Its last signature is all of its state. */
+/** Countersigns a checkpoint outside of the fleet. The last signature is the only state. */
 @Command(
     name = "witness",
     description =

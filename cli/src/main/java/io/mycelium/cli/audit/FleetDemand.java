@@ -120,7 +120,7 @@ final class FleetDemand {
     return verdict.revoked();
   }
 
-  /** Statements have no times, so a key that they revoke vouches for nothing. */
+  /** Statements have no times, so a node that they revoke counts as revoked from the start. */
   private Map<NodeId, Instant> undated(Path file, Path export, FleetTrust trust) {
     ReleaseLog log;
     try {

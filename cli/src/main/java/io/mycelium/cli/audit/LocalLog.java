@@ -38,7 +38,7 @@ public final class LocalLog {
   /** Work on an open log. */
   @FunctionalInterface
   public interface Work<T> {
-    /** Does it; {@code events} writes to the log's store. */
+    /** Does the work; {@code events} writes to the log's store. */
     T on(JournalProof log, EventStore events) throws IOException;
   }
 

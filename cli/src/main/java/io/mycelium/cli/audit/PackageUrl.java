@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A package URL, reduced to what names a library.
+ * A package URL, reduced to the parts that identify a library.
  *
  * @param library the type, namespace and name, decoded and normalised
  * @param version empty if it has none

@@ -32,7 +32,7 @@ abstract class QueryCommand extends OutputCommand {
     return printWithNotes(text.get(), remarks);
   }
 
-  /** Prints the text, and to standard error what the log can't show. */
+  /** Prints the text, and the notes on the log's limits to standard error. */
   final int printWithNotes(String text, Remarks remarks) {
     print(text);
     remarks.notes().forEach(note -> note("note: " + TerminalText.line(note)));

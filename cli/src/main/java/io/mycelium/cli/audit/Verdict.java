@@ -23,7 +23,7 @@ enum Verdict {
     return affected ? AFFECTED : CLEAR;
   }
 
-  /** Why it is undecided; empty otherwise. */
+  /** The reason for an undecided verdict; otherwise empty. */
   String reason() {
     return reason;
   }
@@ -32,7 +32,7 @@ enum Verdict {
     return this != CLEAR && this != AFFECTED;
   }
 
-  /** The word in answers. */
+  /** The verdict as answers spell it. */
   String word() {
     return isUndecided() ? "undecided" : this == CLEAR ? "clear" : "affected";
   }

@@ -18,13 +18,13 @@ import org.eclipse.aether.version.Version;
  * keys, {@code !} sorts before every number and letter, and {@code ~} after them.
  */
 enum VersionOrder {
-  /** That of Maven's resolver. */
+  /** The order of Maven's resolver. */
   MAVEN,
   /** Semantic Versioning 2.0, with any count of numbers, and Go's names of its releases. */
   SEMVER,
   /** PEP 440. A local version counts as its public one, as it does in requirements. */
   PYTHON,
-  /** That of dpkg. */
+  /** The order of dpkg. */
   DEBIAN,
   /** For other ecosystems: the leading numbers decide, if they differ. */
   NUMBERS,

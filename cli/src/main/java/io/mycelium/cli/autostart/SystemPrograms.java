@@ -21,7 +21,7 @@ interface SystemPrograms {
 
   Ended run(List<String> command);
 
-  /** Runs it on this machine. */
+  /** Runs a command on this machine. */
   static Ended onThisMachine(List<String> command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -14,7 +14,7 @@ import java.nio.file.Path;
  * @param worker whether the directory is a worker's, which must not wait for a network
  */
 record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owner, boolean worker) {
-  /** The first line, by which a unit of this program is told from one of the operator. */
+  /** The first line, which distinguishes a generated unit from one that the operator wrote. */
   static final String HEADER =
       "# Written by 'mycelium autostart enable'. Make changes with 'systemctl edit'.\n";
 

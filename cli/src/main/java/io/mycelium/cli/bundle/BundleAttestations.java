@@ -19,7 +19,7 @@ final class BundleAttestations {
 
   private BundleAttestations() {}
 
-  /** Adds the parts by their package URLs, and who built the bundle of what. */
+  /** Adds the package URLs of the bundle's parts, its builder and its module to the facts. */
   static void show(ObjectNode facts, BundleReader bundle, VerifiedManifest manifest)
       throws IOException {
     JsonNode sbom = PublishedPins.json(bundle, manifest, SBOM).orElse(null);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** The verbs of bundle files. Nothing of a bundle is shown that its publisher has not signed. */
+/** The commands for bundle files. They show only content that the publisher has signed. */
 @Command(name = "bundle", description = "Creates, signs and verifies bundle files.")
 public final class BundleCommand extends CommandGroup {
   private final PrivateKeys keys;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** All that the manifest of a bundle says. */
+/** The fields of a bundle's manifest, as facts. */
 final class BundleFacts {
   private BundleFacts() {}
 
@@ -63,7 +63,7 @@ final class BundleFacts {
     return resource;
   }
 
-  /** The classes that the lint has read, and the calls that keep it in memory and were accepted. */
+  /** Adds the number of classes that the pin lint has read, and the accepted findings. */
   private static void pins(ObjectNode facts, Optional<JsonNode> report) {
     if (report.isEmpty()) {
       facts.put("pins", "no lint report is recorded");

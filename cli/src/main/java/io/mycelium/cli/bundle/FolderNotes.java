@@ -99,7 +99,7 @@ final class FolderNotes {
     }
   }
 
-  /** Names those nearest to the top first. */
+  /** Adds a note that names the paths, the least nested first. */
   private static void add(List<String> notes, String sentence, List<String> paths) {
     if (!paths.isEmpty()) {
       String named =

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * and nothing in an ignored folder is included again. Each file is read once.
  */
 public final class IgnoreRules {
-  /** The name of the files that say what a bundle leaves out. */
+  /** The name of the files that list the paths to leave out of a bundle. */
   public static final String FILE = ".myceliumignore";
 
   /**

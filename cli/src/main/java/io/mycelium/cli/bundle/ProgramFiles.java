@@ -32,7 +32,7 @@ record ProgramFiles(Path top, ProgramTree tree) {
 
   private static final String OR_IGNORE = "or list it in " + IgnoreRules.FILE;
 
-  /** Lists a folder; refuses what a bundle can't hold. */
+  /** Lists a folder; refuses files that a bundle can't hold. */
   static ProgramFiles read(Path folder) throws IOException {
     Path top = folder.toRealPath();
     ProgramFiles found =
@@ -100,7 +100,7 @@ record ProgramFiles(Path top, ProgramTree tree) {
     }
   }
 
-  /** A path compares by its bytes, and its text has lost those that are not UTF-8. */
+  /** A path compares by its bytes, while its text loses the bytes that are not UTF-8. */
   private boolean names(String path, Path file) {
     try {
       return top.resolve(path).equals(file);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param bundle has the version {@link #FIRST_VERSION} if the file names none
  * @param hasVersion whether the file names its version
  * @param fileCount the number of files that the bundle holds
- * @param notes what the author should know before it is signed, safe for a terminal
+ * @param notes warnings to show the author before signing, safe for a terminal
  * @param packs the temporary folder of the packs; null if the bundle has none
  */
 public record ProgramFolder(

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
-/** A key that must have signed a bundle, whoever else has, and whatever a fleet thinks of it. */
+/** A key that must have signed a bundle, regardless of other signers and of any fleet's trust. */
 public final class SignedBy {
   private final Path file;
   private final PublicKeySet key;

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tries the node's replacement of variables on a program, to see what it needs and leaves. */
+/** Dry-runs the node's substitution of variables on a program, to find those that it uses. */
 final class VariableUse {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{?([A-Za-z_][A-Za-z0-9_]*)");
   private static final Set<String> USUAL = Set.of("HOME", "PATH", "TMPDIR");
@@ -38,7 +38,7 @@ final class VariableUse {
     plain.env().forEach((name, value) -> noteLeft("env." + name, value, false, _ -> IN_ENV));
   }
 
-  /** Whether it has a variable that only a packed program gets replaced. */
+  /** Whether the program uses a variable that is substituted only in packed programs. */
   boolean needsPacks() {
     return needsPacks;
   }

@@ -32,17 +32,17 @@ public final class BundleTransfer {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
 
-  /** The wait after one bundle could not be had, since its holder may have had many. */
+  /** The shorter wait after a bundle was unavailable, since its holder may have had many more. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
 
-  /** The wait for a copy grows by a second for each of these. */
+  /** The wait for a copy grows by a second for this many bytes of the bundle. */
   private static final long SLOWEST_BYTES_PER_SECOND = 1 << 20;
 
   private final ApiClient fleet;
   private final Consumer<String> status;
   private Duration patience = WAIT_LIMIT;
 
-  /** Transfers that tell {@code status} what they are doing. */
+  /** Transfers that report their current step to {@code status}. */
   public BundleTransfer(ApiClient fleet, Consumer<String> status) {
     this.fleet = fleet;
     this.status = status;

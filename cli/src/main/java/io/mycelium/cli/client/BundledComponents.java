@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 
 /** The first-party components that a checkout or an installation has prepared. */
 public final class BundledComponents {
-  /** They are for benchmarks and authors. */
+  /** The components that are only for benchmarks and authors. */
   private static final Set<String> LEFT_OUT = Set.of("empty", "template");
 
   private BundledComponents() {}
 
-  /** All of them, by name; none if their archive was not unpacked. */
+  /** The prepared components, by name; none if their archive was not unpacked. */
   public static List<PreparedBundle> in(Path home) throws IOException {
     List<PreparedBundle> bundles = new ArrayList<>();
     Path components = home.resolve("components");

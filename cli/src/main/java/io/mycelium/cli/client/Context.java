@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * How to reach a fleet without its directory.
+ * The addresses and credentials for using a fleet without its directory.
  *
  * @param urls the URL of the login, then those of the fleet's other nodes
  * @param caDigest the digest of the fleet's certificate authority; empty if the system's list

@@ -35,7 +35,7 @@ public record Contexts(Path folder) {
     return new Contexts(ContextFiles.folder());
   }
 
-  /** All, by name. */
+  /** All stored contexts, by name. */
   public List<Context> all() {
     return names().stream().map(this::named).toList();
   }
@@ -104,7 +104,7 @@ public record Contexts(Path folder) {
       try {
         save(learnt);
       } catch (WardenException e) {
-        // The command works without it, and the next one tries again.
+        // The command works without the new addresses, and the next one tries again.
       }
     }
   }

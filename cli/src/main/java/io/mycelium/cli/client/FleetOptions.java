@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Which fleet a command is for. The first that is given counts: {@code --context}, a URL, a
- * directory, {@code MYCELIUM_CONTEXT}, the current context, the default directory.
+ * The options that choose a command's fleet. The first that is given counts: {@code --context}, a
+ * URL, a directory, {@code MYCELIUM_CONTEXT}, the current context, the default directory.
  */
 public final class FleetOptions implements NameSource {
   private static final int MAX_PORT = 65_535;

@@ -57,7 +57,7 @@ public final class FleetReleases {
   private final Consumer<String> status;
 
   /**
-   * @param status is told what is being done
+   * @param status receives progress messages
    */
   public FleetReleases(FleetOptions fleet, Consumer<String> status) {
     this.client = fleet.client();
@@ -68,13 +68,13 @@ public final class FleetReleases {
     this.status = status;
   }
 
-  /** The release log as a node has it, judged again here. */
+  /** The release log as a node has it, verified again in this process. */
   public ReleaseLog log() {
     status.accept("reading the release log");
     return log(client, root);
   }
 
-  /** The release log as a node has it, judged again from the first root key of the fleet on. */
+  /** The release log as a node has it, verified again from the fleet's first root key. */
   public static ReleaseLog log(ApiClient client, PublicKeySet first) {
     ReleaseLog log = ReleaseLog.replay(first.id(), first, List.of());
     try {
@@ -95,7 +95,9 @@ public final class FleetReleases {
     }
   }
 
-  /** Sends a statement. The gate is asked here too: an older node would pass it on unread. */
+  /**
+   * Sends a statement. Checks the version gate too, since an older node would forward it unread.
+   */
   public static JsonNode send(ApiClient client, SignedStatement signed) {
     gate(client)
         .refusal(signed.cose())
@@ -141,7 +143,7 @@ public final class FleetReleases {
   /**
    * The releases that may be used, in the order of the log.
    *
-   * @param components which; all if there is none
+   * @param components the components to include; empty for all
    */
   public static List<Release> usable(ReleaseLog log, Set<String> components) {
     for (String component : components) {
@@ -170,7 +172,7 @@ public final class FleetReleases {
   /**
    * Whether the fleet has the bundle of a release; an import may have brought none.
    *
-   * @param why hears the reason if not
+   * @param why receives the reason if the bundle is missing
    */
   public boolean has(Release release, Consumer<String> why) {
     ContentLayout layout = ContentLayout.of(release.verified().manifest());
@@ -245,7 +247,7 @@ public final class FleetReleases {
   /**
    * Fetches the bundles that a machine's source folder lacks, through a node of that machine.
    *
-   * @param failed hears of each that can't be had
+   * @param failed receives a message for each bundle that is unavailable
    * @return how many were added
    */
   public static int complete(
@@ -276,7 +278,7 @@ public final class FleetReleases {
     return added;
   }
 
-  /** Takes a bundle file, and says whether it is new there. */
+  /** Stores a bundle file, and returns whether it is new at the target. */
   private interface Sink {
     boolean put(ContentLayout layout, Path bundle) throws IOException;
   }
@@ -324,11 +326,11 @@ public final class FleetReleases {
   }
 
   /**
-   * Says to the fleet what a log says and the fleet does not know yet. What the fleet refuses keeps
-   * nothing back that comes after it, which may be a revocation.
+   * Sends the fleet the statements of a log that it lacks. A refused statement does not stop the
+   * later ones, which may include a revocation.
    *
-   * @param refused hears the index of a statement, and why it was refused
-   * @return how many were taken
+   * @param refused receives the index of each refused statement, and the reason
+   * @return the number of accepted statements
    */
   public int append(ReleaseLog log, BiConsumer<Long, String> refused) {
     Set<SignedStatement> known =
@@ -348,8 +350,8 @@ public final class FleetReleases {
         refused.accept(entry.index(), refusal.get());
       }
     }
-    // A log that lacks refused publications is shorter: until all is there, a bound can come from
-    // its future. The last one first, which replaces those before.
+    // Refused bounds are tried again: refused publications make the fleet's log shorter, so a bound
+    // may have named an index beyond its end. The newest goes first, since it replaces the others.
     for (LogEntry entry : bounds) {
       Optional<String> refusal = refusal(entry);
       refusal.ifPresent(why -> refused.accept(entry.index(), why));
@@ -358,14 +360,14 @@ public final class FleetReleases {
     return added;
   }
 
-  /** Says a statement to the fleet; why that refused it, or nothing. */
+  /** Sends a statement to the fleet; returns the reason if it is refused. */
   private Optional<String> refusal(LogEntry entry) {
     status.accept("adding statement %d".formatted(entry.index()));
     try {
       send(client, entry.signed());
       return Optional.empty();
     } catch (RefusedException e) {
-      // Without an answer it is not the statement that is to blame.
+      // A missing answer is no refusal of the statement.
       if (e instanceof UndecidedException || e.getCause() != null) {
         throw e;
       }

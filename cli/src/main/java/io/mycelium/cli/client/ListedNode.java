@@ -26,18 +26,18 @@ public record ListedNode(JsonNode json) {
     return items.valueStream().map(ListedNode::new).toList();
   }
 
-  /** Its id. */
+  /** The node's id. */
   public String id() {
     return Answers.name(json);
   }
 
-  /** Its name, unless the fleet knows none. */
+  /** The node's name, if the fleet knows one. */
   public Optional<String> name() {
     return Optional.ofNullable(facts(NodeFacts.Origin.class).name())
         .filter(name -> !name.isEmpty());
   }
 
-  /** Its name, or else the beginning of its id. */
+  /** The node's name, or else the beginning of its id. */
   public String label() {
     return name().orElseGet(() -> Table.shortened(id()));
   }
@@ -47,18 +47,18 @@ public record ListedNode(JsonNode json) {
     return facts(NodeFacts.Summary.class);
   }
 
-  /** The facts of its card, if the node that answers has one. */
+  /** The facts of the node's card, if the answering node has that card. */
   public Optional<NodeFacts.Announced> card() {
     return Optional.of(facts(NodeFacts.Announced.class))
         .filter(_ -> json.path("facts").has("disk-free-bytes"));
   }
 
-  /** Whether it was lost or removed. */
+  /** Whether the node was lost or removed. */
   public boolean isLost() {
     return summary().state().equals("lost");
   }
 
-  /** One part of its facts. */
+  /** One part of the node's facts. */
   public <T extends NodeFacts> T facts(Class<T> part) {
     return Answers.facts(json, part);
   }

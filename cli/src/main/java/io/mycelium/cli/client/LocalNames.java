@@ -9,9 +9,9 @@ import io.mycelium.machine.identity.NodeNameFiles;
 import java.nio.file.Path;
 
 /**
- * The short names that nodes have on this machine, {@code node-1} and so on: those of their
- * directories, so they hold also while a node, or its warden, does not run. The fleet itself knows
- * nodes by their ids only.
+ * The short names of this machine's nodes, such as {@code node-1}. They are the names of the nodes'
+ * directories, and so are known while a node or its warden is stopped. The fleet itself knows nodes
+ * by their ids only.
  */
 public final class LocalNames {
   private final NodeNames names;
@@ -33,7 +33,7 @@ public final class LocalNames {
     return Refusals.ofIllegal(() -> names.id(typed));
   }
 
-  /** Adds to each node of a list what it is called here; nothing for one of another machine. */
+  /** Adds the local name to each node of a list, except those of other machines. */
   public void addTo(JsonNode items) {
     for (JsonNode item : items) {
       Answers.editable(item)

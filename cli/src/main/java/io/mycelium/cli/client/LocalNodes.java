@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class LocalNodes {
   private LocalNodes() {}
 
-  /** All of them. */
+  /** All recorded nodes. */
   public static List<WardenState.NodeState> all(Path data) {
     return WardenState.read(data).map(WardenState::nodes).orElse(List.of());
   }

@@ -10,13 +10,13 @@ import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Names as people type them. */
+/** Resolves the names of resources that users type. */
 public final class Names {
   private static final int MAX_SHOWN = 2;
 
   private Names() {}
 
-  /** The whole name of a resource, for a name that may be cut where that leaves no doubt. */
+  /** The whole name of a resource, given that name or an unambiguous prefix. */
   public static String whole(ApiClient client, ResourceKind kind, String name) {
     List<String> names =
         client.send(ResourcesApi.all(kind)).items().stream().map(Resource::name).toList();
@@ -24,10 +24,10 @@ public final class Names {
   }
 
   /**
-   * The one name that was meant: by its beginning, as a table shows it, or for an instance by its
-   * component where only one node has it. What is none stays as it is.
+   * The name that the typed text means: by its prefix, as a table shows it, or for an instance by
+   * its component if only one node has that. Text that matches no name is returned unchanged.
    *
-   * @throws RefusedException if it could be several
+   * @throws RefusedException if several names match
    */
   static String whole(List<String> names, String typed) {
     if (typed.isEmpty() || names.contains(typed)) {

@@ -90,7 +90,7 @@ public final class NodeClients {
     return chosen();
   }
 
-  /** Clients of all nodes that are ready, by name, or of the one that is meant. */
+  /** Clients of all ready nodes by name, or only of the node that the options name. */
   public Map<String, ApiClient> each() {
     Optional<String> node = fleet.node();
     if (node.isPresent() && !isLocalNode()) {

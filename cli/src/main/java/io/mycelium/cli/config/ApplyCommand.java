@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Makes the fleet as a file says. */
+/** Applies a fleet file. */
 @Command(
     name = "apply",
     description =

@@ -90,7 +90,7 @@ public final class ConfigCommand extends CommandGroup {
         List.of("revision", "time", "principal", "change", "key", "on", "value"));
   }
 
-  /** Whoever gives only {@code --node} hardly means the whole fleet. */
+  /** Requires {@code --on} beside {@code --node}, whose user hardly means the whole fleet. */
   private static String scope(FleetOptions fleet, @Nullable String on) {
     if (on == null && fleet.nodeHint("").isPresent()) {
       throw new RefusedException(

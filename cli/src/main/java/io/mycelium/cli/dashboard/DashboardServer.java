@@ -11,7 +11,7 @@ public interface DashboardServer extends AutoCloseable {
     DashboardServer start(ApiClient fleet, int port);
   }
 
-  /** Where it listens. */
+  /** The address that the server listens on. */
   URI address();
 
   /** A one-time code for a login. */

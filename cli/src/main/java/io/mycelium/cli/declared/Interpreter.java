@@ -55,7 +55,7 @@ final class Interpreter {
     this.files = files;
   }
 
-  /** Returns what the command prints: without a step for that, the last result. */
+  /** Returns the text to print: that of the printing step, or else the last result. */
   String run(List<Step> steps) throws InterruptedException {
     for (Step step : steps) {
       try {

@@ -18,7 +18,7 @@ public record Rows(ApiClient client, ComponentId component, Table table) {
   /** The facts that every row of a task has, beside its declared columns. */
   public record Row(String task, String node, String state, String detail, boolean ended)
       implements ApiRecord {
-    /** Reads them from a row. */
+    /** Reads these facts from a row. */
     public static Row of(JsonNode row) {
       return Answers.facts(row, Row.class);
     }

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The steps that must be refused: changed bytes, a stranger's signature, a peer that lies. */
+/** The steps that must be refused: changed bytes, an unknown signer, a peer with corrupt data. */
 final class Attacks {
   private static final String SERVICES = "network-services";
 

@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows the main job on real input, on a fleet of its own, and measures it. */
+/** Runs and measures the main use case on real input, on a fleet of its own. */
 @Command(
     name = "demo",
     description = "Runs and measures an end-to-end demonstration on a temporary fleet.")
@@ -52,7 +52,7 @@ public final class DemoCommand extends BaseCommand {
       defaultValue = "${env:MYCELIUM_HOME}")
   private @Nullable Path home;
 
-  /** A demo that gives its verbs to this program. */
+  /** A demo that runs its commands through this program. */
   public DemoCommand(Supplier<CommandLine> program) {
     this.program = program;
   }

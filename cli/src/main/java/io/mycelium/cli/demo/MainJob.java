@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The steps, in order. After one that fails the rest is not tried. */
+/** Runs the demo's steps in order, and stops at the first failure. */
 final class MainJob {
   /**
-   * Where things are.
+   * The locations that the demo uses.
    *
    * @param home the project, for the prepared components and the documentation
    * @param work a folder of the demo's own
@@ -92,7 +92,7 @@ final class MainJob {
       report.add(new Report.Step(name, true, figures));
     } catch (IOException | RuntimeException e) {
       failed = true;
-      // Whatever went wrong, the table and the file say how far it came.
+      // After any failure, the table and the file still show the finished steps.
       shell.say("FAILED: " + (e instanceof StepFailedException ? e.getMessage() : e));
       figures.put("seconds", seconds(begun));
       figures.put("error", String.valueOf(e.getMessage()));
@@ -105,7 +105,7 @@ final class MainJob {
     return millis / 1000.0;
   }
 
-  /** A node's holdings, as another node has heard them. */
+  /** The bundles on a node's card, as another node has received it by gossip. */
   static String holdings(Shell shell, String viewer, String name) {
     return shell
         .node(shell.node(name).id(), "--node", viewer)
@@ -113,7 +113,7 @@ final class MainJob {
         .holdings();
   }
 
-  /** Waits until all others have heard that a node holds something else than before. */
+  /** Waits until gossip has told all other nodes that a node's bundles have changed. */
   static void awaitGossip(Shell shell, String name, String before) {
     for (String viewer : NODES) {
       shell.await(

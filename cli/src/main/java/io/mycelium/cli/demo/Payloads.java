@@ -9,13 +9,13 @@ import java.util.List;
 final class Payloads {
   private Payloads() {}
 
-  /** Of {@code task.placed}. */
+  /** The fields of {@code task.placed}. */
   public record Placed(String node) {}
 
-  /** Of {@code component.slot-unloaded} and {@code component.bundle-removed}. */
+  /** The fields of {@code component.slot-unloaded} and {@code component.bundle-removed}. */
   public record Freed(long freedBytes, long durationMs, int collections) {}
 
-  /** Of {@code component.bundle-cached}. */
+  /** The fields of {@code component.bundle-cached}. */
   public record Cached(String version, Evidence evidence) {}
 
   /** The record of a download. */
@@ -27,7 +27,7 @@ final class Payloads {
       return source.startsWith("peer:");
     }
 
-    /** Its name among the figures of a step. */
+    /** The source's name among the figures of a step. */
     String label() {
       return isPeer() ? source.substring(0, 17) : "source";
     }

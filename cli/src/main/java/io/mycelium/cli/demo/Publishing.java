@@ -10,12 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A fleet is founded, and its publisher signs and publishes two components. */
+/** The steps that found a fleet, and sign and publish two components. */
 final class Publishing {
-  /** The least size of the larger component: enough that its way through the fleet shows. */
+  /** The least size of the larger component, so that its transfers are measurable. */
   private static final long MIN_LARGE_BYTES = 32L << 20;
 
-  /** Short, so that the demo sees an idle component leave memory, and soon the proof of it. */
+  /**
+   * Short times, so that an idle component is unloaded, and the unload verified, during the demo.
+   */
   private static final String OPERATOR_FILE =
       """
       mycelium.instance.idle-grace = 5s

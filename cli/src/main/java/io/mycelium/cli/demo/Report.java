@@ -19,9 +19,9 @@ final class Report {
   /**
    * One step.
    *
-   * @param name what it shows
-   * @param ok whether it saw that
-   * @param figures what it measured, in the order in which it is shown; a failed step has {@code
+   * @param name the behaviour that the step demonstrates
+   * @param ok whether its checks passed
+   * @param figures its measurements, in the order in which they are shown; a failed step has {@code
    *     error}
    */
   record Step(String name, boolean ok, Map<String, Object> figures) {}

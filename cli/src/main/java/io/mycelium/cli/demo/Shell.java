@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Gives verbs to the command line, for one fleet, and shows them as they would be typed. */
+/** Runs commands for one fleet, and prints them as they would be typed. */
 final class Shell {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
@@ -27,7 +27,7 @@ final class Shell {
   private final PrintWriter out;
   private final LongSupplier nanos;
 
-  /** A shell that shows what it does on {@code out}. */
+  /** A shell that prints its commands to {@code out}. */
   Shell(Supplier<CommandLine> program, Path fleet, PrintWriter out, LongSupplier nanos) {
     this.verbs = new Verbs(program, fleet);
     this.out = out;
@@ -40,7 +40,7 @@ final class Shell {
     return verbs.execute(List.of(verb));
   }
 
-  /** Runs a verb that must succeed; returns what it prints. */
+  /** Runs a command that must succeed, and returns its output. */
   String run(String... verb) {
     return checked(shown(verb));
   }
@@ -86,7 +86,7 @@ final class Shell {
         .orElseThrow(() -> new StepFailedException("there is no node " + wanted));
   }
 
-  /** The events of the entities whose id begins so, as the log has them. */
+  /** The logged events of the entities whose ids have this prefix. */
   List<Sealed> events(String idPrefix) {
     return eventLines(idPrefix).stream()
         .map(line -> Answers.facts(parse(line), Sealed.class))
@@ -108,7 +108,7 @@ final class Shell {
     }
   }
 
-  /** Looks again and again until there is something, within a limit. */
+  /** Polls until there is a value, within a limit. */
   <T> T await(String what, Duration limit, Supplier<Optional<T>> look) {
     long end = nanos.getAsLong() + limit.toNanos();
     try {

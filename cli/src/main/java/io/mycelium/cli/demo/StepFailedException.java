@@ -2,7 +2,7 @@ package io.mycelium.cli.demo;
 
 import java.io.Serial;
 
-/** A step did not see what it must see; the message says what it saw. */
+/** A check of a step has failed; the message has the actual result. */
 final class StepFailedException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tasks use the components: fetched on demand, shared between peers, loaded, unloaded. */
+/** The steps in which tasks make nodes fetch, share, load and unload the components. */
 final class Using {
   private static final String SEARCH = "text-search";
   private static final Duration UNLOAD_LIMIT = Duration.ofSeconds(40);
@@ -26,7 +26,7 @@ final class Using {
     this.places = places;
   }
 
-  /** Where the bytes must come from. */
+  /** The expected sources of a download. */
   enum Origin {
     /** The trusted source alone. */
     SOURCE,

@@ -78,7 +78,7 @@ record SourceFiles(Path module, Map<Path, String> stamps) {
     try {
       return rules.ignores(file, isFolder);
     } catch (IOException unreadable) {
-      // The build reports the ignore file.
+      // The build reports the unreadable ignore file.
       return false;
     }
   }

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How the nodes of a machine confine programs, by their capabilities. */
+/** The state of the sandbox on a machine's nodes, by their capabilities. */
 final class ConfinementReport {
   private final Map<String, List<String>> nodesByText = new LinkedHashMap<>();
   private boolean failing;

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows all that is known of one thing. */
+/** Shows all facts of one resource. */
 @Command(
     name = "describe",
     description = "Shows the details of one resource, including the reason for its state.")

@@ -28,9 +28,9 @@ final class DetachedWarden {
   private final Path data;
 
   /**
-   * One that is not started.
+   * A warden that has not been started.
    *
-   * @param adopting whether nodes run already; then no refusal of another one ends them
+   * @param adopting whether nodes are running already; if so, a failed start does not stop them
    */
   DetachedWarden(WardenProgram.Settings settings, boolean adopting) {
     this.settings = settings;
@@ -39,14 +39,13 @@ final class DetachedWarden {
   }
 
   /**
-   * What the warden's process prints into.
+   * The file that receives the warden's output.
    *
-   * @param file the file
-   * @param from where its part begins
+   * @param from the offset at which the output of this start begins
    */
   private record Log(Path file, long from) {}
 
-  /** Returns when all nodes are ready; whatever keeps them from it is thrown. */
+  /** Returns when all nodes are ready; throws the reason if they can't become ready. */
   void start(FleetReport report) throws InterruptedException {
     Log log;
     Process process;
@@ -141,7 +140,7 @@ final class DetachedWarden {
         report.show(state.get());
         long now = state.get().nodes().stream().filter(WardenState.NodeState::isReady).count();
         if (now > ready) {
-          // They start a few at a time, so each has its own time.
+          // Nodes start a few at a time, so each ready node restarts the time limit.
           ready = now;
           end = System.nanoTime() + READY_LIMIT.toNanos();
         }

@@ -48,7 +48,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Checks this machine and the fleet on it, and says what to do. */
+/** Checks this machine and the fleet on it, and suggests remedies. */
 @Command(name = "doctor", description = "Checks this machine and its fleet, and suggests fixes.")
 public final class DoctorCommand extends FleetCommand {
   private static final List<String> COLUMNS = List.of("state", "check", "says");
@@ -66,11 +66,11 @@ public final class DoctorCommand extends FleetCommand {
     }
   }
 
-  /** A hint says what may be meant so, and is no failure. */
+  /** The result of a check. A hint names something that may be intended, and is no failure. */
   private enum Finding {
     OK("ok"),
     HINT("hint"),
-    /** A problem of the fleet, which says nothing against this machine. */
+    /** A problem of the fleet, and not of this machine. */
     PROBLEM("PROBLEM"),
     BAD("BAD");
 
@@ -108,7 +108,7 @@ public final class DoctorCommand extends FleetCommand {
     try {
       return FleetDirectory.open(fleet.data()).filter(FleetDirectory::isWorker).isPresent();
     } catch (WardenException damaged) {
-      // The check of the directory reports it.
+      // The check of the directory reports this failure.
       return false;
     }
   }
@@ -181,7 +181,7 @@ public final class DoctorCommand extends FleetCommand {
     return new Check("root", true, here.rootPublicKey().id().shortForm());
   }
 
-  /** Where one key is enough to make the nodes run something. */
+  /** Finds the keys that can make the nodes run code without a second signature. */
   private Check keys() {
     try {
       Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
@@ -203,7 +203,7 @@ public final class DoctorCommand extends FleetCommand {
     }
   }
 
-  /** Until when the nodes of this machine can show who they are. */
+  /** Checks when the certificates of this machine's nodes expire. */
   private Check certificates(FleetDirectory here) {
     List<NodeIdentity> nodes =
         here.nodeIds().keySet().stream()
@@ -255,9 +255,11 @@ public final class DoctorCommand extends FleetCommand {
         reasons.isEmpty() ? "no running node refuses requests" : String.join("; ", reasons));
   }
 
-  /** Why what is new in the release log is not used, on any node of this machine. */
+  /**
+   * Checks whether a node of this machine holds back new statements of the release log, and why.
+   */
   private Check releases() {
-    // Most often all nodes say the same.
+    // Grouped by reason, which is usually the same on all nodes.
     Map<String, List<String>> waiting = new LinkedHashMap<>();
     for (WardenState.NodeState node : LocalNodes.ready(fleet.data())) {
       try {

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Gives a drain or a resume, prints the answer, and shows the fleet's work until it ends. */
+/** Orders a drain or a resume, prints the answer, and shows the progress until it ends. */
 record DrainFollower(ApiClient client, OutputCommand command) {
   private static final Duration POLL = Duration.ofMillis(50);
 

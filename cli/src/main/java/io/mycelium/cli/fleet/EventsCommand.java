@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows what happened, oldest first. */
+/** Shows the fleet's events, oldest first. */
 @Command(name = "events", description = "Prints the event log, oldest first.")
 public final class EventsCommand extends FleetCommand {
   private static final int PAGE = 500;

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the operator how a fleet comes up: each node once, and what keeps one from running. */
+/** Prints the progress of a fleet's start: each node once, and any problem that stops one. */
 final class FleetReport {
   private final PrintWriter out;
   private final PrintWriter err;
@@ -34,7 +34,7 @@ final class FleetReport {
     this.err = err;
   }
 
-  /** Shows what is new. */
+  /** Prints the changes since the last call. */
   synchronized void show(WardenState state) {
     Path root = Path.of(state.root());
     boolean advertised = Machine.of(root).isPresent();
@@ -62,7 +62,7 @@ final class FleetReport {
       String problem =
           "%s can't run: %s".formatted(node.name(), Durations.inMessage(node.problem()));
       if (!node.problem().isEmpty() && shown.add(problem)) {
-        // One that is held down keeps nobody waiting.
+        // A node that is held down is not waited for.
         if (!complete && refusal == null && !node.isHeld()) {
           refusal = problem;
         } else {

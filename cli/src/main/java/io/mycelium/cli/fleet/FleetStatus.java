@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sums up what is known of a fleet, and lists what is wrong with it. */
+/** Summarizes the state of a fleet, and lists its problems. */
 final class FleetStatus {
   private static final long MIB = 1 << 20;
   private static final long GIB = 1 << 30;

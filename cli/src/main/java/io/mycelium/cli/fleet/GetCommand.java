@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists all of a kind. */
+/** Lists the resources of one kind. */
 @Command(name = "get", description = "Lists all resources of a kind.")
 public final class GetCommand extends FleetCommand {
   private static final Duration WATCH_EVERY = Duration.ofSeconds(1);

@@ -159,7 +159,7 @@ public final class JoinCommand extends BaseCommand {
     }
   }
 
-  /** Says whether the member has moved. The same command starts a worker that has no network. */
+  /** Returns whether the member has moved. The same command starts a worker that has no network. */
   private boolean follow(FleetDirectory fleet, URI server) {
     MemberAddresses addresses = new MemberAddresses(fleet);
     try {

@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** Of which kind the things are that a verb is about: its first parameter. */
+/** A command's first parameter, which names a kind of resource. */
 final class KindParameter {
   @Parameters(
       index = "0",

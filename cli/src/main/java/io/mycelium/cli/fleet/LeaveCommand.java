@@ -171,7 +171,7 @@ public final class LeaveCommand extends FleetCommand {
     }
   }
 
-  /** Of the last process of this directory that this command has seen running and ready. */
+  /** The incarnation of this directory's last process that this command has seen ready. */
   private long incarnation() {
     for (WardenState.NodeState node : LocalNodes.all(fleet.data())) {
       ControlLine.Ready ready = node.ready();

@@ -4,7 +4,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How other machines reach this one. */
+/** The options that set the address at which other machines reach this one. */
 final class MachineOptions {
   @Option(
       names = "--advertise",

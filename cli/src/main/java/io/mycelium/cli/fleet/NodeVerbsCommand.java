@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Which nodes of the fleet take tasks. Processes of this machine are another verb's matter. */
+/** The commands that control which nodes take tasks. {@link NodeCommand} controls processes. */
 @Command(
     name = "node",
     description = "Drains, resumes, promotes, demotes or removes a node.",

@@ -49,7 +49,7 @@ final class ProblemReport {
             problem.subject(), problem.says(), problem.code(), Durations.age(problem.since(), now));
   }
 
-  /** Where to find the problems that are not shown, if there are any. */
+  /** The line that counts the problems that are not shown, if there are any. */
   static Optional<String> rest(List<Problem> problems) {
     return Optional.of(problems.size() - MAX_SHOWN)
         .filter(more -> more > 0)

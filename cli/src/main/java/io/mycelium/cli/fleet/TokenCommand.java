@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of the API's tokens: their names are the "who" of the log. */
+/** The commands for API tokens. The event log records a token's name as the principal. */
 @Command(name = "token", description = "Creates, lists and revokes API tokens.")
 public final class TokenCommand extends CommandGroup {
 

@@ -30,16 +30,16 @@ final class DirectorOptions {
   private @Nullable Integer threshold;
 
   /**
-   * Those of the next root.
+   * The directors of the next root.
    *
-   * @param now the root of now
-   * @param next who delegates next
+   * @param now the current root
+   * @param next the keys of the next root
    * @param keys reads a public key
    */
   KeyGroup next(RootOfTrust now, KeyGroup next, Function<Path, PublicKeySet> keys) {
     if (directors != null) {
       List<PublicKeySet> named = directors.stream().map(keys).toList();
-      // Whoever names the keys of the root lets the root direct, whoever it will be.
+      // Naming exactly the root's keys makes the root the director, also after later changes.
       return threshold == null && Set.copyOf(named).equals(Set.copyOf(next.keys()))
           ? next
           : NextGroup.of(THRESHOLD, threshold, now.directors().threshold(), named);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs by which people decide together whose keys count. */
+/** The commands for statements on keys, which several people may have to sign. */
 public abstract sealed class KeyStatementsCommand extends CommandGroup permits KeysCommand {
   private static final String THRESHOLD = "--threshold";
 
@@ -155,7 +155,7 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
               next,
               directors.next(now, next, PublicKeys::read),
               witnesses.next(now.witnesses(), PublicKeys::read));
-      // Before anybody signs: directors who stay can have been revoked.
+      // Checked before anybody signs, since a remaining director may have been revoked.
       named.keys().forEach(log.trust()::requireNotRevoked);
       StatementDraft draft = Statements.draft(log, new ReleaseStatement.Rotate(named), file);
       List<String> words = new ArrayList<>(StatementWords.of(draft));

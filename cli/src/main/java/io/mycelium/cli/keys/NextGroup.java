@@ -5,17 +5,16 @@ import io.mycelium.distribution.trust.PublicKeySet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that take over a role, of which as many must sign together as now unless it is said. */
+/** The keys that take over a role. They keep the current threshold unless an option sets one. */
 final class NextGroup {
   private NextGroup() {}
 
   /**
-   * Refuses fewer keys than must sign now: how many decide together falls only when somebody says
-   * so.
+   * Refuses fewer keys than the current threshold, so that it is never lowered implicitly.
    *
-   * @param option how that is said
-   * @param said what was said; null for nothing
-   * @param now how many must sign now
+   * @param option the name of the option that sets the threshold
+   * @param said the value of that option; null if it is absent
+   * @param now the current threshold
    */
   static KeyGroup of(String option, @Nullable Integer said, int now, List<PublicKeySet> keys) {
     if (said == null && now > keys.size()) {

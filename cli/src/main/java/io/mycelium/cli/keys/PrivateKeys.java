@@ -13,17 +13,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Private keys in files, with the passphrase of an encrypted one. It comes from the environment, or
- * else from a person at a terminal; never from an option, which everybody on the machine can read.
+ * Reads and writes files of private keys. The passphrase of an encrypted key comes from the
+ * environment, or else from the terminal; never from an option, which every user of the machine can
+ * read.
  */
 public final class PrivateKeys {
   private final UnaryOperator<@Nullable String> environment;
   private final Terminal terminal;
 
-  /** Somebody who can be asked. */
+  /** Prompts the user for a secret. */
   @FunctionalInterface
   public interface Terminal {
-    /** The answer, which is not shown while it is typed; null if nobody can be asked. */
+    /** The answer, which is not echoed; null if there is no terminal. */
     char @Nullable [] ask(String question);
   }
 
@@ -44,7 +45,7 @@ public final class PrivateKeys {
     return console == null || !console.isTerminal() ? null : console.readPassword("%s ", question);
   }
 
-  /** Whether somebody at a terminal says yes. */
+  /** Whether the user confirms at the terminal. */
   boolean agrees(String question) {
     char[] answer = terminal.ask(question);
     return answer != null && Arrays.equals(answer, new char[] {'y', 'e', 's'});
@@ -67,7 +68,7 @@ public final class PrivateKeys {
     }
   }
 
-  /** Whether the environment has a passphrase, which new keys are encrypted by then. */
+  /** Whether the environment has a passphrase, with which new keys are then encrypted. */
   boolean hasPassphrase() {
     return fromEnvironment() != null;
   }

@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Statements on their way to the release log: signed here at once, or by several people. */
+/** Signs and sends statements of the release log, or writes drafts for several signers. */
 public final class Statements {
   private Statements() {}
 
@@ -58,7 +58,7 @@ public final class Statements {
     return FleetReleases.send(fleet.client(), signed);
   }
 
-  /** The release log as a node has it, judged again here: it says who has to sign. */
+  /** The release log as a node has it, verified again here; it names the required signers. */
   public static ReleaseLog log(FleetOptions fleet) {
     return FleetReleases.log(fleet.client(), fleet.root());
   }

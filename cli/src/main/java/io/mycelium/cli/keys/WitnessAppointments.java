@@ -54,7 +54,7 @@ final class WitnessAppointments {
    * Passes the role of a replaced node to its successor, so that the next node can be renewed at
    * once. If too few witnesses are left to sign that, the key in the fleet directory does.
    *
-   * @return what the operator still has to do; empty for nothing
+   * @return the step that is left to the operator, if there is one
    */
   static Optional<String> handOver(
       FleetOptions fleet, PrivateKeys keys, String old, String renewed, Duration limit)

@@ -30,9 +30,9 @@ final class WitnessOptions {
   private boolean none;
 
   /**
-   * Those of the next root.
+   * The external witnesses of the next root.
    *
-   * @param now those of the root of now; null for none
+   * @param now the witnesses of the current root; null for none
    * @param keys reads a public key
    */
   @Nullable KeyGroup next(@Nullable KeyGroup now, Function<Path, PublicKeySet> keys) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * Turns values into text for people: node names for ids, readable durations, and ages.
  *
  * @param names asked only when a text holds an id
- * @param now what ages are counted to
+ * @param now the time up to which ages are counted
  */
 public record Display(NameSource names, Instant now) {
   /** Facts whose text is a user's, and so is never reworded. */

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Where a verb that takes minutes leaves what it measured. */
+/** The JSON file into which a long command writes its measurements. */
 public final class JsonFile {
   private JsonFile() {}
 
@@ -24,7 +24,7 @@ public final class JsonFile {
     }
   }
 
-  /** Replaces what the file holds; refused as {@link #require} does. */
+  /** Replaces the file's content; fails as {@link #require} does. */
   public static void write(Path file, String json) {
     try {
       Files.writeString(file, json + "\n", StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ public final class StandardOutput extends PrintWriter {
   /** Produces bytes. */
   @FunctionalInterface
   public interface Source {
-    /** Writes all of them, and leaves the stream open. */
+    /** Writes all bytes, and leaves the stream open. */
     void writeTo(OutputStream target) throws IOException;
   }
 
@@ -27,7 +27,7 @@ public final class StandardOutput extends PrintWriter {
     this.isTerminal = isTerminal;
   }
 
-  /** Whether it goes to a file or a pipe, where bytes can't control a terminal. */
+  /** Whether the output goes to a file or a pipe, where bytes can't control a terminal. */
   public boolean isRedirected() {
     return !isTerminal.getAsBoolean();
   }

@@ -164,7 +164,7 @@ public final class Table {
     }
     return (value.isArray() ? value.valueStream() : Stream.of(value))
         .map(part -> isOwnId(column, facts) ? part.asText() : display.value(column, part))
-        // The first line of a failure says what it was; describe shows the others.
+        // The first line of a failure is its summary; describe shows the others.
         .map(text -> column.equals("reason") ? text.lines().findFirst().orElse("") : text)
         // A sentence keeps its ids, and a task its name.
         .map(text -> text.contains(" ") || column.equals("task") ? text : shortened(text))
@@ -172,7 +172,7 @@ public final class Table {
         .collect(Collectors.joining(" "));
   }
 
-  /** The text with ids of nodes, keys and content cut to what tells them apart. */
+  /** The text with the ids of nodes, keys and content cut to short prefixes. */
   public static String shortened(String text) {
     return NodeNames.ID.matcher(text).replaceAll(id -> id.group().substring(0, SHORT_ID));
   }

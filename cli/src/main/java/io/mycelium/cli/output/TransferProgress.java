@@ -4,7 +4,7 @@ import io.mycelium.fleet.client.FileTransfers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Says how far the transfer of one of several files is, whenever its percentage changes. */
+/** Reports the progress of one of several transfers whenever its percentage changes. */
 public final class TransferProgress implements FileTransfers.Listener {
   private final Consumer<String> status;
   private final String file;

@@ -42,7 +42,7 @@ public final class MavenBuild {
     this.lines = lines;
   }
 
-  /** Returns what the build prepared; a failure is thrown as a refusal. */
+  /** Returns the prepared bundle; a failure is thrown as a refusal. */
   public PreparedBundle run() {
     lines.accept("building " + module);
     Path bundle = module.resolve("target/bundle");

@@ -28,7 +28,7 @@ public final class NextVersion {
    * key or can take it for a further platform; else the next patch.
    *
    * @param layout that of the program's content
-   * @param releases those of the component, the oldest first
+   * @param releases the component's releases, oldest first
    */
   static Version of(Declaration program, Layout layout, KeyId publisher, List<Release> releases) {
     if (releases.isEmpty()) {

@@ -148,7 +148,7 @@ public final class PublishCommand extends FleetCommand {
   /**
    * A bundle that is ready to be signed.
    *
-   * @param versionFile where its author sets the version
+   * @param versionFile the file in which the author sets the version
    */
   private record Build(PreparedBundle bundle, Layout layout, int files, String versionFile) {}
 
@@ -274,7 +274,7 @@ public final class PublishCommand extends FleetCommand {
                     && is.versions().contains(release.version().toString()));
   }
 
-  /** Work that reads files and says what it is doing. */
+  /** Work that reads files and reports its progress. */
   private interface Step<T> {
     T run(Consumer<String> status) throws IOException;
   }

@@ -9,7 +9,7 @@ import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
 import java.util.List;
 import java.util.Map;
 
-/** Tells what the services of a component do after one of its releases was withdrawn. */
+/** Describes the state of a component's services after one of its releases was withdrawn. */
 final class AffectedServices {
   private AffectedServices() {}
 

@@ -25,7 +25,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The copies of a bundle that were ordered, and how far each of them is. */
+/** The ordered copies of a bundle, with the progress of each. */
 final class Preheat {
   /** The columns of a table of copies. */
   static final List<String> COLUMNS =
@@ -76,12 +76,12 @@ final class Preheat {
     return Json.MAPPER.createArrayNode().addAll(copies.stream().map(copy -> copy.row).toList());
   }
 
-  /** Whether all are on disk. */
+  /** Whether all copies are on disk. */
   boolean isDone() {
     return copies.stream().allMatch(Copy::isCached);
   }
 
-  /** Shows how far they are until none is on its way; refused when the time is over. */
+  /** Shows the progress until no copy is pending; throws a refusal at the limit. */
   void await(Duration limit, Consumer<String> status) throws InterruptedException {
     Deadline end = Deadline.after(limit);
     String shown = "";
@@ -104,7 +104,7 @@ final class Preheat {
     }
   }
 
-  /** Asks the fleet how far they are. */
+  /** Asks the fleet for the progress of the copies. */
   void look() {
     for (JsonNode instance : Answers.items(client.json(ResourcesApi.all(ResourceKind.INSTANCES)))) {
       for (Copy copy : copies) {
@@ -129,7 +129,7 @@ final class Preheat {
     }
   }
 
-  /** One line for all of them. */
+  /** The progress of all copies in one line. */
   String line() {
     long done = sum(Download::doneBytes);
     long bytes = sum(Download::bytes);

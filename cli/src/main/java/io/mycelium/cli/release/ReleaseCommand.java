@@ -104,7 +104,8 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
         keys,
         () ->
             new ReleaseStatement.Bound(
-                // Not what nodes say of it: a number that is too high would come true one day.
+                // The index is from the verified log, not from a node: one that is too high would
+                // let the bound replace later ones.
                 new NamePattern(pattern),
                 VersionRange.parse(range),
                 Statements.log(verb.fleet).head().lastIndex()));
@@ -231,12 +232,12 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
       throws IOException {
     FleetSource source = new FleetSource(fleet.directory().orElseThrow().source());
     status.accept("copying it to the fleet's source");
-    // The bytes are there before anybody can ask for them, and go when nobody ever will.
+    // The bundle is stored before its statement, and deleted if that is refused.
     FleetSource.Place place = source.put(file, root);
     status.accept("waiting for the release log");
     try {
       JsonNode answer = Statements.send(fleet, signed);
-      // Another, refused publication of the same content may have taken it away meanwhile.
+      // A refused publication of the same content may have deleted the file meanwhile.
       source.put(file, root);
       return answer;
     } catch (UndecidedException e) {

@@ -138,7 +138,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
               FleetReleases.usable(log, Set.of()).stream()
                   .filter(release -> FleetReleases.isIn(folder, release))
                   .toList();
-          // The bytes are there before anybody can ask for them.
+          // The bundles are stored before their statements let any node ask for them.
           releases.copyFrom(new DirectorySource(folder), brought);
           int added =
               releases.append(
@@ -158,7 +158,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     return exitCode(refused);
   }
 
-  /** The exit code of a verb that has gone on after failures, which are said now. */
+  /** Prints the failures that a command has continued after, and returns its exit code. */
   private int exitCode(List<String> failures) {
     failures.forEach(this::note);
     return ExitCodes.of(failures.isEmpty());
@@ -214,7 +214,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
         : Sources.target(source);
   }
 
-  /** Whether nodes will find a release there; if not, says why. */
+  /** Whether nodes will find a release at the address; if not, {@code why} gets the reason. */
   private static boolean isFoundIn(URI address, Release release, Consumer<String> why) {
     Manifest manifest = release.verified().manifest();
     if (!MavenCoordinates.isMaven(address) || !MavenTarget.renames(manifest.version())) {

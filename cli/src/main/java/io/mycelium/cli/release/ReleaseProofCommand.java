@@ -72,7 +72,7 @@ final class ReleaseProofCommand extends FleetCommand {
     PublicKeySet first = FleetReleases.firstKey(fleet, root);
     JsonNode proof = file == null ? made(first) : read(file);
     Resource checked = ProofFile.check(proof, first.id(), trusted());
-    // Whoever wants the file gets the file; people get what it is worth.
+    // Programs get the proof itself, and people the result of its check.
     boolean isFile = file == null && output.isForPrograms();
     return show(isFile ? proof : Json.MAPPER.valueToTree(checked));
   }

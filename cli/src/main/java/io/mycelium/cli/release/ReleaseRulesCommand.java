@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code release} that say which versions are used; they need no key. */
+/** The commands of {@code release} that choose the versions in use; they need no key. */
 public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
     permits ReleaseCommand {
   ReleaseRulesCommand(String choices) {

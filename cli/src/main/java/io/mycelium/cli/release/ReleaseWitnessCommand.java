@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Signs how far the release log goes, outside of the fleet. What it has signed the last time is all
- * that it remembers, and all that it needs: it never signs a log that does not go on from there.
+ * Signs the head of the release log as an external witness. Its last signature is its only state,
+ * and it never signs a log that does not extend that head.
  */
 @Command(
     name = "witness",

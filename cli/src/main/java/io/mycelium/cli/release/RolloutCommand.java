@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** How a version comes to the whole fleet: first to canaries, then to all, and back if it fails. */
+/** The commands for rollouts: a version goes to canaries, then to all nodes, or is rolled back. */
 @Command(
     name = "rollout",
     description =

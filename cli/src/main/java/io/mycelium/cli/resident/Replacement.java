@@ -10,7 +10,7 @@ enum Replacement {
   ROLLBACK,
   UPDATE;
 
-  /** How far a request is. */
+  /** The progress of a request. */
   enum Progress {
     UNDER_WAY,
     DONE,

@@ -17,19 +17,19 @@ import java.util.Map;
 /**
  * The component that does nothing, as the build has prepared it.
  *
- * @param folder where it lies
- * @param prepared what it is made of
+ * @param folder the folder of the prepared bundle
+ * @param prepared its declaration and files
  */
 public record EmptyBundle(Path folder, PreparedBundle prepared) {
   public static final String COMPONENT = "empty";
 
-  /** An operation of it. */
+  /** The name of the component's empty operation. */
   public static final String OPERATION = "nothing";
 
   private static final long QUOTA_BYTES = 1_000_000;
   private static final NodeId NODE = new NodeId("ab".repeat(32));
 
-  /** Reads it below the project. */
+  /** Reads the prepared bundle below the project's folder. */
   public static EmptyBundle in(Path home) throws IOException {
     Path folder = home.resolve("components/" + COMPONENT + "/target/bundle");
     if (!Files.isDirectory(folder)) {
@@ -41,8 +41,8 @@ public record EmptyBundle(Path folder, PreparedBundle prepared) {
   /**
    * Writes a prepared bundle as {@code bundle create} takes it.
    *
-   * @param target a folder that is not there yet
-   * @param more what it has beside the component
+   * @param target a folder that does not exist yet
+   * @param more further content for the bundle
    */
   public void copy(Path target, String version, byte[] more) throws IOException {
     Path content = target.resolve(PreparedBundle.CONTENT);
@@ -59,13 +59,13 @@ public record EmptyBundle(Path folder, PreparedBundle prepared) {
     Files.writeString(target.resolve(PreparedBundle.DECLARATION), Json.write(declaration));
   }
 
-  /** The component that is built to WebAssembly; it has the operation too. */
+  /** The WebAssembly build of the component, which has the same operation. */
   public static EmptyBundle wasm(Path home) throws IOException {
     Path folder = home.resolve("components/word-count-wasm/bundle");
     return new EmptyBundle(folder, PreparedBundle.read(folder));
   }
 
-  /** A load of it under a name, with folders of its own below another. */
+  /** A request to load the component under a name, with its folders below {@code work}. */
   public LoadRequest load(String name, Path work) {
     return new LoadRequest(
         new ComponentId(name),

@@ -1,15 +1,15 @@
 package io.mycelium.cli.startup;
 
-/** A bench could not measure; there are no figures. */
+/** A benchmark run has failed, and has no figures. */
 public final class RunFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Says why. */
+  /** A failure with this reason. */
   public RunFailedException(String message) {
     super(message);
   }
 
-  /** Says why. */
+  /** A failure with this reason and cause. */
   public RunFailedException(String message, Throwable cause) {
     super(message, cause);
   }

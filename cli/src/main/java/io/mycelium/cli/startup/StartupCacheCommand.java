@@ -16,16 +16,16 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Makes the start-up cache: a node starts, answers, fetches, runs and serves components, and leaves
- * in good order, and its JVM writes down what it has loaded and compiled. So do the JVMs of its
- * warden and of this command, for wardens and for commands. Run by the launcher, which also tells
- * the JVMs which file to write.
+ * Creates the start-up cache. A node starts, answers requests, fetches, runs and serves components,
+ * and stops in order, while its JVM records the loaded classes and the compiled code. The JVMs of
+ * its warden and of this command do the same for wardens and commands. The launcher runs this
+ * command, and tells the JVMs which file to write.
  */
 @Command(name = "startup-cache", hidden = true)
 public final class StartupCacheCommand implements Callable<Integer> {
   private static final double MEBI = 1024.0 * 1024;
 
-  /** Enough that the JVM compiles what hashes and writes it. */
+  /** Large enough that the JVM compiles the code that hashes and writes content. */
   private static final int CONTENT_BYTES = 16 << 20;
 
   private static final String PEER = "node-2";
@@ -49,7 +49,7 @@ public final class StartupCacheCommand implements Callable<Integer> {
 
   private final Supplier<CommandLine> program;
 
-  /** One that gives its verbs to this program. */
+  /** A command that runs its steps through this program. */
   public StartupCacheCommand(Supplier<CommandLine> program) {
     this.program = program;
   }
@@ -80,7 +80,7 @@ public final class StartupCacheCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** The first node has one release from its peer, and gives it another that it has brought. */
+  /** Runs two releases, so that the first node both downloads from its peer and uploads to it. */
   private void runComponents(TemporaryFleet fleet) throws IOException {
     fleet.run("keys", "generate", fleet.file("publisher").toString());
     fleet.run("release", "delegate", EmptyBundle.COMPONENT, fleet.file("publisher.pub").toString());

@@ -17,14 +17,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** A fleet in a directory of its own, both gone when it is closed. */
+/** A fleet in a temporary directory; closing it stops the fleet and deletes the directory. */
 public final class TemporaryFleet implements AutoCloseable {
   /** The first node. */
   public static final String NODE = "node-1";
 
   /**
-   * What is measured begins when all nodes are there. On a busy machine that takes its time, in
-   * which none must be taken for dead.
+   * Generous limits: measuring begins once all nodes are ready, which takes long on a busy machine,
+   * and no node may be declared dead meanwhile.
    */
   private static final String PATIENT =
       """
@@ -32,7 +32,7 @@ public final class TemporaryFleet implements AutoCloseable {
       pekko.cluster.failure-detector.acceptable-heartbeat-pause = 2m
       """;
 
-  /** How long a node may take to end, a cache that it makes included. */
+  /** How long a node may take to stop, including the writing of a start-up cache. */
   private static final Duration END_LIMIT = Duration.ofMinutes(5);
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -74,7 +74,7 @@ public final class TemporaryFleet implements AutoCloseable {
     return work.resolve("fleet");
   }
 
-  /** A file of the bench's own, beside the fleet. */
+  /** The path of a working file beside the fleet's directory. */
   public Path file(String name) {
     return work.resolve(name);
   }
@@ -84,7 +84,7 @@ public final class TemporaryFleet implements AutoCloseable {
     String _ = output(verb);
   }
 
-  /** The same; returns what it has printed. */
+  /** The same, and returns the command's output. */
   public String output(String... verb) {
     Verbs.Ended ended = verbs.execute(List.of(verb));
     if (ended.code() != 0) {
@@ -99,7 +99,7 @@ public final class TemporaryFleet implements AutoCloseable {
         .orElseThrow(() -> new RunFailedException("the fleet has no " + NODE));
   }
 
-  /** Ends the node in good order, with all that it does at its end; it stays down. */
+  /** Stops the node in order, with all its shutdown steps; it is not restarted. */
   public void endNode() throws InterruptedException {
     ProcessHandle process = process();
     run("node-process", "end", NODE);

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where one key is enough to make nodes run something: whoever steals it can do so, too. That is as
- * it should be while a fleet has one owner.
+ * Finds the keys that can make nodes run code without a second signature, so that one theft is
+ * enough. This is normal while a fleet has one owner.
  */
 public final class LoneKeys {
   /** The most patterns that are named. */
@@ -24,9 +24,9 @@ public final class LoneKeys {
   private LoneKeys() {}
 
   /**
-   * What one key can do, each with what prevents it; empty if it can do nothing.
+   * A line for each power of a single key, with the remedy; empty if there is none.
    *
-   * @param rootKey where a new fleet has the private half of its first root key
+   * @param rootKey the file in which a new fleet keeps its first private root key
    */
   public static List<String> in(ReleaseLog log, Path rootKey) {
     List<String> found = new ArrayList<>();
@@ -63,8 +63,8 @@ public final class LoneKeys {
   }
 
   /**
-   * Whether a bound leaves nothing to publish: it allows one version, and that is there. Below a
-   * pattern of many names there are always new ones.
+   * Whether a bound leaves nothing to publish, because it allows one version and that is published.
+   * Never true for a wildcard pattern, under which new names can be published.
    */
   private static boolean isDecided(NamePattern pattern, Release.Bound bound, ReleaseLog log) {
     if (pattern.isOfMany()) {

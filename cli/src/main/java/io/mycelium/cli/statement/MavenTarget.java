@@ -55,7 +55,7 @@ public final class MavenTarget implements BundleTarget {
   private final String group;
   private final RemoteRepository repository;
 
-  /** A target that contacts nobody yet. */
+  /** A target that has not connected yet. */
   public MavenTarget(SourceSettings source) {
     if (source.ca().isPresent()) {
       throw new IllegalArgumentException(
@@ -82,7 +82,7 @@ public final class MavenTarget implements BundleTarget {
     this.repository = builder.build();
   }
 
-  /** Whether Maven gives a version another name when it comes, by which no node asks for it. */
+  /** Whether Maven renames this version when it is deployed, so that no node would find it. */
   public static boolean renames(Version version) {
     return new DefaultArtifact("", "", "", version.toString()).isSnapshot();
   }
@@ -112,7 +112,7 @@ public final class MavenTarget implements BundleTarget {
             new SessionBuilderSupplier(system)
                 .get()
                 .withLocalRepositoryBaseDirectories(local)
-                // Unasked, since some repositories answer 404 or list Basic after other schemes.
+                // Preemptive, since some repositories answer 404 or list Basic after other schemes.
                 .setConfigProperty(ConfigurationProperties.HTTP_PREEMPTIVE_AUTH, true)
                 .setConfigProperty(ConfigurationProperties.HTTP_RETRY_HANDLER_COUNT, RETRIES.max())
                 .setConfigProperty(
@@ -136,7 +136,7 @@ public final class MavenTarget implements BundleTarget {
     }
   }
 
-  /** Each file for itself, for an earlier attempt may have ended between them. */
+  /** Checks each file separately, since an earlier attempt may have stopped between them. */
   private List<Artifact> missing(RepositoryConnector there, ContentLayout layout, Artifact bundle)
       throws IOException, ArtifactTransferException {
     List<Artifact> missing = new ArrayList<>();

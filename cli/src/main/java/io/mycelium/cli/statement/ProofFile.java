@@ -60,7 +60,7 @@ public final class ProofFile {
   /**
    * Writes a proof.
    *
-   * @param witnesses what a node says of those who vouch for the log
+   * @param witnesses the items of a node's report on the log's witnesses
    */
   public static JsonNode of(
       String release, ReleaseProof proof, ReleaseLog log, JsonNode witnesses) {
@@ -98,12 +98,12 @@ public final class ProofFile {
   }
 
   /**
-   * Checks a proof from the first root key on, and says in words what it shows.
+   * Verifies a proof from the first root key on, and describes the result.
    *
    * @param fleet the id of that key
-   * @param trusted the ids of witnesses, from somebody who is trusted; each must have signed the
-   *     log with the release. Whoever may publish can make up a log, but not their signatures.
-   * @throws RefusedException if it shows nothing
+   * @param trusted the ids of witnesses, from a trusted source; each must have signed a log with
+   *     the release. Any publisher can forge a log, but not these signatures.
+   * @throws RefusedException if the proof is not valid
    */
   public static Resource check(JsonNode file, KeyId fleet, Set<String> trusted) {
     try {
@@ -142,7 +142,7 @@ public final class ProofFile {
     return path.stream().map(Digest::ofHex).toList();
   }
 
-  /** A proof whose statements are proven; who has witnessed them is still to be seen. */
+  /** A proof whose statements are verified, and whose witnesses are not checked yet. */
   private record Checked(String name, ReleaseProof proof, ReleaseLog shown) {
     Resource with(Content facts, Set<String> trusted) throws IOException {
       Release release =

@@ -28,10 +28,10 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a bundle whose own jar keeps itself in memory, and warns of calls in any jar that end the
- * JVM. The build of a component looks already; this looks again at what is published, however it
- * was built. In a process of its own a component may do as it likes: the process ends with it.
- * WebAssembly has no way to do any of that.
+ * Refuses a bundle whose own jar would prevent its unloading, and warns of calls in any jar that
+ * end the JVM. The component's build runs the same lint, but a bundle may have been built
+ * otherwise. The process tier is exempt, since its process ends with the component, and WebAssembly
+ * can do neither.
  */
 public final class PublishedPins {
   private static final String JAR = ".jar";
@@ -67,7 +67,7 @@ public final class PublishedPins {
     }
   }
 
-  /** Looks through what is going to be encrypted. */
+  /** Checks a bundle's content before it is encrypted. */
   public static Optional<String> check(Path file, PreparedBundle prepared) throws IOException {
     if (prepared.declaration().isolation() != Isolation.LAYER) {
       return Optional.empty();

@@ -5,7 +5,7 @@ import io.mycelium.actors.registry.LogFault;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What to do where releases wait. */
+/** The remedies for releases that nodes do not use yet. */
 public final class ReleaseAdvice {
   private ReleaseAdvice() {}
 

@@ -24,7 +24,7 @@ public final class StatementWords {
     return lines;
   }
 
-  /** For each group that has to sign, or may, who has and how many are missing. */
+  /** For each group of signers, the keys that have signed and the number still missing. */
   public static List<String> missing(StatementDraft draft) {
     List<String> groups = draft.groups().stream().map(group -> missing(group, draft)).toList();
     return draft.isForAnyGroup() ? List.of(String.join("; or ", groups)) : groups;
@@ -42,7 +42,7 @@ public final class StatementWords {
             group.threshold(), group.keys().size(), missing, missing == 1 ? "is" : "are", keys);
   }
 
-  /** The number is said, too: a bound with one from the future could be kept to undo later ones. */
+  /** Names the bound's index: one beyond the log's end could be held back to undo later bounds. */
   private static String warning(ReleaseStatement.Bound bound) {
     return (" It replaces the bounds for this pattern up to entry %d of the release log."
             + " Don't sign it if the log currently has fewer entries: it could be held back"

@@ -64,8 +64,8 @@ final class FileOptions {
   }
 
   /**
-   * Fetches the outputs of an ended task if that was asked for, and else says how to. It names the
-   * task's release if there is a folder, or if the release is outdated.
+   * Fetches the outputs of an ended task if that was asked for, or else prints the command for it.
+   * Names the task's release if there is a folder, or if the release is outdated.
    *
    * @param hasFiles false if the only output file is a result that was printed
    */

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * One fetch of the outputs of a job's succeeded items, each into a folder with the item's name. It
- * reports the missing items, the other files in the folder, and the versions that made the results.
+ * One fetch of the outputs of a job's succeeded items, each into a folder with the item's name.
+ * Reports the missing items, the other files in the folder, and the versions that made the results.
  */
 final class JobOutputs {
   private static final String NOT_FETCHED = "not fetched";

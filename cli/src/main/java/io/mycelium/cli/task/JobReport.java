@@ -74,7 +74,7 @@ final class JobReport {
     return client.jobs();
   }
 
-  /** Says how to follow a job that was just changed. */
+  /** Prints the command that follows a job which was just changed. */
   int started(JobFacts job) {
     print(job, () -> summary(job));
     if (!output.isForPrograms() && !job.hasEnded()) {

@@ -44,14 +44,14 @@ public final class NodeData {
 
   /** The steps of a component's operation for a drained or removed node. */
   public enum Step {
-    /** Change nothing. */
+    /** Reports the node's last copies, and changes nothing. */
     CHECK,
-    /** Put no new copies there. */
+    /** Puts no new copies on the node. */
     DRAIN,
 
-    /** Use it again. */
+    /** Uses the node again. */
     RESUME,
-    /** Replace the copies that it had. */
+    /** Replaces the copies that the node had. */
     REMOVED;
 
     String text() {
@@ -116,7 +116,7 @@ public final class NodeData {
   /**
    * Refuses if the node has the last copy of something, or if that is not known.
    *
-   * @param forced what {@code --force} does
+   * @param forced the effect of {@code --force}, for the refusal
    */
   public void requireNoLastCopy(String forced) throws InterruptedException {
     Optional<String> problem = run(Step.CHECK);

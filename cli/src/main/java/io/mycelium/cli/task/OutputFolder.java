@@ -41,7 +41,7 @@ record OutputFolder(Path root, boolean overwrite) {
         + (overwrite ? " --overwrite" : "");
   }
 
-  /** Downloads the outputs that it lacks. It writes nothing if anything is in the way of one. */
+  /** Downloads the missing outputs. Writes nothing if a file is in the way of any of them. */
   void fetch(List<NamedFile> outputs, FileTransfers transfers, Consumer<String> status) {
     try {
       FileNames.check(outputs.stream().map(NamedFile::name).toList());

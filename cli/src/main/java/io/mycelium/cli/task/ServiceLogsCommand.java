@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows what the replicas of a service have logged. */
+/** Shows the logs of a service's replicas. */
 @Command(
     name = "logs",
     description =

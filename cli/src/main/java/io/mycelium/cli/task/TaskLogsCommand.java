@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows what a task has logged. */
+/** Shows a task's log. */
 @Command(name = "logs", description = "Shows a task's log.")
 final class TaskLogsCommand extends FleetCommand {
 

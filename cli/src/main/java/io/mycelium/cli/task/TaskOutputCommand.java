@@ -180,7 +180,7 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     return ExitCodes.DONE;
   }
 
-  /** The command that shows what an ended task has printed. */
+  /** The command that shows an ended task's standard output. */
   static String whereItsOutputIs(Task task, FleetOptions fleet) {
     String which = FleetOptions.word(task.id().value()) + fleet.asOptions();
     return task.hasSucceeded()

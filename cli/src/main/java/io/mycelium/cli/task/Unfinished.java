@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The notice of a command that ends before its work does: what goes on, and the commands for it.
+ * The notice of a command that ends before its work does: the work's state, and the commands that
+ * follow or stop it.
  */
 public final class Unfinished {
   private final String state;
@@ -29,23 +30,23 @@ public final class Unfinished {
     return new Unfinished(state, commands);
   }
 
-  /** A task that goes on. */
+  /** The notice for a task that continues. */
   public static Unfinished task(TaskId task, FleetOptions fleet) {
     return task(task, fleet, null);
   }
 
-  /** A task that goes on, and whose outputs are wanted in a folder if there is one. */
+  /** The same, with the folder that is to receive its outputs, if there is one. */
   static Unfinished task(TaskId task, FleetOptions fleet, @Nullable OutputFolder folder) {
     String resume = "task output %s --wait".formatted(FleetOptions.word(task.value()));
     return task(task, resume + (folder == null ? " --result" : folder.asOptions()), fleet);
   }
 
-  /** A task that goes on, and to which this command returns. */
+  /** The same, with the command that resumes waiting for the task. */
   static Unfinished task(TaskId task, String resume, FleetOptions fleet) {
     return goesOn("Task " + task, resume, "task cancel " + FleetOptions.word(task.value()), fleet);
   }
 
-  /** A job that goes on, and whose outputs are wanted in a folder if there is one. */
+  /** The notice for a job that continues, with the folder for its outputs if there is one. */
   static Unfinished job(String job, FleetOptions fleet, @Nullable OutputFolder folder) {
     String resume =
         folder == null
@@ -54,7 +55,7 @@ public final class Unfinished {
     return goesOn("Job " + job, resume, "job cancel " + job, fleet);
   }
 
-  /** A job that goes on. */
+  /** The same without a folder. */
   public static Unfinished job(String job, FleetOptions fleet) {
     return job(job, fleet, null);
   }
@@ -87,7 +88,7 @@ public final class Unfinished {
     }
   }
 
-  /** Runs the request that submits the work. After a definite refusal, nothing goes on. */
+  /** Runs the request that submits the work. A definite refusal gets no notice. */
   public <T> T submitting(PrintWriter err, Supplier<T> request) {
     Unfinished perhaps = new Unfinished(state + " if the fleet has accepted it", commands);
     try {

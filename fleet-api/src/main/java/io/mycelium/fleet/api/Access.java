@@ -3,13 +3,13 @@ package io.mycelium.fleet.api;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a route asks of its caller. */
+/** The role that a route requires of its caller. */
 public enum Access {
-  /** Anybody who reaches the port. */
+  /** No token is needed. */
   PUBLIC(null),
   /** A token that may read. */
   VIEWER(Role.VIEWER),
-  /** A token that may change. */
+  /** A token that may change the fleet. */
   OPERATOR(Role.OPERATOR),
   /** A token that may do everything. */
   ADMIN(Role.ADMIN);
@@ -20,7 +20,7 @@ public enum Access {
     this.role = role;
   }
 
-  /** The least role, or nothing for everybody. */
+  /** The least role; empty for a public route. */
   public Optional<Role> role() {
     return Optional.ofNullable(role);
   }

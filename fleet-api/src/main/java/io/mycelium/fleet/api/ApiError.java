@@ -5,27 +5,27 @@ import java.util.Locale;
 
 /** The errors of the API with their HTTP status; the names are stable. */
 public enum ApiError {
-  /** The request makes no sense. */
+  /** The request is malformed or has an invalid value. */
   INVALID(400),
   /** A machine would join as a member, and has named no ports. */
   NEEDS_PORTS(400),
   /** No token, or an unknown one. */
   UNAUTHENTICATED(401),
-  /** The token's role, a signature or the host name does not allow it. */
+  /** The token's role, a signature or the host name does not allow the request. */
   FORBIDDEN(403),
-  /** It does not exist. */
+  /** The resource does not exist. */
   NOT_FOUND(404),
-  /** The path knows other methods. */
+  /** The path does not support this method. */
   METHOD_NOT_ALLOWED(405),
-  /** It contradicts what is already there. */
+  /** The request conflicts with the current state. */
   CONFLICT(409),
   /** The body is over the limit. */
   TOO_LARGE(413),
-  /** Too much at once. */
+  /** A limit on concurrent requests or open work is reached. */
   OVERLOADED(429),
   /** A fault of the node. */
   INTERNAL(500),
-  /** The fleet can't do it now. */
+  /** The fleet can't serve the request now. */
   UNAVAILABLE(503),
   /** The node is starting or stopping, and has done nothing. */
   NOT_READY(503);

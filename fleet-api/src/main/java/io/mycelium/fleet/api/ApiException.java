@@ -14,7 +14,7 @@ public final class ApiException extends RuntimeException {
     this.error = error;
   }
 
-  /** Which error. */
+  /** The error's code. */
   public ApiError error() {
     return error;
   }

@@ -18,7 +18,7 @@ public interface ApiRecord {
     }
   }
 
-  /** Its JSON fields as text, numbers, booleans, lists and maps. */
+  /** The record's JSON fields as text, numbers, booleans, lists and maps. */
   default Map<String, Object> fields() {
     return Records.fields(this);
   }

@@ -1,7 +1,7 @@
 package io.mycelium.fleet.api;
 
 /**
- * Which events.
+ * Selects a page of events.
  *
  * @param after the index of the last event already seen, 0 for all
  * @param idPrefix the beginning of the persistence id, empty for all

@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to export.
+ * The format and the period of an export.
  *
  * @param format the form of the file
  * @param from the start of the period; null for the start of the log
@@ -58,7 +58,7 @@ public record ExportOrder(
                           .formatted(name)));
     }
 
-    /** Its media type. */
+    /** The format's media type. */
     public String contentType() {
       return contentType;
     }

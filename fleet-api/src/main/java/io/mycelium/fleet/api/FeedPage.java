@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * A page of a story.
+ * A page of events or of log lines.
  *
- * @param items what happened, oldest first
+ * @param items the events or lines, oldest first
  * @param next the index to ask after for the next page
  * @param ended whether nothing more will come
  * @param more whether a log has further lines already; left out of JSON if false
@@ -21,7 +21,7 @@ public record FeedPage(
     items = List.copyOf(items);
   }
 
-  /** A page with all that there is for now. */
+  /** A page with all items that exist so far. */
   public FeedPage(List<Resource> items, long next, boolean ended) {
     this(items, next, ended, false);
   }

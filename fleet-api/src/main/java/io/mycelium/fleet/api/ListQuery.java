@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of a list. Empty text and null filter nothing.
+ * Selects a page of a list. Empty text and null filter nothing.
  *
  * @param state the state as the list shows it, in lower case
  * @param node a node id

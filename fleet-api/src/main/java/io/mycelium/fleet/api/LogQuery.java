@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which lines of a task's log.
+ * Selects lines of a task's log.
  *
  * @param attempt the attempt; 0 for the latest and those that follow it
  * @param after the index of the last line that is known; 0 for none

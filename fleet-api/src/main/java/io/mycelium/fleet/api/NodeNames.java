@@ -45,7 +45,7 @@ public record NodeNames(Map<String, String> nameOfId) {
   /**
    * The same for a node that must exist.
    *
-   * @throws IllegalArgumentException with the names that there are
+   * @throws IllegalArgumentException with the known names
    */
   public String id(String typed) {
     String known = nameOfId.values().stream().sorted().collect(Collectors.joining(", "));

@@ -2,27 +2,27 @@ package io.mycelium.fleet.api;
 
 import java.util.Map;
 
-/** What came of a command. */
+/** The result of a command, or its refusal. */
 public sealed interface Outcome {
-  /** It is done, and on disk. */
+  /** The command has taken effect, and is on disk. */
   record Done(Resource result) implements Outcome {}
 
-  /** Nothing has changed. */
+  /** The command was refused, and has changed nothing. */
   record Refused(Reason reason, String message) implements Outcome {}
 
   /** Why a command was refused. */
   enum Reason {
-    /** The request makes no sense, whatever the state. */
+    /** The request is invalid in any state. */
     INVALID,
-    /** What it names does not exist. */
+    /** A resource that the request names does not exist. */
     NOT_FOUND,
-    /** It contradicts what is already there. */
+    /** The request conflicts with the current state. */
     CONFLICT,
-    /** A signature, a key or a role does not allow it. */
+    /** A signature, a key or a role does not allow the request. */
     FORBIDDEN,
-    /** Too much at once; later it may be taken. */
+    /** A limit is reached; the request may succeed later. */
     OVERLOADED,
-    /** The fleet can't do it now. */
+    /** The fleet can't serve the request now. */
     UNAVAILABLE
   }
 

@@ -5,10 +5,9 @@ import io.mycelium.api.NodeId;
 import java.util.Optional;
 
 /**
- * Where a component shall stay at a version, or no longer.
+ * An order to pin a component to a version, or to remove the pin.
  *
- * @param component which component
- * @param version at which version; empty to remove the pin
- * @param node on which node; empty for everywhere that has no pin of its own
+ * @param version the version; empty to remove the pin
+ * @param node the node; empty for all nodes without a pin of their own
  */
 public record PinOrder(ComponentId component, String version, Optional<NodeId> node) {}

@@ -4,12 +4,10 @@ import io.mycelium.api.ComponentId;
 import java.util.List;
 
 /**
- * Where the bundle of a release shall be before anybody needs it.
+ * An order to copy a release's bundle to nodes before any task needs it.
  *
- * @param component which component
- * @param version which release
- * @param zones in which zones; empty for all that have nodes
- * @param copies on how many nodes of each
+ * @param zones the zones; empty for all that have nodes
+ * @param copies the number of nodes in each zone
  */
 public record PreheatOrder(ComponentId component, String version, List<String> zones, int copies) {
   /** The most copies in a zone. */

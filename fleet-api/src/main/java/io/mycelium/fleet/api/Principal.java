@@ -9,7 +9,7 @@ import java.util.Objects;
  * The caller of a request, under the name that the log records.
  *
  * @param name the name of the token
- * @param role what the token allows
+ * @param role the role of the token
  * @param components the patterns of the only components that it may use; none for all
  * @param expires when the token ends, in RFC 3339; empty for never
  */
@@ -32,12 +32,12 @@ public record Principal(
     this(name, role, List.of(), "");
   }
 
-  /** Whether it may use a component. */
+  /** Whether the caller may use a component. */
   public boolean mayUse(String component) {
     return ComponentPatterns.allow(components, component);
   }
 
-  /** Whether its token has ended by a time. */
+  /** Whether the caller's token has expired by a time. */
   public boolean hasExpired(Instant now) {
     return !expires.isEmpty() && !now.isBefore(Instant.parse(expires));
   }

@@ -14,7 +14,7 @@ public record Problem(
     @Field("What ends it") String remedy,
     @Field("The component whose work it concerns") @Nullable String component)
     implements ApiRecord {
-  /** The name that it has on every member for as long as it lasts. */
+  /** The problem's id, which is the same on every member for as long as it lasts. */
   public String id() {
     return code + ":" + subject;
   }

@@ -3,7 +3,6 @@ package io.mycelium.fleet.api;
 /**
  * Whether a node can take requests.
  *
- * @param ready whether it can
- * @param reason why not, or what it is ready for
+ * @param reason the cause if it can't, or else a description of its state
  */
 public record Readiness(boolean ready, String reason) {}

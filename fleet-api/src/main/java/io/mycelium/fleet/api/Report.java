@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Things of one node, and what is said of all of them.
+ * A list of resources with overall facts, as one node reports it.
  *
- * @param facts of all of them together
- * @param items one resource for each
+ * @param facts the facts of the whole list
  * @param next as in {@link ListPage}
  */
 public record Report(

@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One thing of the fleet as it is seen from outside.
+ * A node, a task or another object of the fleet, as the API shows it.
  *
- * @param name what it is asked for by
+ * @param name the name that identifies it in requests
  * @param facts its facts in the order in which they are shown; values are text, numbers, booleans,
  *     lists and maps
  */
@@ -35,7 +35,7 @@ public record Resource(String name, Map<String, Object> facts) {
     return new Resource(name, all);
   }
 
-  /** Its facts as a record; see {@link Records#read}. */
+  /** The facts as a record; see {@link Records#read}. */
   public <T extends ApiRecord> T as(Class<T> type) {
     return Records.read(Json.MAPPER.valueToTree(facts), type);
   }

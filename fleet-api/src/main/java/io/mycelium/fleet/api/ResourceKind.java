@@ -26,7 +26,7 @@ public enum ResourceKind {
       Scope.FLEET),
   /** The releases, in the order of the release log. */
   RELEASES("release index publisher size state", "state component time", Scope.FLEET),
-  /** What was said in the release log, when and by whom. */
+  /** The statements of the release log, with their times and signers. */
   STATEMENTS("statement time signers says", "time", Scope.FLEET),
   /** The tasks. */
   TASKS(
@@ -38,15 +38,15 @@ public enum ResourceKind {
       "resident component on state running wanted reason",
       "state component node=nodes",
       Scope.WORK),
-  /** Whose signatures count, and for what. */
+  /** The trusted keys, and what each may sign. */
   KEYS("key role signs", "", Scope.FLEET),
-  /** What nodes download, and have downloaded of late; each knows of its own. */
+  /** The current and recent downloads; each node knows only its own. */
   SWARMS(
       "swarm state progress bytes-per-second efficiency from-peers from-sources duplicate-bytes"
           + " elapsed-ms",
       "state",
       Scope.FLEET),
-  /** The newer versions of what is loaded, and what is done about each. */
+  /** The newer versions of loaded components, with the decision on each. */
   UPDATES("update from to decision reason", "", Scope.FLEET),
   /** The jobs, each of which runs one task for each of its items. */
   JOBS(
@@ -61,7 +61,7 @@ public enum ResourceKind {
       "service component port replicas state healthy version reason",
       "state component",
       Scope.WORK),
-  /** What fails now, or will within 30 days. */
+  /** The current failures, and those due within 30 days. */
   PROBLEMS("code subject since says remedy", "component time=since", Scope.FLEET);
 
   private final String columns;

@@ -6,16 +6,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * That a version shall be rolled out.
+ * An order to roll a version out.
  *
- * @param component of which component
- * @param to which version
- * @param canaries the nodes that take it first; empty for as many as {@code canaryCount} of those
- *     that have the component loaded
- * @param canaryCount how many are chosen
- * @param errorBudget how many failures are borne
- * @param limits how long each stage may take
- * @param planOnly whether it is only asked what that would touch
+ * @param to the version
+ * @param canaries the nodes that get it first; empty to choose among those that have the component
+ *     loaded
+ * @param canaryCount the number of canaries to choose
+ * @param errorBudget the number of tolerated failures
+ * @param limits the time limit of each stage
+ * @param planOnly whether to report only the affected nodes and tasks
  */
 public record RolloutOrder(
     ComponentId component,
@@ -32,7 +31,7 @@ public record RolloutOrder(
 
   /** How long a window, the canaries, the soak and the watch of all nodes may take. */
   public record Limits(Duration window, Duration canary, Duration soak, Duration watch) {
-    /** What is taken unless something else is said. */
+    /** The default limits. */
     public static final Limits DEFAULTS =
         new Limits(
             Duration.ofHours(24),

@@ -11,14 +11,14 @@ import java.util.stream.Stream;
 /**
  * A task as it is submitted.
  *
- * @param id chosen by whoever submits it
+ * @param id chosen by the submitter
  * @param kind {@code run-component}, {@code network-coordination}, {@code manage-storage} or {@code
  *     host-virtual-machine}
  * @param component the component that a {@code run-component} task runs, else empty
- * @param versions the range of versions that will do, {@code *} for any
+ * @param versions the range of acceptable versions, {@code *} for any
  * @param operation the operation of the component
  * @param input the input, by convention JSON
- * @param options what else the kind takes: {@code node}, {@code zone}, {@code not-on} and {@code
+ * @param options the further settings: {@code node}, {@code zone}, {@code not-on} and {@code
  *     requires} restrict the placement; the methods below set further ones
  * @param traceparent the W3C trace context for its events; empty for none
  * @param files its input files, which must have been uploaded

@@ -6,7 +6,7 @@ import java.io.Serial;
 public final class UnavailableException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
-  /** Says why. */
+  /** A failure whose message has the reason and the remedy. */
   public UnavailableException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -51,7 +51,7 @@ public final class ApiClient {
 
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(60);
 
-  /** For the whole answer, whose headers were in time: of the largest, 55 KB a second. */
+  /** The limit for an answer's body, which allows 55 KB a second for the largest one. */
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
 
   private static final int DOWNLOAD_BUFFER_BYTES = 256 << 10;

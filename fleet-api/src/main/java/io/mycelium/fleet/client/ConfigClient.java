@@ -59,7 +59,7 @@ public final class ConfigClient {
         FleetFileApi.DIFF_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
   }
 
-  /** Makes the fleet as the file says; {@code prune} removes the entries that the file lacks. */
+  /** Applies a fleet file; {@code prune} removes the entries that the file lacks. */
   public List<FleetChangeFacts> apply(FleetFile file, boolean prune) {
     return all(
         FleetFileApi.APPLY_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);

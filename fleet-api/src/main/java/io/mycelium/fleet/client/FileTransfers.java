@@ -59,20 +59,20 @@ public final class FileTransfers {
 
   /** The current step of a transfer. */
   public enum Step {
-    /** It reads a local file to compute its digest. */
+    /** Reading a local file to compute its digest. */
     HASHING,
-    /** It sends the bytes that the fleet lacks. */
+    /** Sending the bytes that the fleet lacks. */
     UPLOADING,
-    /** It waits for the copy on a second node. */
+    /** Waiting for the copy on a second node. */
     COPYING,
-    /** It receives bytes. */
+    /** Receiving bytes. */
     DOWNLOADING
   }
 
-  /** Hears how far a transfer is; must be quick. */
+  /** Receives the progress of a transfer; must return quickly. */
   @FunctionalInterface
   public interface Listener {
-    /** Hears nothing. */
+    /** Ignores all progress. */
     Listener NONE = (_, _, _) -> {};
 
     /** So many bytes of the file have passed this step. */
@@ -140,7 +140,7 @@ public final class FileTransfers {
     return done;
   }
 
-  /** Returns when the file is on two nodes, where there are two. Sends only what they lack. */
+  /** Returns when the file is on two nodes, if the fleet has two. Sends only the missing bytes. */
   public Stored upload(Path file, Listener listener) {
     Stored stored = identify(file, listener);
     AtomicLong reached = new AtomicLong();
@@ -152,7 +152,7 @@ public final class FileTransfers {
     }
   }
 
-  /** A client that moves to another node is told by that one where to continue. */
+  /** After a change to another node, that node names the offset at which to continue. */
   private void send(FileChannel in, Stored file, AtomicLong reached, Listener listener)
       throws IOException {
     long size = file.sizeBytes();

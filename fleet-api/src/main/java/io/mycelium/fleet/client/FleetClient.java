@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
  * because the task's id makes it the same task.
  */
 public final class FleetClient {
-  /** One request waits no longer, so that proxies keep it open. */
+  /** The longest wait of one request, short enough that proxies keep it open. */
   private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(20);
 
-  /** After a failure, or an answer of a node that could not wait. */
+  /** The pause after a failure, or after the answer of a node that could not wait. */
   private static final Duration PAUSE = Duration.ofMillis(150);
 
   private static final int PAGE = 500;

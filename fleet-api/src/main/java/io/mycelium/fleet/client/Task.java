@@ -19,27 +19,27 @@ import java.util.Set;
 public record Task(JsonNode json) {
   private static final Set<String> ENDED = Set.of("succeeded", "failed", "cancelled");
 
-  /** Its id. */
+  /** The task's id. */
   public TaskId id() {
     return new TaskId(json.path("name").asText());
   }
 
-  /** Its state in lower case, such as {@code running} or {@code failed}. */
+  /** The task's state in lower case, such as {@code running} or {@code failed}. */
   public String state() {
     return facts(TaskStatusFacts.Summary.class).state();
   }
 
-  /** Why it waits or has failed, or its latest progress message. */
+  /** The reason why the task waits or has failed, or its latest progress message. */
   public String reason() {
     return facts(TaskStatusFacts.Summary.class).reason();
   }
 
-  /** Whether it has succeeded, has failed or was cancelled. */
+  /** Whether the task has succeeded, has failed or was cancelled. */
   public boolean hasEnded() {
     return ENDED.contains(state());
   }
 
-  /** Whether it has a result. */
+  /** Whether the task has succeeded, and so has a result. */
   public boolean hasSucceeded() {
     return state().equals("succeeded");
   }
@@ -63,7 +63,7 @@ public record Task(JsonNode json) {
     return Objects.requireNonNullElse(facts(TaskStatusFacts.Files.class).outputs(), List.of());
   }
 
-  /** One part of its facts. */
+  /** One part of the task's facts. */
   public <T extends TaskStatusFacts> T facts(Class<T> part) {
     return Records.read(json.path("facts"), part);
   }

@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/** What an operator reads of an exception: no names of Java. */
+/** Describes exceptions for operators, without the names of Java classes. */
 public final class OperatorWords {
   private OperatorWords() {}
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Helps with a name that was misspelt. */
+/** Suggests corrections for a misspelt name. */
 public final class Spelling {
   private Spelling() {}
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Says once a second what long work is at; short work says nothing. */
+/** Reports the status of long work once a second; short work reports nothing. */
 public final class Ticker {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
@@ -24,8 +24,8 @@ public final class Ticker {
   /**
    * Does the work.
    *
-   * @param work is given where to say what it is at
-   * @param lines takes what the work said last, on another thread
+   * @param work gets a consumer for its current status
+   * @param lines receives the latest status, on another thread
    */
   public static <T> T during(Function<Consumer<String>, T> work, Consumer<String> lines) {
     return during(work, lines, PERIOD);

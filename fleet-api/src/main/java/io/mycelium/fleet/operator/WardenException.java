@@ -6,12 +6,12 @@ import java.io.Serial;
 public final class WardenException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
-  /** A refusal that names the value and what to do. */
+  /** A refusal whose message names the value and the remedy. */
   public WardenException(String message) {
     super(message);
   }
 
-  /** A refusal with what caused it. */
+  /** A refusal with its cause. */
   public WardenException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -283,10 +283,10 @@ public final class AuditApi {
     record Sentence(long index, Instant at, String says, String principal, @Nullable String task)
         implements CauseStepFacts {}
 
-    /** Its position in its entity. */
+    /** The event's position in its entity. */
     record Source(String entity, long number, String type) implements CauseStepFacts {}
 
-    /** The node and the release that it concerns. */
+    /** The node and the release that the event concerns. */
     record Subject(@Nullable String node, @Nullable String release) implements CauseStepFacts {}
 
     /** The files of a task's submission, or of its outcome. */

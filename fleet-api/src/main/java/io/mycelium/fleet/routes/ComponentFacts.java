@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The facts of a component. */
 public sealed interface ComponentFacts extends ApiRecord {
-  /** Its releases, and the operations of the newest usable one. */
+  /** The component's releases, and the operations of the newest usable one. */
   record Summary(
       String component,
       String latest,
@@ -20,11 +20,11 @@ public sealed interface ComponentFacts extends ApiRecord {
       Map<String, ComponentOperation> operations)
       implements ComponentFacts {}
 
-  /** The releases that it needs, or why they are not available. */
+  /** The releases that the component needs, or why they are not available. */
   record Needs(@Nullable List<String> needs, @Nullable List<String> unresolved)
       implements ComponentFacts {}
 
-  /** The keys that are set for it, each with where. */
+  /** The keys that are set for the component, each with its scope. */
   record Settings(Map<String, String> settings) implements ComponentFacts {}
 
   /** The rules that keep new tasks from its newest release; one that is not set is left out. */

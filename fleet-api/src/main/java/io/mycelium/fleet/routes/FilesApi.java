@@ -69,7 +69,7 @@ public final class FilesApi {
   public record FileFacts(long sizeBytes, List<String> nodes, Instant keptUntil)
       implements ApiRecord {}
 
-  /** Where the next part must begin, and whether the file is safely stored. */
+  /** The offset of the next part, and whether the file is safely stored. */
   public record FileUploadFacts(long receivedBytes, boolean done) implements ApiRecord {}
 
   private FilesApi() {}

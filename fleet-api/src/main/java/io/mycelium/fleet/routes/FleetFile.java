@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a fleet runs and how it is set, as {@code apply} takes it and {@code export} writes it. */
+/** A fleet's work and settings, as {@code apply} reads them and {@code export} writes them. */
 @Field(closed = true)
 public record FleetFile(
     Map<String, ServiceEntry> services,
@@ -50,7 +50,7 @@ public record FleetFile(
     /** The component of the tasks. */
     String component();
 
-    /** Its operation. */
+    /** The operation of the tasks. */
     String operation();
 
     /** The range of acceptable versions. */
@@ -185,7 +185,7 @@ public record FleetFile(
       this.webhook = "".equals(webhook) ? null : webhook;
     }
 
-    /** A schedule whose runs nobody is told of. */
+    /** A schedule without a webhook. */
     public ScheduleEntry(
         String component,
         String operation,

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The facts of a component on a node. */
 public sealed interface InstanceFacts extends ApiRecord {
   /**
-   * Its newest slot, then all bundles and slots. A past state lacks the fields that are not stored.
+   * The instance's newest slot, then all bundles and slots. A past state lacks the fields that are
+   * not stored.
    */
   record Summary(
       String instance,
@@ -31,7 +32,7 @@ public sealed interface InstanceFacts extends ApiRecord {
       List<Slot> slots)
       implements InstanceFacts {}
 
-  /** The time of its first event. */
+  /** The time of the instance's first event. */
   record Origin(@Nullable Instant created) implements InstanceFacts {}
 
   /** A bundle on the disk. */

@@ -197,7 +197,7 @@ public final class JobsApi {
       webhook = "".equals(webhook) ? null : webhook;
     }
 
-    /** A job whose end nobody is told of. */
+    /** A job without a webhook. */
     public JobBody(
         String name,
         @Nullable TaskTemplate task,

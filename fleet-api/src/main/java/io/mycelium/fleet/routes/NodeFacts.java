@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The facts of a node. */
 public sealed interface NodeFacts extends ApiRecord {
-  /** Every node has these. */
+  /** The facts that every node has. */
   record Summary(
       String node,
       String kind,
@@ -24,13 +24,13 @@ public sealed interface NodeFacts extends ApiRecord {
       String knownFrom)
       implements NodeFacts {}
 
-  /** Only of a worker, which is no member of the cluster. */
+  /** Marks a worker, which is no member of the cluster. */
   record Worker(boolean worker) implements NodeFacts {}
 
-  /** From the node's entity, if that answered. */
+  /** The facts from the node's entity, if that has answered. */
   record Recorded(boolean drained, List<String> components, int processors) implements NodeFacts {}
 
-  /** From the node's card. */
+  /** The facts from the node's card. */
   record Announced(
       double cpuIdle,
       long memoryFreeBytes,
@@ -41,27 +41,27 @@ public sealed interface NodeFacts extends ApiRecord {
       long releasesVerified)
       implements NodeFacts {}
 
-  /** Its reputation as a download source, on the node that answers. */
+  /** The node's reputation as a download source, on the node that answers. */
   record Opinion(
       String asSource, @Nullable Instant quarantinedUntil, double honesty, int complaints)
       implements NodeFacts {}
 
-  /** The version that it runs, and whether it was removed. */
+  /** The version that the node runs, and whether it was removed. */
   record Program(@Nullable String version, @Nullable Boolean removed) implements NodeFacts {}
 
-  /** Only of a node that runs programs without the sandbox. */
+  /** Marks a node that runs programs without the sandbox. */
   record Unconfined(boolean unconfined) implements NodeFacts {}
 
-  /** Only in its details. */
+  /** The node's present and missing capabilities; not in lists. */
   record Capabilities(List<String> capabilities, List<MissingCapability> missingCapabilities)
       implements NodeFacts {}
 
-  /** Only in its details: its labels as KEY=VALUE, its CPUs, and how many of them tasks claim. */
+  /** The node's labels as KEY=VALUE, its CPUs, and how many of them tasks claim; not in lists. */
   record Offer(List<String> labels, double cpus, double claimedCpus) implements NodeFacts {}
 
-  /** Its name, and the time of its first event. */
+  /** The node's name, and the time of its first event. */
   record Origin(@Nullable String name, @Nullable Instant created) implements NodeFacts {}
 
-  /** A capability that it lacks, and how to get it. */
+  /** A capability that the node lacks, and how to get it. */
   record MissingCapability(String capability, String remedy) implements ApiRecord {}
 }

@@ -273,7 +273,7 @@ public final class NodesApi {
 
   /** A bundle in the cache. */
   public sealed interface CachedBundleFacts extends ApiRecord {
-    /** Its state, and why it is kept; only a plan has a verdict. */
+    /** The bundle's state, and why it is kept; only a plan has a verdict. */
     record Listed(
         @Nullable String verdict,
         String bundle,

@@ -46,12 +46,12 @@ public record Operation<B, A>(
     return with(Stream.of(errors).map(Detail.Failure::new).toArray(Detail[]::new));
   }
 
-  /** Its details of one kind. */
+  /** The operation's details of one kind. */
   public <T extends Detail> List<T> all(Class<T> kind) {
     return details.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  /** The kind of resource that it adds, if it is marked with {@link Detail.Adds}. */
+  /** The kind of resource that the operation adds, if it is marked with {@link Detail.Adds}. */
   public Optional<ResourceKind> addedKind() {
     return all(Detail.Adds.class).stream().map(Detail.Adds::kind).findFirst();
   }

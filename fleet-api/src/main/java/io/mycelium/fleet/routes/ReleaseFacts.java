@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The facts of a release. */
 public sealed interface ReleaseFacts extends ApiRecord {
-  /** Its statement in the release log. */
+  /** The release's statement in the release log. */
   record Summary(
       String release,
       long index,
@@ -19,7 +19,7 @@ public sealed interface ReleaseFacts extends ApiRecord {
       String state)
       implements ReleaseFacts {}
 
-  /** The statement that yanked or revoked it. */
+  /** The statement that yanked or revoked the release. */
   record Withdrawal(
       long withdrawnAt,
       @Nullable Instant withdrawnTime,
@@ -27,10 +27,10 @@ public sealed interface ReleaseFacts extends ApiRecord {
       String reason)
       implements ReleaseFacts {}
 
-  /** The bound that excludes it. */
+  /** The bound that excludes the release. */
   record Barred(String reason) implements ReleaseFacts {}
 
-  /** From the manifest of its first bundle, and the root of each platform's bundle. */
+  /** The facts from the manifest of the first bundle, and the root of each platform's bundle. */
   record Contents(
       String root,
       String envelope,

@@ -160,7 +160,7 @@ public final class ReleasesApi {
           RolloutFacts.class,
           "Aborts a rollout and rolls back");
 
-  /** How far a node uses the release log, and why not further. */
+  /** The index up to which a node uses the release log, and what it waits for. */
   public record WitnessReportFacts(long used, long verified, String waitsFor)
       implements ApiRecord {}
 

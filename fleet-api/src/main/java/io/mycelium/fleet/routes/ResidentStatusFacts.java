@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The facts of a resident. */
 public sealed interface ResidentStatusFacts extends ApiRecord {
-  /** Its rule and its tasks. */
+  /** The resident's rule and tasks. */
   record Summary(
       String resident,
       String component,
@@ -22,10 +22,10 @@ public sealed interface ResidentStatusFacts extends ApiRecord {
       List<ResidentTask> tasks)
       implements ResidentStatusFacts {}
 
-  /** Its entity did not answer. */
+  /** A resident whose entity did not answer. */
   record Silent(String resident, String state, String reason) implements ResidentStatusFacts {}
 
-  /** Its task on one node. */
+  /** The resident's task on one node. */
   record ResidentTask(
       String node, String state, String task, String version, long failures, String reason)
       implements ApiRecord {}

@@ -78,7 +78,7 @@ public final class SchedulesApi {
       webhook = "".equals(webhook) ? null : webhook;
     }
 
-    /** A schedule whose runs nobody is told of. */
+    /** A schedule without a webhook. */
     public ScheduleBody(
         String name,
         String cron,

@@ -149,26 +149,26 @@ public final class SecurityApi {
 
   /** An API token. */
   public sealed interface TokenFacts extends ApiRecord {
-    /** Its owner. */
+    /** The token's owner. */
     record Listed(String name, @Field(oneOf = "viewer operator admin") String role)
         implements TokenFacts {}
 
-    /** Its limits; one that it lacks is left out. */
+    /** The token's limits; one that is not set is left out. */
     record Limits(@Nullable List<String> components, @Nullable String expires)
         implements TokenFacts {}
 
-    /** Its text. */
+    /** The text of a new token. */
     record Created(@Field("Only in the answer that creates it") String token)
         implements TokenFacts {}
 
-    /** It is no longer valid. */
+    /** Marks a revoked token. */
     record Revoked(boolean revoked) implements TokenFacts {}
   }
 
   /** The provider of logins; empty if there is none. */
   public record LoginOffer(String issuer) implements ApiRecord {}
 
-  /** Where the provider sends the browser afterwards; it must be registered there. */
+  /** The URI to which the provider redirects the browser; it must be registered there. */
   public record LoginRequest(@Field(required = true) String redirectUri) implements ApiRecord {}
 
   /**
@@ -188,11 +188,11 @@ public final class SecurityApi {
 
   /** A version of the security policy. */
   public sealed interface SecurityPolicyFacts extends ApiRecord {
-    /** Who set which rules. */
+    /** The rules, with the principal that set them and the time. */
     record Listed(long version, String change, String principal, Instant at, String rules)
         implements SecurityPolicyFacts {}
 
-    /** The result of a request to change it. */
+    /** The result of a request to change the policy. */
     record Written(long version, boolean changed) implements SecurityPolicyFacts {}
   }
 

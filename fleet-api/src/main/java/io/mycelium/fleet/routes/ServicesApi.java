@@ -174,10 +174,10 @@ public final class ServicesApi {
       String reason,
       @Field("When its task ended; left out before") @Nullable Instant ended)
       implements ApiRecord {
-    /** It was stopped through no fault of its own. */
+    /** The state of a replica that was stopped without a fault of its own. */
     public static final String STOPPED = "stopped";
 
-    /** It has ended unasked, or was not healthy. */
+    /** The state of a replica that has ended by itself, or was not healthy. */
     public static final String FAILED = "failed";
   }
 }

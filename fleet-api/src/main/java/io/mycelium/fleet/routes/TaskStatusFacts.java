@@ -14,7 +14,7 @@ public sealed interface TaskStatusFacts extends ApiRecord {
   /** The answer to a command. */
   record Accepted(String task, String state, long attempt) implements TaskStatusFacts {}
 
-  /** Every listed task has these. */
+  /** The facts that every listed task has. */
   record Summary(
       String task,
       String kind,
@@ -28,7 +28,7 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       String reason)
       implements TaskStatusFacts {}
 
-  /** From the task's entity. */
+  /** The facts from the task's entity. */
   record Details(
       List<String> loads,
       String operation,
@@ -59,7 +59,7 @@ public sealed interface TaskStatusFacts extends ApiRecord {
   /** The release that an ended task ran last, as NAME@VERSION. */
   record Ran(String release) implements TaskStatusFacts {}
 
-  /** Its files; a list without any is left out. */
+  /** The task's files; an empty list is left out. */
   record Files(
       @Nullable List<NamedFile> inputs,
       @Field("Of the attempt that ended the task") @Nullable List<NamedFile> outputs,
@@ -91,7 +91,7 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       @Field("Who submitted the task") @Nullable String principal)
       implements TaskStatusFacts {}
 
-  /** Only for a task that was submitted while erasure was on. */
+  /** The state of the content of a task that was submitted while erasure was on. */
   record Content(
       @Field(
               oneOf = "erasable erased encrypted",
@@ -99,9 +99,9 @@ public sealed interface TaskStatusFacts extends ApiRecord {
           String content)
       implements TaskStatusFacts {}
 
-  /** Only for an archived task, whose result and files only the audit shows. */
+  /** Marks an archived task, whose result and files only the audit shows. */
   record Archived(boolean archived) implements TaskStatusFacts {}
 
-  /** From its submission in the event log. */
+  /** The facts from the task's submission in the event log. */
   record Origin(String component, Instant submitted) implements TaskStatusFacts {}
 }

@@ -95,14 +95,14 @@ public final class ViewsApi {
 
   /** One attempt of a task. */
   public sealed interface AttemptFacts extends ApiRecord {
-    /** Its node, and since when the task had waited. */
+    /** The attempt's node, and since when the task had waited. */
     record Placed(long attempt, String node, Instant waiting, Instant placed)
         implements AttemptFacts {}
 
-    /** Its start. */
+    /** The attempt's start. */
     record Running(Instant running) implements AttemptFacts {}
 
-    /** Its end. */
+    /** The attempt's end. */
     record Ended(Instant ended, String outcome, String reason) implements AttemptFacts {}
   }
 

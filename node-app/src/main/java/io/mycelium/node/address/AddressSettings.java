@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where and within which limits a member accepts the connections of services.
+ * The addresses and the limits for the connections of services on a member.
  *
  * @param host the name or address by which clients reach the member
  * @param binds the address to listen on, and then those that are used if the port is free there

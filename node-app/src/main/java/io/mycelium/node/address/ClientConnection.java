@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * the next request goes to another.
  */
 final class ClientConnection {
-  /** A client that no replica sends to any more is closed after so many ticks without a byte. */
+  /** After its replica has finished sending, a client is closed after this many idle ticks. */
   private static final int MAX_QUIET_TICKS = 30;
 
   /** The same for a replica whose client has closed its direction, and may be gone. */
@@ -29,7 +29,7 @@ final class ClientConnection {
   private final Balancer balancer;
   private final HttpExchanges http = new HttpExchanges();
 
-  /** Ends with the replica's direction; true if that has ended in order. */
+  /** Completes when the replica has finished sending; true if that was orderly. */
   private volatile CompletableFuture<Boolean> responses = CompletableFuture.completedFuture(true);
 
   private @Nullable Upstream upstream;

@@ -10,8 +10,8 @@ import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpVersion;
 
 /**
- * Follows the bytes of a connection to tell when it is between two HTTP/1.1 requests. After
- * anything else, an upgrade or a {@code Connection: close}, it never is again. Not thread-safe.
+ * Parses the bytes of a connection to tell when it is between two HTTP/1.1 requests. That never
+ * holds again after another protocol, an upgrade or a {@code Connection: close}. Not thread-safe.
  */
 final class HttpExchanges {
   private static final int MAX_HEAD_BYTES = 32 << 10;

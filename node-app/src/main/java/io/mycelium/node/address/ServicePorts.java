@@ -91,7 +91,10 @@ public final class ServicePorts implements AutoCloseable {
         });
   }
 
-  /** Reports on every service, which mends a lost table, and closes the links of former members. */
+  /**
+   * Reports on every service, so that a lost table is resent, and closes the links of former
+   * members.
+   */
   public void refresh() {
     after(
         Duration.ZERO,

@@ -72,9 +72,9 @@ public final class AgentAssembly {
   private static final Duration STORE_STDOUTS_EVERY = Duration.ofSeconds(1);
 
   /**
-   * The node's ways to bundles and files.
+   * The sources of the node's bundles and files.
    *
-   * @param transport that of the members' data planes
+   * @param transport connects to the members' data planes
    * @param copies the other holders of a bundle, for the eviction
    * @param fileNodes the nodes that keep files
    * @param fileNames their names
@@ -130,7 +130,7 @@ public final class AgentAssembly {
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
   private final Latencies latencies = new Latencies();
 
-  /** Opens the node's folders and its runtime; starts no actor, and contacts nobody. */
+  /** Opens the node's folders and its runtime; starts no actor, and opens no connection. */
   public AgentAssembly(NodeContext context, Sources sources) {
     NodeFolders folders = context.folders();
     LocalNode self = context.self();

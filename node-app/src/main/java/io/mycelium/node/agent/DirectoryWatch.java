@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resources of a node, which has none to offer while it can't write its directory. A full disk
- * leaves them as they are, because tasks may be what frees it.
+ * Reports a node's resources, or none while it can't write its directory. A full disk does not
+ * count, because tasks may be needed to free it.
  */
 final class DirectoryWatch implements Resources {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryWatch.class);

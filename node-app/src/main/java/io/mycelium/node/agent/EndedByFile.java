@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which component ended the JVM, in a file of one line, {@code mycelium-ended 1 SLOT EVIDENCE}. It
- * is written by the thread that exits, read after the next start, and deleted as soon as it is
- * told. A file that is damaged tells nothing.
+ * Records the component that ended the JVM, in a file of one line: {@code mycelium-ended 1 SLOT
+ * EVIDENCE}. The exiting thread writes the file; the next start reads it, and deletes it when it is
+ * reported. A damaged file is ignored.
  */
 record EndedByFile(Path file) implements LastEnd {
   private static final Pattern LINE =
@@ -30,12 +30,12 @@ record EndedByFile(Path file) implements LastEnd {
   private static final int MAX_BYTES = 16 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(EndedByFile.class);
 
-  /** Writes it down, on disk when this returns. */
+  /** Writes the record; it is on disk when this returns. */
   void write(ExitWitness.Seen seen) {
     String line =
         "mycelium-ended 1 %s %s\n"
             .formatted(seen.slot(), seen.evidence().replaceAll("\\p{Cntrl}", " "));
-    // A channel refuses a thread that is interrupted, and such a thread may well be about to exit.
+    // A channel fails on an interrupted thread, and an exiting thread may well be interrupted.
     boolean interrupted = Thread.interrupted();
     try {
       DurableFile.write(file, line.getBytes(UTF_8));
@@ -49,7 +49,7 @@ record EndedByFile(Path file) implements LastEnd {
     LOG.error("{} terminated this node: {}", seen.slot(), seen.evidence());
   }
 
-  /** Writes down what a full heap says of the end before this start. */
+  /** Records the component that filled the heap of the previous run, if that is known. */
   void write(FullHeap.Last last) {
     switch (last) {
       case FullHeap.Last.Nothing() -> {}

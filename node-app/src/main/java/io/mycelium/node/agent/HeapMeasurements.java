@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the heap of components measured, as long as there are some; blocks nobody. */
+/** Starts measurements of the heap of components while any are loaded; never blocks. */
 final class HeapMeasurements {
   private static final Logger LOG = LoggerFactory.getLogger(HeapMeasurements.class);
 
@@ -21,7 +21,7 @@ final class HeapMeasurements {
     this.measure = measure;
   }
 
-  /** Time has passed: a dump is made where there is anything to measure. */
+  /** Starts a heap dump if there is anything to measure. */
   void look() {
     try {
       if (!memory.get().slots().isEmpty()) {

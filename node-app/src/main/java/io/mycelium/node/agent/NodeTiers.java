@@ -26,10 +26,10 @@ final class NodeTiers {
   private NodeTiers() {}
 
   /**
-   * All tiers, chosen as the operator has set.
+   * All tiers, as the settings configure them.
    *
    * @param runtime loads into this JVM
-   * @param confinement holds processes to limits of the system, where it can
+   * @param confinement applies the operating system's limits to processes, where possible
    */
   static Tiers of(NodeContext context, ComponentRuntime runtime, Confinement confinement) {
     NodeSettings settings = context.settings();

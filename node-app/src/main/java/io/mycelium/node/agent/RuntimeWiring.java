@@ -144,7 +144,7 @@ final class RuntimeWiring implements AutoCloseable {
     return slots;
   }
 
-  /** How the agent keeps components within their memory limits. */
+  /** The ports with which the agent keeps components within their memory limits. */
   MemoryPorts memoryPorts() {
     return new MemoryPorts(
         memorySettings,
@@ -183,7 +183,9 @@ final class RuntimeWiring implements AutoCloseable {
     return CompletableFuture.allOf(programs.end(), programTier.end());
   }
 
-  /** How this node can confine programs, and the JDK modules that it lacks. May block. */
+  /**
+   * The node's capabilities for confining programs, and the JDK modules that it lacks. May block.
+   */
   List<Capability> capabilities() {
     List<Capability> all = new ArrayList<>(ofSlots.get());
     all.add(new Capability(Sandbox.CAPABILITY, sandboxRemedy()));
@@ -193,7 +195,7 @@ final class RuntimeWiring implements AutoCloseable {
     return all;
   }
 
-  /** Also keeps it in a file, for the commands on this machine: a worker has no API. */
+  /** Also stores the remedy in a file for this machine's commands, since a worker has no API. */
   private synchronized String sandboxRemedy() {
     String remedy = sandbox.remedy();
     if (!remedy.equals(storedRemedy)) {

@@ -19,7 +19,10 @@ final class SlotLeftovers {
 
   private SlotLeftovers() {}
 
-  /** Deletes them before the first load. Those of continuing attempts stay until a later start. */
+  /**
+   * Deletes the folders before the first load. Those of continuing attempts stay until a later
+   * start.
+   */
   static void delete(NodeFolders folders, long nowNanos) {
     List<String> kept =
         new LeaseFiles(folders.processes())

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.cluster.Member;
 
-/** The nodes of the fleet for components, from what this node has heard by gossip. */
+/** The fleet's nodes as components see them, from the cards that gossip has delivered. */
 record SporeMembers(NodeContext context, Reputation opinions) implements Members {
 
   @Override

@@ -12,20 +12,23 @@ public interface CacheControl {
   Report list();
 
   /**
-   * The bundles that would be deleted, and why the others stay, if one of this size came now.
+   * The bundles that a new one of this size would evict, and why the others stay.
    *
-   * @param component whose bundle; it may have a limit of its own
-   * @param comingBytes its content; 0 when none comes, or as much as the newest of the component
+   * @param component the new bundle's component, which may have a limit of its own
+   * @param comingBytes the size of its content; 0 for no new bundle, or for the size of the
+   *     component's newest release
    */
   Report plan(Optional<ComponentId> component, long comingBytes);
 
-  /** Keeps a bundle, named by its root, by how that begins, or like {@code counter-1.0.0}. */
+  /**
+   * Pins or unpins a bundle, named by its root, a prefix of that, or like {@code counter-1.0.0}.
+   */
   Outcome pin(String bundle, boolean pinned, Principal who);
 
   /**
-   * Deletes a bundle, unless a slot is made of it, or it is pinned or being fetched.
+   * Deletes a bundle, unless a slot uses it, or it is pinned or being fetched.
    *
-   * @param force also when the retention rules or the floor of copies keep it
+   * @param force whether to override the retention rules and the least number of copies
    */
   Outcome remove(String bundle, boolean force, Principal who);
 }

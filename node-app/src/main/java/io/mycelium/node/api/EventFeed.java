@@ -9,7 +9,7 @@ import io.mycelium.fleet.api.LogQuery;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads what happened, page by page, so that a slow reader holds up nobody. */
+/** Reads events and task logs page by page, so that a slow reader delays no other. */
 public interface EventFeed {
   /** The events after an index, oldest first; an empty page when there are none within the wait. */
   FeedPage events(EventQuery query, Duration wait);

@@ -4,7 +4,7 @@ import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.replay.FleetAudit;
 
 /**
- * All that the HTTP API needs of a fleet.
+ * The ports through which the HTTP API uses a fleet.
  *
  * @param story the event feed
  * @param cache the disk cache of the node that is asked

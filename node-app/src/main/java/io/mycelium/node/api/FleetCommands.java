@@ -44,16 +44,16 @@ public interface FleetCommands {
   /** Sets how a component is updated. */
   Outcome policy(PolicyOrder order, Principal who);
 
-  /** Keeps a component at a version, or no longer. */
+  /** Pins a component to a version, or removes the pin. */
   Outcome pin(PinOrder order, Principal who);
 
-  /** Has bundles fetched that nobody needs yet; they arrive after the answer. */
+  /** Orders copies of a bundle ahead of their use; they arrive after the answer. */
   Outcome preheat(PreheatOrder order, Principal who);
 
-  /** Begins a rollout, or says what it would touch. */
+  /** Begins a rollout, or reports the nodes and tasks that it would affect. */
   Outcome rollout(RolloutOrder order, Principal who);
 
-  /** Ends a rollout and goes back. */
+  /** Aborts a rollout, and returns to the earlier version. */
   Outcome abortRollout(ComponentId component, Principal who);
 
   /** Starts or follows a drain or a resume; its work goes on after the answer. */

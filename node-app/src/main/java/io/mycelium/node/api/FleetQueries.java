@@ -15,15 +15,15 @@ import java.util.Optional;
 
 /** Reads the fleet as this node sees it. Calls block; they are made on virtual threads. */
 public interface FleetQueries {
-  /** All of one kind, ordered by name. */
+  /** All resources of one kind, ordered by name. */
   List<Resource> list(ResourceKind kind);
 
-  /** A page of those that pass the query's filters. */
+  /** A page of the resources that pass the query's filters. */
   default ListPage page(ResourceKind kind, ListQuery query) {
     return ListFilter.page(kind, list(kind), query);
   }
 
-  /** One of a kind with everything that is known of it, the reason for its state included. */
+  /** One resource with all its facts, including the reason for its state. */
   Optional<Resource> describe(ResourceKind kind, String name);
 
   /**
@@ -41,8 +41,8 @@ public interface FleetQueries {
   Report statements(long after);
 
   /**
-   * How far the release log is used here, why not further, and who vouches for it with what. Asks
-   * witnesses outside of the fleet, too.
+   * The index up to which this node uses the release log, what it waits for, and the head that each
+   * witness has signed. Also asks the external witnesses.
    */
   Report witnesses();
 

@@ -12,9 +12,6 @@ public interface MemoryControl {
   /** The memory of each slot by part, each with its method and its possible error. */
   Report slots();
 
-  /**
-   * Measures the heap that each slot keeps alive. The node stands still while a dump of its heap is
-   * written.
-   */
+  /** Measures the heap that each slot retains. The node pauses while its heap dump is written. */
   Outcome measure(Principal who);
 }

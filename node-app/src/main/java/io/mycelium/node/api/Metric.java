@@ -8,15 +8,14 @@ import java.util.regex.Pattern;
  *
  * @param name lower-case letters, digits and underscores; the unit is its last word
  * @param help its description, for people
- * @param type how it behaves
+ * @param type counter or gauge
  * @param labels distinguish this sample from others of the name
- * @param value the value
  */
 public record Metric(
     String name, String help, Type type, Map<String, String> labels, double value) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]*");
 
-  /** How a metric behaves. */
+  /** The Prometheus type of a metric. */
   public enum Type {
     /** The value only grows. */
     COUNTER,

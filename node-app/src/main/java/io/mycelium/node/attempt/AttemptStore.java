@@ -33,7 +33,7 @@ public final class AttemptStore {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptStore.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-  /** Hears how far a step is, from 0 to 1. */
+  /** Receives the progress of a step, from 0 to 1. */
   @FunctionalInterface
   interface Steps {
     void progress(double fraction, String message);
@@ -66,7 +66,7 @@ public final class AttemptStore {
   }
 
   /**
-   * Deletes the folders that a crash has left, once their logs have what the programs had printed.
+   * Deletes the folders that a crash has left, after copying the programs' output to their logs.
    * Call it before the first attempt.
    */
   public static void recover(Path root, LogFolder logs) {
@@ -200,7 +200,7 @@ public final class AttemptStore {
     return keep("log", log, _ -> {});
   }
 
-  /** Stores a file on two nodes; {@code added} hears its digest before it leaves this one. */
+  /** Stores a file on two nodes; {@code added} gets its digest before the second copy is made. */
   TaskFile keep(String name, Path file, Consumer<Digest> added) {
     gate.run();
     StoredFile stored = files.add(file);

@@ -22,19 +22,19 @@ public record LateLogs(AttemptStore store, Tasks tasks) implements BiPredicate<L
   /** The pause after a refusal of the store, which may last long: a full disk, or an older node. */
   static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
-  /** What a task needs of the log of an attempt. */
+  /** Whether a task needs the log of an attempt. */
   public enum Need {
-    /** It has the log, or no use for it. */
+    /** The task has the log, or no use for it. */
     NOTHING,
-    /** It still waits for the attempt, whose outcome may bring the log. */
+    /** The task still waits for the attempt, whose outcome may bring the log. */
     UNKNOWN,
-    /** It lacks the log. */
+    /** The task lacks the log. */
     LOG
   }
 
   /** The tasks of the fleet. Calls block, and throw without an answer. */
   public interface Tasks {
-    /** What the attempt's task needs. */
+    /** Asks whether the attempt's task needs its log. */
     Need need(LeaseHolder attempt);
 
     /** Has the task record a stored log, or after it a standard output. */

@@ -18,13 +18,13 @@ final class StdoutExcerpt {
   /** Read at once; a multiple of the bytes in a line of Base64. */
   private static final int BLOCK_BYTES = 57 << 14;
 
-  /** What the log stores with each line of text: its number, its time and the prefix. */
+  /** The bytes that the log adds to each line of text: its number, its time and the prefix. */
   private static final int LINE_BYTES = 44;
 
-  /** What the log stores for each byte that is not text. */
+  /** The bytes that the log stores for each byte of binary output. */
   private static final double BASE64_BYTES = 2.25;
 
-  /** The bytes that decide whether it is text. */
+  /** The size of the sample that decides whether the output is text. */
   private static final int SAMPLE_BYTES = 64 << 10;
 
   /** With the prefix, this fits into one line of a log. */
@@ -32,7 +32,7 @@ final class StdoutExcerpt {
 
   private StdoutExcerpt() {}
 
-  /** Whether it is UTF-8 without NUL. A stopped program may end within a character. */
+  /** Whether the output is UTF-8 without NUL. A stopped program may end within a character. */
   static boolean isText(StdoutFile stdout) throws IOException {
     byte[] sample = read(stdout, 0, SAMPLE_BYTES);
     CharBuffer text = CharBuffer.allocate(sample.length);
@@ -41,7 +41,7 @@ final class StdoutExcerpt {
   }
 
   /**
-   * Logs it, and attaches its file to the log.
+   * Logs the output, and attaches its file to the log.
    *
    * @param isOutput as in {@link #log}
    */
@@ -59,7 +59,7 @@ final class StdoutExcerpt {
    * Logs text as lines, and other bytes in Base64. If the log lacks the room, it gets both ends.
    *
    * @param isOutput whether an output file has all the bytes; then only text is logged
-   * @return whether the log has all of it
+   * @return whether the log has the whole output
    */
   static boolean log(StdoutFile stdout, boolean isOutput, AttemptLogs.Log log) {
     try {

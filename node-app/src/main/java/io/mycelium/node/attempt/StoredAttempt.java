@@ -189,7 +189,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   @Override
   public void failed(String reason) {
-    // A program or component tells only in its own words that a write has failed.
+    // A failure does not say reliably that a write has failed, so the disk is checked.
     if (store.isFull()) {
       outOfRoom();
     }

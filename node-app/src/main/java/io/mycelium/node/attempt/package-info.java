@@ -2,8 +2,8 @@
  * Connects the attempts on a node with the fleet's files.
  *
  * <p>An attempt gets a private folder with its inputs before its slot runs it. After the slot's
- * outcome, its outputs and its log are stored on two nodes, and only then does the runner hear of
- * the end. The folder is then deleted. An attempt without files and log lines touches no thread.
+ * outcome, its outputs and its log are stored on two nodes, and only then is the runner told of the
+ * end. The folder is then deleted. An attempt without files and log lines touches no thread.
  *
  * <p>A log that no outcome event names, as after a time limit or a restart, is stored later and
  * sent to its task. The folder of logs remembers each log until its task has recorded it. The

@@ -43,7 +43,7 @@ final class ApiWiring {
     try {
       return HttpApi.start(settings.withPort(before), tokens, routes, refusals);
     } catch (IllegalStateException e) {
-      // The kept port stays kept, and the next start tries it again.
+      // The stored port is not replaced, so the next start tries it again.
       LOG.warn("the API uses another port for now: {}", e.getMessage());
       return HttpApi.start(settings, tokens, routes, refusals);
     }

@@ -30,7 +30,7 @@ import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.SelfUp;
 import org.apache.pekko.cluster.typed.Subscribe;
 
-/** A node's place in the fleet's cluster: it listens, joins, hears of deaths, and leaves. */
+/** A node's membership in the cluster: it listens, joins, removes dead members, and leaves. */
 public final class BasicNetworking implements AutoCloseable {
   private static final String PROTOCOL = "pekko";
 
@@ -41,7 +41,7 @@ public final class BasicNetworking implements AutoCloseable {
   private final CompletableFuture<Void> up = new CompletableFuture<>();
 
   /**
-   * Starts to listen; joins nobody yet.
+   * Starts to listen; does not join yet.
    *
    * @param admitted whether a node id may take part; asked at each handshake
    */
@@ -77,12 +77,12 @@ public final class BasicNetworking implements AutoCloseable {
     return system;
   }
 
-  /** How this node and others prove to each other who they are. */
+  /** The mutual TLS by which nodes authenticate each other. */
   MutualTls tls() {
     return tls;
   }
 
-  /** Where other members reach this one. */
+  /** The address at which other members reach this one. */
   public MemberAddress artery() {
     MemberAddress self = addressOf(Cluster.get(system).selfMember());
     return settings.address().isAdvertised() ? self : new MemberAddress(self.host(), self.port());
@@ -104,7 +104,7 @@ public final class BasicNetworking implements AutoCloseable {
   /**
    * Joins the fleet.
    *
-   * @param seeds where living members listen; empty to found the cluster
+   * @param seeds the addresses of running members; empty to found the cluster
    * @return completes when this node is up
    */
   public CompletionStage<Void> join(List<MemberAddress> seeds) {
@@ -121,7 +121,7 @@ public final class BasicNetworking implements AutoCloseable {
     return up;
   }
 
-  /** The process that listened there is proven gone. */
+  /** Removes the member whose process a warden has reported dead. */
   public void dead(ControlLine.Dead dead) {
     MemberAddress artery = dead.artery();
     provenDeath.tell(
@@ -129,15 +129,15 @@ public final class BasicNetworking implements AutoCloseable {
   }
 
   /**
-   * Removes nodes that take no part any more, and ends their connections. They must not be admitted
-   * any more when this is called.
+   * Removes nodes from the cluster, and closes their connections. The caller must have stopped
+   * admitting them.
    */
   void expel(List<NodeId> nodes) {
     nodes.forEach(node -> provenDeath.tell(new ProvenDeath.Command.Expelled(node.value())));
     tls.endRefused();
   }
 
-  /** Does this when the node has left and before its actors are gone. */
+  /** Runs an action after the node has left the cluster, and before its actors stop. */
   public void beforeTermination(Runnable action) {
     CoordinatedShutdown.get(system)
         .addTask(

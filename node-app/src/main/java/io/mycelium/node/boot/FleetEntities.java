@@ -78,7 +78,7 @@ import org.apache.pekko.japi.function.Function;
  * others are spread over the sclerotia.
  */
 final class FleetEntities implements Regions {
-  /** The shards of each type that belongs to no node; the same on all nodes for ever. */
+  /** The number of shards of each type that belongs to no node; it must never change. */
   static final int SPREAD_SHARDS = 64;
 
   /**
@@ -86,20 +86,20 @@ final class FleetEntities implements Regions {
    *
    * @param agent the port to the node agent
    * @param registry the releases that were verified here
-   * @param policies the update rules as this node has heard them
+   * @param policies the update rules as this node knows them
    * @param views the fleet as this node sees it
    * @param root the fleet's root key, against which the release log is checked
-   * @param keys by which evidence of nodes is judged
-   * @param witness signs what is seen on this node
+   * @param keys verify the observations of nodes
+   * @param witness signs the observations of this node
    * @param sclerotia the node ids that are sclerotia now
    * @param queue the open tasks whose entities live here
    * @param observer follows these tasks
    * @param taskKeys the keys of erasable tasks
    * @param instances the current settings of instances
    * @param clock stamps events
-   * @param settledClock the clock for what can't be undone
+   * @param settledClock the clock for irreversible decisions
    * @param nanos a monotonic clock
-   * @param writableNanos one that stands still while the event log can't be reached
+   * @param writableNanos a monotonic clock that pauses while the event log can't be reached
    * @param workers the workers of the fleet
    * @param presentWorkers finds the lost ones among the supervisor's workers
    */
@@ -203,7 +203,7 @@ final class FleetEntities implements Regions {
         ports.writableNanos());
   }
 
-  /** A gateway puts the ignoring reference in the place of a worker's runner. */
+  /** Replaces the placeholder that a gateway has put in the place of a worker's runner. */
   private LeaseReply.Granted withRunner(LeaseReply.Granted granted) {
     return WorkerAgent.withRunner(granted, system.ignoreRef(), ports.workers());
   }

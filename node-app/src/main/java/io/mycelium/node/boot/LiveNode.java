@@ -34,8 +34,8 @@ final class LiveNode implements AutoCloseable {
    * Starts all parts and returns when the fleet knows this start of the node.
    *
    * @param machine present if the node has an advertised address
-   * @param ended hears, later, why this process must end
-   * @param superseded hears it instead if the reason is a newer start of the node
+   * @param ended is called later with the reason if this process must end
+   * @param superseded is called instead if the reason is a newer start of the node
    */
   LiveNode(
       NodeContext context,
@@ -90,9 +90,7 @@ final class LiveNode implements AutoCloseable {
     return started.incarnation();
   }
 
-  /**
-   * Placement sees nodes by their cards and releases by the log, so a node that has both is ready.
-   */
+  /** Waits for this node's own card and for the release log, both of which placement needs. */
   private void awaitView(Duration limit) {
     CountDownLatch seen = new CountDownLatch(1);
     try (SporeBoard.Listening _ =

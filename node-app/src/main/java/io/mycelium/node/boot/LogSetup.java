@@ -12,8 +12,8 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * The log of every process. In code, because reading a file for it took a twentieth of a node's
- * start.
+ * Configures the logging of every process. It is done in code, because reading a configuration file
+ * took a twentieth of a node's start.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
@@ -23,7 +23,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{20} %msg%n";
 
-  /** Libraries that tell of each of their steps; PF4J is a rival of the benches. */
+  /** Libraries that log each of their steps; only the benchmarks use PF4J. */
   private static final List<String> TALKATIVE =
       List.of(
           "org.eclipse.jetty",

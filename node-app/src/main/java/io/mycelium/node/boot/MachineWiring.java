@@ -87,7 +87,7 @@ final class MachineWiring {
   /**
    * Waits for the journal, however long that takes, and then begins to join the cluster.
    *
-   * @param lasting hears why the node can't run until an operator acts
+   * @param lasting is called with the reason why the node can't run until an operator acts
    */
   void start(Consumer<String> ended, Consumer<String> lasting) {
     awaitRoster(lasting);
@@ -192,7 +192,7 @@ final class MachineWiring {
     NodeId self = new NodeId(member.identity().nodeId());
     boolean removed = roster.hasRemoved(member.name(), self.value());
     if (removed) {
-      // The warden finds the reason, and keeps the node down.
+      // The warden reads this reason, and does not restart the node.
       var _ = revoked.keep(List.of(new RevokedNode(self, 0, "it was removed from the fleet")));
     }
     return removed;

@@ -33,7 +33,7 @@ final class MemberChecks {
   /** The route between nodes; a member of version 0.2.0 refuses it. */
   static final String ROUTE = "GET member-facts";
 
-  /** A slower answer is no reading of a clock. */
+  /** The limit of an answer; a slower one can't be used to compare clocks. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
   private static final RelayEndpoint.Request QUESTION =

@@ -25,8 +25,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Records the start of a member: the node's entity gives it an incarnation, and the supervisor is
- * told which process that is. Questions are repeated until they are answered: both entities may be
- * moving.
+ * told which process that is. Both requests are repeated until they are answered, since the
+ * entities may be moving.
  */
 final class NodeStart {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -41,9 +41,9 @@ final class NodeStart {
     this.node = context.node();
   }
 
-  /** Asks for an incarnation. Blocks until it is there. */
+  /** Asks for an incarnation, and blocks until the answer. */
   NodeReply.Started incarnation(Capacity capacity) {
-    // Asking again under this name is the same start.
+    // A repeated request with this name counts as the same start.
     String process = VersionGate.startName(UUID.randomUUID());
     String zone = context.settings().zone();
     NodeReply reply =
@@ -66,7 +66,7 @@ final class NodeStart {
     };
   }
 
-  /** Tells the supervisor of the process. Blocks until it knows. */
+  /** Registers the process with the supervisor, and blocks until it acknowledges. */
   FleetReply.Joined join(NodeReply.Started started) {
     long memberUid = Cluster.get(context.system()).selfMember().uniqueAddress().longUid();
     FleetReply reply =

@@ -231,7 +231,7 @@ final class ProblemWiring {
         .toList();
   }
 
-  /** With one member's machine, its source folder has all bundles. */
+  /** Finds bundles that lack copies. With one member, its source folder has all of them. */
   private List<Finding> copies() {
     if (roster.filter(known -> known.withoutWorkers().size() > 1).isEmpty()) {
       return List.of();

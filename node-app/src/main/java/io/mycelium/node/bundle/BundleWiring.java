@@ -54,7 +54,7 @@ public final class BundleWiring implements AutoCloseable {
   private final TrustedSources trusted;
   private final ZoneBudgets zones;
 
-  /** Opens the cache and the sources; contacts none of them. */
+  /** Opens the cache and the sources, without connecting to any. */
   public BundleWiring(NodeContext context, Transport transport, Copies copies) {
     InstantSource clock = InstantSource.system();
     this.context = context;

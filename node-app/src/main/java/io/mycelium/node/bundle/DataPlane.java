@@ -151,12 +151,12 @@ public final class DataPlane implements AutoCloseable {
     server.serve(channels);
   }
 
-  /** The address that it is bound to. */
+  /** The address that the data plane is bound to. */
   public InetAddress host() {
     return server.address().getAddress();
   }
 
-  /** The port that it listens on. */
+  /** The port that the data plane listens on. */
   public int port() {
     return server.address().getPort();
   }

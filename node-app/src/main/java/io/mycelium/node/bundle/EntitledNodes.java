@@ -19,7 +19,7 @@ public final class EntitledNodes implements BundleAccess {
 
   /**
    * @param releases the release with a root, as far as this node knows
-   * @param zones where a node says that it stands
+   * @param zones the zone that a node declares
    */
   EntitledNodes(
       Map<NamePattern, DataPlaneSettings.Entitled> entitled,
@@ -35,7 +35,7 @@ public final class EntitledNodes implements BundleAccess {
     return new EntitledNodes(
         context.settings().dataPlane().entitled(),
         root -> context.registry().firstManifest(root).map(known -> known.manifest().declaration()),
-        // Its own card may not be out yet.
+        // This node's own card may not be published yet.
         asker ->
             asker.equals(context.node())
                 ? Optional.of(context.settings().zone())

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The bundles of a node, with a list in memory of those that are complete: peers ask for it all the
- * time, and the node's card tells of it after each change.
+ * The bundles of a node, with an in-memory list of the complete ones. Peers query that list often,
+ * and the node's card is updated after each change.
  */
 public final class HeldBundles implements Bundles {
   private final ComponentDiskCache cache;
@@ -36,7 +36,7 @@ public final class HeldBundles implements Bundles {
   /**
    * Bundles over a cache.
    *
-   * @param changed hears of what is held, at first and after each change; must not block
+   * @param changed receives the holdings at the start and after each change; must not block
    */
   HeldBundles(
       ComponentDiskCache cache,
@@ -57,7 +57,7 @@ public final class HeldBundles implements Bundles {
     return cache.isOnItsWay(root) ? PeerEndpoint.Share.PART : PeerEndpoint.Share.NOTHING;
   }
 
-  /** The bundles of which all is here; answers from memory. */
+  /** The complete bundles; answers from memory. */
   Set<Digest> complete() {
     return complete;
   }
@@ -70,7 +70,7 @@ public final class HeldBundles implements Bundles {
     }
   }
 
-  /** Looks at the disk and tells what is there. */
+  /** Reads the list of complete bundles from the disk, and announces it. */
   synchronized void refresh() {
     Set<Digest> now =
         Stream.concat(
@@ -115,7 +115,7 @@ public final class HeldBundles implements Bundles {
     return bundles.holdings(component);
   }
 
-  /** Fetches what the disk has lost of a bundle; until that is here, the bundle is not held. */
+  /** Fetches the damaged chunks of a bundle, which is not offered until they have arrived. */
   void repair(Digest root) {
     refresh();
     try {

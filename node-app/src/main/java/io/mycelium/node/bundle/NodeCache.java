@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** A node's disk cache, with the uses of its bundles and its scrubber. */
 final class NodeCache implements AutoCloseable {
-  /** A start has better things to do than to read the disk. */
+  /** Keeps the scrubber's reads out of the node's start. */
   private static final Duration FIRST_SCRUB_AFTER = Duration.ofMinutes(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeCache.class);
@@ -35,7 +35,7 @@ final class NodeCache implements AutoCloseable {
   private final DiskUsageTracker usage;
   private final CacheSettings settings;
 
-  // Reads of a disk hold the carrier of a virtual thread, so they are on a thread of their own.
+  // Disk reads block the carrier of a virtual thread, so the scrubber has its own thread.
   private final ScheduledThreadPoolExecutor scrubbing =
       new ScheduledThreadPoolExecutor(
           1, Thread.ofPlatform().daemon().name("cache-scrubber").factory());
@@ -44,7 +44,7 @@ final class NodeCache implements AutoCloseable {
   /**
    * Opens the cache in a folder.
    *
-   * @param releases which releases have a content
+   * @param releases the releases that have a given content
    * @param copies the other holders of a bundle
    */
   NodeCache(
@@ -80,7 +80,7 @@ final class NodeCache implements AutoCloseable {
     return disk;
   }
 
-  /** Which bundles slots use. */
+  /** The bundles that slots use. */
   BundleUses uses() {
     return uses;
   }
@@ -95,7 +95,7 @@ final class NodeCache implements AutoCloseable {
     evicted = listener;
   }
 
-  /** Starts to read all bundles again and again; {@code repair} completes one that has rotted. */
+  /** Starts to verify all bundles periodically; {@code repair} restores a damaged one. */
   void scrub(Consumer<Digest> repair) {
     CacheScrubber scrubber = new CacheScrubber(disk, settings.scrub(), repair, System::nanoTime);
     later(scrubber, FIRST_SCRUB_AFTER);
@@ -122,7 +122,7 @@ final class NodeCache implements AutoCloseable {
 
   @Override
   public void close() {
-    // Never by an interrupt: it would close the file under a read, which then looks like rot.
+    // An interrupt would close the file during a read, which would look like corruption.
     scrubbing.shutdown();
     disk.close();
   }

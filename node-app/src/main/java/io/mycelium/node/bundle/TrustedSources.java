@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param budgets the budgets of the metered sources
  */
 record TrustedSources(List<Source> all, List<ByteBudget> budgets) {
-  /** Opens the sources, and contacts none. Content that {@code disk} has is not asked for. */
+  /** Opens the sources without connecting. Content that {@code disk} has is not requested. */
   static TrustedSources open(NodeContext context, ComponentDiskCache disk) {
     List<Source> all = new ArrayList<>();
     List<ByteBudget> budgets = new ArrayList<>();

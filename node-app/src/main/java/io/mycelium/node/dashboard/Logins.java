@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The one-time codes and the logins of one server. They end with it: an open page keeps sending its
- * secrets to the port, which any process may have taken meanwhile.
+ * The one-time codes and the logins of one server. They are not stored beyond its life, because an
+ * open page keeps sending its secrets to the port, which any process may have taken meanwhile.
  */
 public final class Logins {
   static final Duration CODE_LIFETIME = Duration.ofMinutes(5);
@@ -73,7 +73,7 @@ public final class Logins {
     find(logins, key).ifPresent(logins::remove);
   }
 
-  // The time of a comparison tells something about a hash only, which does not help to guess.
+  // The timing of a comparison reveals only parts of a hash, which does not help an attacker.
   private Optional<Grant> find(List<Grant> grants, String secret) {
     String hash = ApiToken.hash(secret);
     long nowMs = clock.millis();

@@ -58,7 +58,7 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
     }
   }
 
-  /** Has a node do this; returns its answer to {@link #apply}, or nothing if it has not done it. */
+  /** Has a node apply an erasure; returns the result of {@link #apply}, or nothing if it failed. */
   static Optional<List<Digest>> on(NodeId node, Erasure erasure, RelayedLogs.Relay relay) {
     if (!relay.reachable().contains(node)) {
       return Optional.empty();

@@ -48,7 +48,7 @@ public final class TaskEraser {
   private final Map<TaskId, Run> runs = new ConcurrentHashMap<>();
 
   /**
-   * What an erasure works with.
+   * The dependencies of an erasure.
    *
    * @param journal the log with its archives
    * @param store the log of erasures, written in the name of a principal
@@ -135,7 +135,7 @@ public final class TaskEraser {
     return deleteFiles(task, traces(task), log, read);
   }
 
-  /** Erases the files that a node names when it hears of an erasure late. Blocks. */
+  /** Erases the files that a node names when it learns of an erasure late. Blocks. */
   public void eraseFurther(Erasure erasure, List<Digest> files) {
     TaskTraces traces =
         new TaskTraces(
@@ -149,7 +149,7 @@ public final class TaskEraser {
     }
   }
 
-  /** The files that stay, each with what needs it. */
+  /** The files that are kept, each with the work that needs it. */
   private Map<String, String> kept(TaskTraces traces, TaskTraces.Shared shared) {
     Map<String, String> kept = new TreeMap<>();
     shared.users().forEach((file, other) -> kept.put(file.hex(), "task " + other));

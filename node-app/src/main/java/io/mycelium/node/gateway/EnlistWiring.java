@@ -103,7 +103,7 @@ public final class EnlistWiring {
           worker.shortForm(),
           answer.get().json());
     } else {
-      // Without an answer it may be on its way too.
+      // A worker that has not answered may be joining too.
       LOG.info(
           "the fleet lacks a sclerotium, so worker {} was told to become a member",
           worker.shortForm());

@@ -35,7 +35,7 @@ public final class FleetFeed {
   private long sentNanos;
   private long sentRevision;
 
-  /** What workers must hear at once; the members' capacities are not part of it. */
+  /** The part of a view whose changes are sent at once; it omits the members' capacities. */
   private record Gist(
       Map<NodeId, CardFacts> facts,
       Set<NodeId> reachable,
@@ -56,14 +56,14 @@ public final class FleetFeed {
     this.nanos = nanos;
   }
 
-  /** Sends a new session everything. */
+  /** Sends the whole state to a new session. */
   synchronized void greet(WorkerSession session) {
     List<NodeCard> cards = cards();
     session.send(view(cards, gist(cards), true));
     session.send(frameOf(settings.get()));
   }
 
-  /** Sends all sessions what has changed. */
+  /** Sends the changes to all sessions. */
   synchronized void publish(Collection<WorkerSession> sessions) {
     List<NodeCard> cards = cards();
     Gist gist = gist(cards);

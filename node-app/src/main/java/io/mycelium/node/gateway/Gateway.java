@@ -37,11 +37,11 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
   private static final int STANDING_TICKS = 4;
 
   /**
-   * What a gateway works with.
+   * The dependencies of a gateway.
    *
    * @param requests makes the handler of a session's requests
    * @param holdsLease whether this member is in the majority, and so may grant leases
-   * @param changes hears the news of sessions
+   * @param changes receives the changes of sessions
    * @param left is told the incarnation of a worker that has stopped in order
    */
   public record Ports(
@@ -146,7 +146,7 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
     }
   }
 
-  /** Closes silent connections, tells workers the news, and ends sessions that are void. */
+  /** Closes silent connections, sends changes to the workers, and ends sessions that are void. */
   public void tick() {
     connections.stream()
         .filter(each -> each.wasSilent(each.isDraining() ? silence : HELLO_LIMIT))
@@ -158,7 +158,7 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
     publish();
   }
 
-  /** Tells the workers what has changed among the members and the settings. */
+  /** Sends the changes of the members and the settings to the workers. */
   public void publish() {
     if (!sessions.isEmpty()) {
       ports.feed().publish(sessions.values());

@@ -167,7 +167,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
             });
   }
 
-  /** Hears the workers that the supervisor holds present. */
+  /** Receives the workers that the supervisor lists as present. */
   public void present(Map<NodeId, Long> incarnations) {
     exchange.tell(new GatewayExchange.Present(incarnations));
     enlisting.ifPresent(EnlistWiring::supervisorIsHere);

@@ -87,7 +87,7 @@ public final class KnownRoster {
     return revoked.has(worker);
   }
 
-  /** A worker keeps the name that the roster has for it, whatever it says. */
+  /** Adds a worker to the roster. A known worker keeps its name, whichever it has sent. */
   void register(FleetMember worker) {
     FleetMember known = byId.get(worker.id());
     if (known == null || known.warden().isEmpty()) {

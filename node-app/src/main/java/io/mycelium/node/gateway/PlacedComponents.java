@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which components a worker has loaded or is loading, by its instances. A worker gets the
+ * Checks with a worker's instances which components it has loaded or is loading. A worker gets the
  * secrets, the store and the other facilities of those only. Thread-safe; calls block.
  */
 public final class PlacedComponents {

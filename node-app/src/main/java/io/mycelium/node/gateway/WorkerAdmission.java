@@ -139,7 +139,7 @@ public record WorkerAdmission(
     return new Frame.Welcome(incarnation, grants.lease().toMillis());
   }
 
-  /** What the worker's entity has recorded. */
+  /** The state that the worker's entity has recorded. */
   CompletionStage<NodeDescription> describe(NodeId worker) {
     return askNode(worker, NodeCommand.Describe::new);
   }

@@ -46,7 +46,7 @@ public record WorkerAgent(NodeId node, WorkerBoard board) implements AgentPort {
     send(new Frame.Order(order.component(), LinkCodec.write(AgentCommand.class, order)));
   }
 
-  /** Has the worker sign what its instance has seen. */
+  /** Has the worker sign an observation of its instance. */
   public void observe(ObservationSigner.Seen seen) {
     send(new Frame.Observe(seen));
   }

@@ -39,7 +39,7 @@ public final class WorkerDepartures implements RemovalPorts.Workers {
    * @param olderMember names a member that would not obey a departure, with the remedy
    * @param uncopiedLogs asks a worker how many finished logs only it has
    * @param unset removes the live settings of a node's name, and returns their keys
-   * @param departed hears of each departure that this member has recorded
+   * @param departed is called for each departure that this member has recorded
    */
   public record Ports(
       Optional<Roster> roster,
@@ -52,10 +52,10 @@ public final class WorkerDepartures implements RemovalPorts.Workers {
 
   /** The fleet's supervisor. */
   public interface Supervisor {
-    /** Its nodes. Blocks. */
+    /** The nodes that the supervisor knows. Blocks. */
     List<FleetReply.NodeLine> nodes();
 
-    /** Tells it to drop a worker. */
+    /** Tells the supervisor to drop a worker. */
     void forget(NodeId worker);
   }
 

@@ -70,14 +70,14 @@ import org.slf4j.LoggerFactory;
  * Carries out the requests of one session.
  *
  * <p>INVARIANT: a request that is not listed here is refused, and the node, incarnation and cause
- * in a message come from the session, never from the worker's words.
+ * in a message come from the session, never from the worker's request.
  */
 public final class WorkerRequests implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerRequests.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
   private static final int MAX_OPEN = 2_048;
 
-  /** A request counts once more for each such part of it. */
+  /** A request counts against the limit of open requests once more for this many bytes. */
   private static final int UNIT_BYTES = 16 << 10;
 
   /** The time for each request beyond a burst of {@link #MAX_OPEN}. */

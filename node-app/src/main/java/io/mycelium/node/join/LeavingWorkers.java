@@ -64,7 +64,7 @@ public record LeavingWorkers(
           commands.drain(order, who).orThrow().as(NodesApi.DrainFacts.class).work());
     } catch (ApiException e) {
       if (e.error() == ApiError.NOT_FOUND) {
-        // It has never started.
+        // The worker has never started.
         return done(List.of());
       }
       throw e;

@@ -26,12 +26,14 @@ public record K3sConfiguration(
     return folder.resolve("token");
   }
 
-  /** Where a server writes the administrator's kubeconfig. */
+  /** The file into which a server writes the administrator's kubeconfig. */
   Path kubeconfig() {
     return folder.resolve("kubeconfig");
   }
 
-  /** Where a server writes the join token, with the digest of the cluster's authority. */
+  /**
+   * The file into which a server writes the join token, with the digest of the cluster's authority.
+   */
   Path serverToken() {
     return settings.k3s().dataDir().resolve("server/token");
   }
@@ -40,7 +42,7 @@ public record K3sConfiguration(
     return settings.k3s().dataDir().resolve("server/db/etcd");
   }
 
-  /** Where other nodes reach this one's server. */
+  /** The URL at which other nodes reach this node's server. */
   String url() {
     return "https://%s:%d".formatted(NodeAddress.bracketed(address.ip()), settings.k3s().apiPort());
   }

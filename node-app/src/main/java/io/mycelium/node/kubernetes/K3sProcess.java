@@ -54,7 +54,7 @@ final class K3sProcess implements AutoCloseable {
     this.mayStartAt = nanoTime.getAsLong();
   }
 
-  /** Whether it runs. Takes note of an exit, and holds the log to its size. */
+  /** Whether k3s runs. Also records an exit, and rotates the log at its size limit. */
   synchronized boolean poll() throws IOException {
     if (process != null && !process.isAlive()) {
       long now = nanoTime.getAsLong();
@@ -86,7 +86,7 @@ final class K3sProcess implements AutoCloseable {
     }
   }
 
-  /** How it last ended; empty if it has not, or has been healthy since. */
+  /** The last exit of k3s; empty if there was none, or if it has been healthy since. */
   synchronized String lastExit() {
     return lastExit;
   }
@@ -123,7 +123,7 @@ final class K3sProcess implements AutoCloseable {
     LOG.info("started {} as process {}", String.join(" ", command), started.pid());
   }
 
-  /** Ends it, also if it is that of an earlier start of the node, which was killed. */
+  /** Stops k3s, even one that a killed earlier process of this node has left. */
   synchronized void stop() {
     ProcessMark running =
         PrivateFiles.read(mark, Started.class)

@@ -156,7 +156,7 @@ final class K3sSupervisor {
     }
   }
 
-  /** Stores what others need to join and use this ready server, unless it is stored. */
+  /** Stores the secrets and the address that others need to join this ready server, if missing. */
   void announce(Kubeconfig own) {
     // INVARIANT: a record with a server has the secrets of its cluster, so they are written first.
     boolean founding = shared.known().servers().isEmpty();

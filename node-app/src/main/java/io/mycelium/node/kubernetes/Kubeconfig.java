@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current context of a kubeconfig. Authority, certificate and key are PEM text; what the
- * kubeconfig lacks is empty.
+ * The current context of a kubeconfig. Authority, certificate and key are PEM text; missing values
+ * are empty.
  */
 record Kubeconfig(
     String server,
@@ -51,7 +51,9 @@ record Kubeconfig(
     return parse(bytesOf(file), file.toString(), file);
   }
 
-  /** Reads a secret. It may name no file, or whoever sets secrets could read the node's files. */
+  /**
+   * Reads a secret. It may name no file, since a user who sets secrets could else read the node's.
+   */
   static Kubeconfig ofSecret(byte[] value, String name) {
     return parse(value, "the secret '%s'".formatted(name), null);
   }

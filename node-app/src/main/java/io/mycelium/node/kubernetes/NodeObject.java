@@ -29,7 +29,7 @@ record NodeObject(JsonNode json) {
     return Optional.of(patch);
   }
 
-  /** What its kubelet reports, unless the node is ready. */
+  /** The kubelet's reason why the node is not ready; empty if it is ready. */
   Optional<String> whyNotReady() {
     for (JsonNode condition : json.at("/status/conditions")) {
       if (condition.path("type").asText().equals("Ready")) {

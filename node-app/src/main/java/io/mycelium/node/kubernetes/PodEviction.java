@@ -8,15 +8,15 @@ import java.util.List;
  * One round of evicting the pods of a Kubernetes node.
  *
  * @param leaving the pods that are evicted and not gone yet, or that a disruption budget holds back
- * @param problems what waiting will not mend
+ * @param problems the obstacles that waiting will not remove
  */
 public record PodEviction(List<String> leaving, List<String> problems) {
-  /** Nothing is left. */
+  /** No pods are left. */
   public static final PodEviction DONE = new PodEviction(List.of(), List.of());
 
   /**
-   * Evicts what a controller would start elsewhere, except the pod that is named like this node.
-   * Blocks.
+   * Evicts the pods that a controller would restart elsewhere, except the pod that is named like
+   * this node. Blocks.
    */
   static PodEviction round(ApiServer server, String kubernetesNode, String ownName) {
     List<String> leaving = new ArrayList<>();

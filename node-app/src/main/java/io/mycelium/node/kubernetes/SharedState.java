@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What the nodes share about Kubernetes: secrets, and the record of the k3s cluster. What was read
- * is kept, so that Kubernetes stays usable while the journal is down.
+ * The state that the nodes share about Kubernetes: secrets, and the record of the k3s cluster.
+ * Values are cached, so that Kubernetes stays usable while the journal is down.
  */
 public final class SharedState {
   /** The operator's secret for attaching. */

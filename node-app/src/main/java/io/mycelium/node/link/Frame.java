@@ -59,15 +59,17 @@ public sealed interface Frame {
   /** From the gateway: the session is refused or over. */
   record Refused(Remedy remedy, String reason) implements Frame {}
 
-  /** What a refused worker does. */
+  /** The reaction that a refusal asks of the worker. */
   enum Remedy {
-    /** It tries again, at any gateway. */
+    /** The worker tries again, at any gateway. */
     RETRY,
-    /** It repeats its hello on the same connection, which spares the gateway a handshake. */
+    /**
+     * The worker repeats its hello on the same connection, which spares the gateway a handshake.
+     */
     WAIT,
-    /** It exits, and its warden starts a new process. */
+    /** The worker exits, and its warden starts a new process. */
     RESTART,
-    /** It stays down until an operator acts. */
+    /** The worker stays down until an operator acts. */
     OPERATOR
   }
 
@@ -136,7 +138,7 @@ public sealed interface Frame {
    * A message for a recipient behind the other end.
    *
    * @param number for the replies; 0 if none is wanted
-   * @param id which one of the recipients, if there are several
+   * @param id identifies the recipient, if there are several of its kind
    */
   record Request(long number, Recipient to, String id, byte[] body) implements Frame {}
 

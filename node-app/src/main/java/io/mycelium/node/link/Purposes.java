@@ -1,6 +1,6 @@
 package io.mycelium.node.link;
 
-/** What a channel on the data plane is for. The numbers are sent, so they must never change. */
+/** The purposes of channels on the data plane. The numbers are sent, so they must never change. */
 public final class Purposes {
   /** A stream between two slots of a component. */
   public static final int STREAMS = 1;

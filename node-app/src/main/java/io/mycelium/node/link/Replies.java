@@ -37,18 +37,18 @@ public final class Replies {
     return reply;
   }
 
-  /** Takes a reply; one that nobody waits for is dropped. */
+  /** Completes the request of a reply; a reply without a waiting request is dropped. */
   public void replied(Frame.Reply reply) {
     Optional.ofNullable(waiting.get(reply.number())).ifPresent(each -> each.complete(reply.body()));
   }
 
-  /** Takes a failure. */
+  /** Fails the request that a failure belongs to. */
   public void failed(Frame.Failed failed) {
     Optional.ofNullable(waiting.get(failed.number()))
         .ifPresent(each -> each.completeExceptionally(failed.failure().exception(failed.reason())));
   }
 
-  /** Fails all that wait, with an {@link SessionEndedException}. */
+  /** Fails all waiting requests with a {@link SessionEndedException}. */
   public void sessionEnded() {
     List.copyOf(waiting.values())
         .forEach(each -> each.completeExceptionally(new SessionEndedException()));

@@ -30,7 +30,7 @@ public final class LogReader {
   private static final int NEAR_BYTES = 8 << 10;
 
   /**
-   * Which lines to read.
+   * Selects the lines to read.
    *
    * @param after only lines with a higher number
    * @param tail only this many of the last lines; negative for all

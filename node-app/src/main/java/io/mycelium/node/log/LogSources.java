@@ -6,7 +6,7 @@ import io.mycelium.distribution.file.StoredFile;
 import java.time.Instant;
 import java.util.Set;
 
-/** Where a node reads the log of an attempt that ran anywhere in the fleet. All methods block. */
+/** Reads the log of an attempt that ran anywhere in the fleet. All methods block. */
 public interface LogSources {
   /** A node's answer. */
   sealed interface Answer {

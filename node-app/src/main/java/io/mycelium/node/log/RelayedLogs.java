@@ -38,7 +38,7 @@ public record RelayedLogs(LogFolder folder, FileStore files, Relay relay, Instan
   private static final int ABSENT = 204;
   private static final int FAILED = 500;
 
-  /** The way to other nodes. */
+  /** Sends requests to other nodes. */
   public interface Relay {
     /** For a worker, which only serves its own logs. */
     Relay NONE =

@@ -20,17 +20,17 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The figures that the components of this node show; those of a slot go with the slot. */
+/** The metrics that this node's components report; a slot's metrics end with the slot. */
 public final class ComponentMetrics {
   private static final Pattern NAME =
       Pattern.compile("[a-z][a-z0-9_]{0,%d}".formatted(Metrics.MAX_NAME_LENGTH - 1));
 
   private static final String PREFIX = "component_";
 
-  /** The newest first. */
+  /** The open slots, newest first. */
   private final Deque<Slot> slots = new ConcurrentLinkedDeque<>();
 
-  /** The figures of one more slot. */
+  /** Opens the metrics of a new slot. */
   public Metrics open(ComponentId component) {
     Slot slot = new Slot(component);
     slots.addFirst(slot);

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** What a node measures of itself. */
+/** The metrics of a node itself. */
 public final class NodeMetrics {
   private final ClusterReach reach;
   private final SporeBoard spores;
@@ -85,9 +85,7 @@ public final class NodeMetrics {
     return all;
   }
 
-  /**
-   * Who is not asked for chunks, by name: there are few of them, or the fleet has worse trouble.
-   */
+  /** The number of quarantined peers, and a series for each; there are normally few. */
   public static List<Metric> ofPeers(Reputation opinions) {
     List<Metric> all = new ArrayList<>();
     for (NodeId peer : opinions.known()) {
@@ -179,7 +177,10 @@ public final class NodeMetrics {
             memory.refusals()));
   }
 
-  /** Of one component all slots together: generations would be a new series for each load. */
+  /**
+   * The memory of each component, summed over its slots: a label for the generation would add a
+   * series at each load.
+   */
   public static List<Metric> ofSlots(List<MemoryReading.SlotMemory> slots) {
     Map<String, Long> bytes = new TreeMap<>();
     slots.forEach(slot -> bytes.merge(slot.slot().component().value(), slot.bytes(), Long::sum));
@@ -195,7 +196,7 @@ public final class NodeMetrics {
         .toList();
   }
 
-  /** What must be 0 on a node that is as light as on its first day. */
+  /** The number of slots whose unload was not verified in time; 0 on a healthy node. */
   public static Metric leakedLoaders(List<String> slots) {
     return gauge(
         "leaked_loaders_count",

@@ -88,7 +88,7 @@ public record Notice(
     return webhook == null ? hook.problems() : webhook.equals(hook.name());
   }
 
-  /** The length of its JSON in bytes. */
+  /** The length of the notice's JSON in bytes. */
   int size() {
     return Json.write(this).getBytes(UTF_8).length;
   }

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * When this member saw each problem, and the rule that makes notices of that. Times are those of a
- * monotonic clock, so a step of the wall clock neither begins nor ends a problem.
+ * The times at which this member saw each problem, and the rule that turns them into notices. Times
+ * are those of a monotonic clock, so a step of the wall clock neither begins nor ends a problem.
  */
 record Sightings(Map<String, Seen> byId) {
   static final Sightings NONE = new Sightings(Map.of());

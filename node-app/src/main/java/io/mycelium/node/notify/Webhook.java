@@ -92,7 +92,7 @@ public record Webhook(
             progress.reason()));
   }
 
-  /** Its problem, if it keeps failing. */
+  /** The webhook's problem, if it keeps failing. */
   Optional<Problem> problem() {
     return Optional.ofNullable(progress.failingSince())
         .filter(_ -> progress.failures() >= MAX_FAILURES)

@@ -30,10 +30,10 @@ public final class OfflineFolder {
   private List<Long> releases = List.of();
 
   /**
-   * How long the worker has been without the fleet.
+   * The time that the worker has been without the fleet.
    *
-   * @param contactMs the time of day of the last contact
-   * @param offlineMs how long it has run since, which no change of the clock can shorten
+   * @param contactMs the wall-clock time of the last contact
+   * @param offlineMs the running time since then, which no change of the clock can shorten
    */
   public record Absence(long contactMs, long offlineMs) {
     /** The longer of the counted time and that by the clock. */

@@ -42,7 +42,7 @@ public final class OfflineResidents {
   private final OfflineSlots slots;
 
   /**
-   * What the runs work with.
+   * The dependencies of the runs.
    *
    * @param absenceMs how long the worker has been without the fleet
    * @param halt ends the process, for this reason

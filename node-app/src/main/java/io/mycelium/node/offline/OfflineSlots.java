@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Loads the slots of standing orders through the node agent, in place of their instances. */
 final class OfflineSlots {
-  /** Above any writer of an instance; an offline process never hears of those again. */
+  /** Above the writer number of any instance; an offline process gets no more orders from those. */
   private static final long WRITER = Long.MAX_VALUE;
 
   /** Above any generation that an instance has given. */

@@ -9,7 +9,7 @@ import io.mycelium.distribution.bundle.Isolation;
 import java.util.List;
 
 /**
- * What a worker needs to run a resident's task without the fleet.
+ * A stored order by which a worker runs a resident's task without the fleet.
  *
  * @param loads the slots of the task; its own is the last
  * @param limitMs how long after the last contact with the fleet it may run

@@ -44,7 +44,7 @@ public final class StandingOrders {
   private boolean offline;
 
   /**
-   * What outlives the process.
+   * The state that is stored across restarts.
    *
    * @param ownRuns how many runs of each task the worker has started by itself
    * @param secretNames for each component, the gateway's last list of its secrets' names, in hex
@@ -72,7 +72,7 @@ public final class StandingOrders {
     return ResidentName.ofTask(task).map(ResidentName::value).orElse("");
   }
 
-  /** Equal for as long as nothing changes. */
+  /** The state to store; equal values are returned until it changes. */
   public synchronized Saved saved() {
     return new Saved(
         List.copyOf(orders.values()), Map.copyOf(ownRuns), Map.copyOf(secretNames), settings);

@@ -39,7 +39,10 @@ public record OidcSettings(
   private static final int MAX_NAME_LENGTH = 128;
   private static final int SHOWN_GROUPS = 5;
 
-  /** Reads and checks them; empty if no issuer is set. A relative file is in {@code directory}. */
+  /**
+   * Reads and checks the settings; empty without an issuer. Files are relative to {@code
+   * directory}.
+   */
   public static Optional<OidcSettings> from(Config all, Path directory) {
     Config config = all.getConfig("mycelium.oidc");
     String issuer = config.getString("issuer");

@@ -21,7 +21,7 @@ public final class CopyProblems {
    *
    * @param name COMPONENT@VERSION
    * @param holders the running members' machines that have it
-   * @param eligible those that may have it
+   * @param eligible the machines that may have it
    */
   public record Copies(String name, long holders, long eligible) {}
 

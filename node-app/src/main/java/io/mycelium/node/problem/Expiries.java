@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Finds what expires within 30 days. */
+/** Finds the certificates and tokens that expire within 30 days. */
 public final class Expiries {
   /** How long before its end something is listed. */
   public static final Duration AHEAD = Duration.ofDays(30);

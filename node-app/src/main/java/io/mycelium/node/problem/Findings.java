@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The findings of one check over time.
  *
  * @param starts of all findings by their ids, also of those in their grace
- * @param listed those that have outlasted their grace
+ * @param listed the problems that have outlasted their grace
  * @param first the time of the first round; null before it
  * @param settled false while a finding in its grace may be older than the first round
  */

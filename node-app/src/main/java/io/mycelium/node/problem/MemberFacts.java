@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What only a member itself knows.
+ * The facts that only a member itself knows.
  *
- * @param time by its clock
- * @param lastBackup of its machine
+ * @param time the member's wall clock
+ * @param lastBackup the time of its machine's last backup
  * @param unsaved its components that this backup has failed to save
  * @param releasesWait whether it does not use the newest statements of the release log
  * @param alarm whether the event log does not extend what it has signed

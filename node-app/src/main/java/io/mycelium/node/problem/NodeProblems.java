@@ -46,7 +46,7 @@ public final class NodeProblems {
             .formatted(name));
   }
 
-  /** What an event of a node means for its loss. */
+  /** Classifies a node's event for finding the start of its loss. */
   public static Onsets.Mark loss(NodeEvent event) {
     return switch (event) {
       case NodeEvent.Lost _ -> Onsets.Mark.FIRST;

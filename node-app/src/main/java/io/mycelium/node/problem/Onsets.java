@@ -20,7 +20,7 @@ public final class Onsets {
   private final JournalReader journal;
   private final Map<String, Known> known = new ConcurrentHashMap<>();
 
-  /** What an event means for a problem. */
+  /** The effect of an event on a problem. */
   public enum Mark {
     /** The event says nothing about the problem. */
     NONE,

@@ -32,7 +32,7 @@ public final class ProblemBoard implements Problems {
   private final List<Check> checks = new CopyOnWriteArrayList<>();
 
   /**
-   * What the board works with.
+   * The dependencies of the board.
    *
    * @param nanos a monotonic clock
    * @param blocking runs the checks

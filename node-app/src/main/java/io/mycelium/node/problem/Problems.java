@@ -21,7 +21,7 @@ public interface Problems {
   /**
    * Adds a check, which may block. If it throws, the list is incomplete.
    *
-   * @param facts what it reads, in the plural, such as "webhooks"
+   * @param facts the name of the facts that it reads, in the plural, such as "webhooks"
    */
   void include(String facts, Supplier<List<Problem>> check);
 }

@@ -1,5 +1,5 @@
 /**
- * The list of what fails in the fleet, or will soon.
+ * The list of the fleet's current and imminent failures.
  *
  * <p>Each check reads one kind of facts, and a pure function turns them into problems. Nothing is
  * stored: every member derives the same list from the same facts, and a problem ends when its facts

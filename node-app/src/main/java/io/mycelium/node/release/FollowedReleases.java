@@ -27,7 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** How this node follows the release log: whom it asks, who vouches, and what it obeys at once. */
+/**
+ * This node's reading of the release log: its reader, its witnesses, and the revocations that apply
+ * at once.
+ */
 public final class FollowedReleases {
   private static final Duration WITNESSES_LIMIT = Duration.ofSeconds(5);
 
@@ -39,7 +42,7 @@ public final class FollowedReleases {
 
   private final CountDownLatch caughtUp = new CountDownLatch(1);
 
-  /** Reads from disk how far this node had come. */
+  /** Reads from disk the head of the log that this node had reached. */
   public FollowedReleases(NodeContext context) {
     this.context = context;
     this.spores = context.spores();
@@ -69,7 +72,7 @@ public final class FollowedReleases {
             every));
   }
 
-  /** How far the log is used, why not further, and what everybody has signed who vouches for it. */
+  /** The index up to which the log is used, what the node waits for, and each witness's head. */
   public Report witnesses() {
     ReleaseLog log = registry.verified();
     Map<NodeId, NodeCard> cards = spores.current().cards();
@@ -125,8 +128,8 @@ public final class FollowedReleases {
   }
 
   /**
-   * Waits until the release log was read to its end once; false when that took too long. Waits a
-   * little more for its witnesses, but a node without them runs what it used before.
+   * Waits until the release log has been read to its end once; false after the limit. Then waits
+   * briefly for the witnesses; without them, the node keeps the releases that it used before.
    */
   public boolean await(Duration limit) throws InterruptedException {
     if (!caughtUp.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {

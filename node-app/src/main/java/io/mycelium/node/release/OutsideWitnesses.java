@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what witnesses outside of the fleet have signed, wherever the operator says that it lies.
- * The fleet's root names the witnesses; the place of a signature proves nothing.
+ * Reads the signatures of external witnesses from the addresses that the operator has set. The
+ * fleet's root names the witnesses; a signature's location proves nothing.
  */
 final class OutsideWitnesses {
   private static final Logger LOG = LoggerFactory.getLogger(OutsideWitnesses.class);
@@ -33,7 +33,7 @@ final class OutsideWitnesses {
     this.places = places;
   }
 
-  /** The newest word of each witness of a fleet that can be read now. Blocks. */
+  /** The newest signed head of each witness of a fleet that can be read now. Blocks. */
   List<WitnessedHead> read(KeyId fleet, KeyGroup named) {
     return List.copyOf(signed(fleet, named).keySet());
   }
@@ -57,7 +57,7 @@ final class OutsideWitnesses {
     return signed;
   }
 
-  /** Once: it is asked again every few seconds while releases wait. */
+  /** Logs a failure only when it changes, since the read repeats every few seconds. */
   private void tell(URI address, String why) {
     if (!why.equals(told.put(address, why))) {
       LOG.warn("can't read a witness signature from {}: {}", Addresses.shown(address), why);

@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far this node has been in a file of one line, {@code mycelium-releases 3 INDEX ROOT INDEX
- * ROOT WITNESSED}: what it has signed, what it has used, and a time in milliseconds since 1970. It
- * is written beside and moved into place, so that it is there as a whole or as it was.
+ * This node's position in the release log, in a file of one line, {@code mycelium-releases 3 INDEX
+ * ROOT INDEX ROOT WITNESSED}: the signed head, the used head, and a time in milliseconds since
+ * 1970. The file is replaced atomically.
  */
 final class SeenHeadFile implements SeenHead {
   private static final Pattern LINE =
@@ -25,7 +25,7 @@ final class SeenHeadFile implements SeenHead {
           "mycelium-releases 3 ([0-9]{1,18}) ([0-9a-f]{64}) ([0-9]{1,18}) ([0-9a-f]{64})"
               + " ([0-9]{1,15})\n");
 
-  // It has one root only, that of the head which was signed.
+  // Format 2 has only one root, that of the signed head.
   private static final Pattern SECOND =
       Pattern.compile(
           "mycelium-releases 2 ([0-9]{1,18}) ([0-9a-f]{64}) ([0-9]{1,18}) ([0-9]{1,15})\n");

@@ -160,7 +160,7 @@ public final class FleetSecrets implements SecretControl {
     return available(() -> SecretCipher.seal(currentKey(), path, value, random));
   }
 
-  /** Decrypts what {@link #seal} returned; empty if no reachable node has its key. */
+  /** Decrypts the result of {@link #seal}; empty if no reachable node has its key. */
   public Optional<byte[]> open(String path, byte[] sealed) {
     return keys.obtain(SecretCipher.keyOf(sealed)).map(key -> SecretCipher.open(key, path, sealed));
   }

@@ -28,7 +28,7 @@ public final class SecretKeys {
   /**
    * Reads the file, if there is one.
    *
-   * @param peers what other nodes answer when asked for a key, lazily
+   * @param peers asks the other nodes for a key, lazily
    */
   public SecretKeys(Path file, Function<Digest, Stream<byte[]>> peers) {
     this.file = file;

@@ -58,7 +58,7 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
         .toList();
   }
 
-  /** Their last changes. */
+  /** The last changes of the settings whose keys begin with a text. */
   public List<Resource> history(String prefix) {
     return available(() -> log.history(SettingId.shortKey(prefix))).stream()
         .map(change -> Resource.of(Long.toString(change.revision()), change))

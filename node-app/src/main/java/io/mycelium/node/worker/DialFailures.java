@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Says what a failed connection to a gateway means for the operator. */
+/** Describes a failed connection to a gateway for the operator. */
 final class DialFailures {
   private DialFailures() {}
 

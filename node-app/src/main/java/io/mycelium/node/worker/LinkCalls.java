@@ -89,7 +89,7 @@ public final class LinkCalls {
     }
   }
 
-  /** Takes a reply. */
+  /** Delivers a reply to its request or watch. */
   public void replied(Frame.Reply reply) {
     ActorRef<KeyValuePush> watcher = watchers.get(reply.number());
     if (watcher == null) {
@@ -99,7 +99,7 @@ public final class LinkCalls {
     }
   }
 
-  /** Takes a failure. */
+  /** Fails the request that a failure belongs to. */
   public void failed(Frame.Failed failed) {
     replies.failed(failed);
   }

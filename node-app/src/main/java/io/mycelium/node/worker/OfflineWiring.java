@@ -71,7 +71,7 @@ final class OfflineWiring {
     }
   }
 
-  /** Stores what has changed, in the background; to be called once the release log is read. */
+  /** Stores the changes in the background; to be called once the release log is read. */
   void saveSoon() {
     if ((stored || !orders.isEmpty()) && saving.compareAndSet(false, true)) {
       context.blocking().execute(this::save);

@@ -62,7 +62,7 @@ record RelayedRequests(
     return routes;
   }
 
-  /** Obtains what a member needs, and then stops the process. */
+  /** Joins the fleet as a member with the request's token, and then stops the process. */
   private void enlist(RelayEndpoint.Request request, Consumer<RelayEndpoint.Answer> reply) {
     if (!offline.isEmpty()) {
       reply.accept(

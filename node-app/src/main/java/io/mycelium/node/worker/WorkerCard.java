@@ -38,7 +38,7 @@ public final class WorkerCard {
   private @Nullable Sent sent;
 
   private record Sent(CardFacts facts, List<Capability> capabilities, NodeOffer offer) {
-    /** Whether all is the same but for the load of the processors, which never rests. */
+    /** Whether the cards differ at most in the processors' load, which changes all the time. */
     boolean resembles(Sent other) {
       CardCapacity own = facts.capacity();
       CardCapacity theirs = other.facts.capacity();

@@ -65,7 +65,7 @@ final class WorkerFeatures implements AutoCloseable {
   private final RelayedRequests requests;
   private final WorkerCard card;
 
-  /** Opens the cache and the runtime; contacts nobody. {@code stop} ends the process in order. */
+  /** Opens the cache and the runtime without connecting. {@code stop} ends the process in order. */
   WorkerFeatures(NodeContext context, WorkerLink link, OfflineWiring offline, Runnable stop) {
     InstantSource clock = InstantSource.system();
     this.context = context;

@@ -58,7 +58,7 @@ public final class WorkerFiles implements FileStore {
 
   /** The members that take uploads. */
   public interface Members {
-    /** The reachable ones, in the order in which to try them. */
+    /** The reachable members, in the order in which to try them. */
     List<NodeId> reachable();
 
     /** Opens a link for uploads. */

@@ -5,6 +5,6 @@ import io.mycelium.distribution.peer.Transport;
 /**
  * A worker's connections to the members.
  *
- * @param transport that of the members' data planes
+ * @param transport connects to the members' data planes
  */
 record WorkerLink(KnownMembers members, Uplink uplink, LinkCalls calls, Transport transport) {}

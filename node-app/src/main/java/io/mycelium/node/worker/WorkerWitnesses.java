@@ -27,7 +27,7 @@ final class WorkerWitnesses {
     context.spores().witnessedBy(ledger.set());
   }
 
-  /** The gateway goes by these witnesses. */
+  /** Notes the witnesses that the gateway has named. */
   void named(WitnessSet set) {
     named = set;
   }

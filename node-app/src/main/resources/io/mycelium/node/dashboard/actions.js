@@ -8,7 +8,7 @@ let asked;
 let toast;
 let toastTimer;
 
-/** Who is logged in. It is asked for often, since it also tells whether the node is there. */
+/** The logged-in principal. Polled often, since the answer also shows that the node is up. */
 export const whoami = () => watch('/v1/whoami', { limitMs: 8000 });
 
 export const mayAct = () => ['OPERATOR', 'ADMIN'].includes(whoami().data?.role.toUpperCase());

@@ -1,4 +1,4 @@
-// What a browser without a login sees. The address stays, so a shared view opens after the login.
+// The page for a browser without a login. The URL stays, so a shared view opens after the login.
 import { tell } from './actions.js';
 import { endedBecause, goToProvider, logInWithToken, provider } from './api.js';
 import { capital } from './format.js';

@@ -8,7 +8,7 @@ import { el, empty, header } from './ui.js';
 
 const newId = () => `task-${crypto.getRandomValues(new Uint32Array(2)).reduce((id, part) => id + part.toString(36), '')}`;
 
-/** It stays until the task is taken, so that submitting twice makes one task. */
+/** The id stays until the task is accepted, so that submitting twice makes one task. */
 let proposedId = newId();
 
 const base64 = (text) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));

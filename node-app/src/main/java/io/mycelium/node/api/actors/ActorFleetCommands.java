@@ -191,7 +191,7 @@ final class ActorFleetCommands implements FleetCommands {
   /** Adds the residents that a task needs; returns the refusal if that is not possible. */
   private Optional<Outcome> addResidents(NetworkTask body, Principal who) {
     ComponentId component = body.loads().getFirst().component();
-    // It may have been published a moment ago, through another node.
+    // The release may have been published a moment ago, through another node.
     if (registry.log().releases(component).isEmpty()) {
       var _ = KnownLog.await(registry, asking);
     }

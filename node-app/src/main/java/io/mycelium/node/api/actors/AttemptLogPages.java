@@ -31,7 +31,7 @@ final class AttemptLogPages {
   private final Function<TaskId, TaskReply> describe;
   private final Supplier<NodeNames> names;
 
-  /** They are not asked again, so that a frozen node delays a request only once. */
+  /** The nodes that did not answer. They are skipped, so a frozen node delays a request once. */
   private final Set<NodeId> silent = new HashSet<>();
 
   AttemptLogPages(

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class CacheOrders implements CacheControl {
   private static final Logger LOG = LoggerFactory.getLogger(CacheOrders.class);
 
-  /** What keeps a bundle from being deleted for space, and not from a person who insists. */
+  /** The retention rules, which stop an eviction but not a forced removal. */
   private static final Set<CachePlan.Reason> RULES =
       Set.of(
           CachePlan.Reason.LAST_COPIES,
@@ -46,7 +46,7 @@ public final class CacheOrders implements CacheControl {
   /**
    * The cache of a node.
    *
-   * @param newestBytes the content of the newest release of a component, if there is one
+   * @param newestBytes the size of the newest release of a component, if there is one
    */
   public CacheOrders(
       NodeId node,
@@ -89,7 +89,7 @@ public final class CacheOrders implements CacheControl {
             plan.shortBytes(),
             plan.shortBundles(),
             plan.fits());
-    // In the order in which things go; what stays is last.
+    // Deletions come first, in their order, and then the bundles that stay.
     Set<CachePlan.Line> lines = new LinkedHashSet<>(plan.deletions());
     lines.addAll(plan.leaving());
     lines.addAll(plan.lines());

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Which of the nodes that may have a bundle shall have a copy of it: in each zone those that have
- * it already, then those with room for it, then any; among equals in another order for each bundle.
+ * The nodes that are to hold a copy of a bundle. In each zone, entitled nodes that have it come
+ * first, then those with room, then the others; ties are ordered differently for each bundle.
  *
  * @param places the nodes, zone by zone
- * @param shortages for people: which zone has too few nodes
+ * @param shortages a message for each zone that has too few nodes
  */
 record CopyPlan(List<Place> places, List<String> shortages) {
   /** Copies the lists. */
@@ -25,8 +25,8 @@ record CopyPlan(List<Place> places, List<String> shortages) {
   /**
    * A node that takes bundles.
    *
-   * @param entitled whether it may have this one
-   * @param holds whether it has this one
+   * @param entitled whether it may have this bundle
+   * @param holds whether it has the bundle
    * @param fits whether there is room for it
    */
   record Place(NodeId node, String zone, boolean entitled, boolean holds, boolean fits) {}

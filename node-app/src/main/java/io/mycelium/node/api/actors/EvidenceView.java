@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 
-/** What was seen of a version, and who has signed it, as it is shown. */
+/** Formats the signed observations of a version, with their signers. */
 final class EvidenceView {
   private EvidenceView() {}
 

@@ -64,7 +64,7 @@ record JobEnds(JournalReader journal, Function<String, Optional<String>> webhook
         .map(webhook -> Notice.of(summary(name, stateAt(end)), end.time().wall(), webhook));
   }
 
-  /** The entity's own state may be that of a retry by now. */
+  /** Replays the job up to its end, since the entity may have been retried by now. */
   private JobState stateAt(Envelope end) {
     JobState job = JobState.EMPTY;
     for (long from = 1; from <= end.sequenceNr(); from += PAGE) {
@@ -85,7 +85,7 @@ record JobEnds(JournalReader journal, Function<String, Optional<String>> webhook
         job.failed());
   }
 
-  /** A run that became a job is told as that job. */
+  /** The notice of a run's end; empty for a run that is a job, which has its own notice. */
   private Optional<Notice> ofRun(Envelope end, EntityNames schedules, EntityNames jobs) {
     if (!(ScheduleActor.EVENTS.decode(end.payload())
             instanceof ScheduleEvent.RunEnded(String run, boolean succeeded, _))

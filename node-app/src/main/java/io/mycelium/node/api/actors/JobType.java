@@ -62,7 +62,7 @@ final class JobType implements ResourceType {
     return new JobName(request.path("job"));
   }
 
-  /** The caller, with the id by which a repeated request is known. */
+  /** The caller, with the id that identifies a repeated request. */
   static Submitter by(ApiRequest request) {
     String id = request.query("id", "");
     if (id.length() > Cause.MAX_LENGTH) {

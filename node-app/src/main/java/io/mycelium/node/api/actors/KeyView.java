@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Whose signatures count for what, from the release log that was verified here. */
+/** Shows the trusted keys and what each may sign, from the release log as verified here. */
 final class KeyView {
   private KeyView() {}
 

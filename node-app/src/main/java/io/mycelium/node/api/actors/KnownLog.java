@@ -8,14 +8,14 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until this node uses what somebody has just written into the release log. */
+/** Waits until this node uses the statements that were just appended to the release log. */
 final class KnownLog {
   /** How long a release that was just published may take to be known on another node. */
   static final Duration LIMIT = Duration.ofSeconds(5);
 
   private KnownLog() {}
 
-  /** Waits for a statement; whether it is known now. */
+  /** Waits for one statement; returns whether this node knows it now. */
   static boolean await(ComponentRegistry registry, long index) {
     CountDownLatch longer = new CountDownLatch(1);
     try (ComponentRegistry.Listening _ =
@@ -32,7 +32,7 @@ final class KnownLog {
     }
   }
 
-  /** Waits for all that the log has now; whether it is known now. */
+  /** Waits for the log's current end; returns whether this node has reached it. */
   static boolean await(ComponentRegistry registry, EntityClient asking) {
     return asking.untilAnswered(
                 ReleaseLogActor.KEY, ReleaseLogActor.ID, ReleaseLogCommand.Head::new)

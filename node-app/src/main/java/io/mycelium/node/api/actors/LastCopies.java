@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Finds what a fleet would lose with a node: the authority's key, bundles, and the files of tasks.
+ * Finds the data that only one node has: the authority's key, bundles, and the files of tasks.
  *
  * @param roster empty for a fleet on one machine, whose directory outlasts any of its nodes
  * @param files counts the files of tasks that only a node has

@@ -54,7 +54,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
     }
   }
 
-  /** Needs no admission: nothing runs, and a retry of the task or the job is judged. */
+  /** Withdraws an item's task without admission: nothing runs, and a retry is admitted anew. */
   private Launch withdraw(TaskId task, Cause cause, Supplier<NetworkTask> item) {
     try {
       NetworkTask body = item.get();
@@ -70,7 +70,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
     }
   }
 
-  /** A run that exists is only looked at, since its schedule may have another rule by now. */
+  /** An existing run is only queried, since its schedule may have another rule by now. */
   Launch run(ScheduleState schedule, String run) {
     try {
       return status(run).orElseGet(() -> start(schedule, run));

@@ -34,8 +34,8 @@ public final class MemoryOrders implements MemoryControl {
   /**
    * The memory of a node.
    *
-   * @param reading what is held, as it was looked at last
-   * @param measure has the heap measured; completes within the limit of a search
+   * @param reading the last measurement of the memory in use
+   * @param measure measures the heap; completes within the time limit of that search
    */
   public MemoryOrders(
       NodeId node,

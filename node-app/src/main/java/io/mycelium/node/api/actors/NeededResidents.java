@@ -52,7 +52,7 @@ final class NeededResidents {
     this.clock = clock;
   }
 
-  /** Adds what an operation needs; returns the refusal if that is not possible. */
+  /** Adds the residents that an operation needs; returns the refusal if that is not possible. */
   Optional<Outcome> ensure(Extension extension, String operation, Principal who) {
     Duration end = clock.now().plus(START_LIMIT);
     for (Resident needed : extension.residents()) {

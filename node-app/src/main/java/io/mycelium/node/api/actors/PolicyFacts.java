@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes tasks and loads by the variables of the security policy. What is unknown is empty.
+ * Describes tasks and loads by the variables of the security policy. Unknown values are empty.
  *
  * @param isolation this node's settings
  */

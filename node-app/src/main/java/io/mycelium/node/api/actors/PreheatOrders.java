@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Orders copies of a bundle on nodes before anybody needs them. */
+/** Orders copies of a bundle on nodes before any task needs them. */
 final class PreheatOrders {
   /** How long a new instance, or one that has not read the release yet, is asked again. */
   private static final Duration READY_LIMIT = Duration.ofSeconds(10);
@@ -80,7 +80,7 @@ final class PreheatOrders {
       return new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage()));
     }
     Optional<Manifest> release = release(order.component(), version);
-    // It may have been published a moment ago, through another node.
+    // The release may have been published a moment ago, through another node.
     if (release.isEmpty() && KnownLog.await(registry, asking)) {
       release = release(order.component(), version);
     }
@@ -148,7 +148,7 @@ final class PreheatOrders {
         card.facts().capacity().diskFreeBytes() >= release.contentBytes());
   }
 
-  /** Asks all, and those again that are not ready yet. */
+  /** Asks all planned nodes, and repeats the request to those that are not ready yet. */
   private List<PreheatReply> ask(
       CopyPlan plan, ComponentId component, Version version, Cause cause) {
     List<PreheatReply> replies = new ArrayList<>();

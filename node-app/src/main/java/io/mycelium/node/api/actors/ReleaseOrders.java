@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out what is ordered about the versions of a component. */
+/** Carries out the orders that choose a component's versions. */
 final class ReleaseOrders {
   private final EntityClient asking;
 
@@ -80,9 +80,9 @@ final class ReleaseOrders {
   }
 
   /**
-   * What becomes of a version that was published, for people, where no policy decides that.
+   * A sentence on whether nodes will use a new version; empty if a policy or a pin decides that.
    *
-   * @param barrier the bound of the directors that it is outside of, if it is
+   * @param barrier the directors' bound that excludes the version, if there is one
    */
   Optional<String> outlook(
       ComponentId component, Version published, Optional<Release.Bound> barrier) {

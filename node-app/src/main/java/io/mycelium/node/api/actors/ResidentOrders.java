@@ -120,7 +120,7 @@ final class ResidentOrders implements Listing {
 
   /** The refusal of a rule that has no release. */
   Optional<Outcome> unreleased(ResidentRule rule) {
-    // It may have been published a moment ago, through another node.
+    // The release may have been published a moment ago, through another node.
     if (newest(rule).isEmpty() && !(KnownLog.await(registry, asking) && newest(rule).isPresent())) {
       return Optional.of(
           new Outcome.Refused(

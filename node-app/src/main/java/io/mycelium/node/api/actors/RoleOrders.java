@@ -21,7 +21,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the fleet supervisor about roles, and to change them. */
+/** Queries and changes the roles of nodes through the fleet supervisor. */
 final class RoleOrders implements FleetRoles {
   private final EntityClient asking;
 

@@ -26,17 +26,17 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Carries out what is ordered about rollouts, and shows them. */
+/** Starts, aborts and shows rollouts. */
 final class RolloutOrders {
   private final EntityClient asking;
   private final Function<ComponentId, List<ComponentDescription>> instances;
   private final BiFunction<ComponentId, Version, List<String>> dependents;
 
   /**
-   * Orders through these.
+   * The rollout orders of one node.
    *
-   * @param instances where a component is
-   * @param dependents who needs a component, for people, if it goes to a version
+   * @param instances the instances of a component
+   * @param dependents describes the components that depend on a component, given its new version
    */
   RolloutOrders(
       EntityClient asking,
@@ -78,7 +78,7 @@ final class RolloutOrders {
     }
   }
 
-  /** What would be refused has no plan. */
+  /** The plan of a rollout, or the refusal that starting it would get. */
   private Outcome planned(
       ComponentId component, Version to, RolloutPlan plan, List<ComponentDescription> loaded) {
     return ask(component, replyTo -> new ReleaseCommand.CheckRollout(to, plan, replyTo))
@@ -144,7 +144,7 @@ final class RolloutOrders {
         : order.canaries();
   }
 
-  /** What a rollout would touch, first on the canaries, then everywhere. */
+  /** The nodes and tasks that a rollout would affect, first on the canaries, then everywhere. */
   private RolloutFacts radius(
       ComponentId component, Version to, RolloutPlan plan, List<ComponentDescription> loaded) {
     return new RolloutFacts.Plan(

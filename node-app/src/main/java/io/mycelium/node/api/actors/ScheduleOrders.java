@@ -137,7 +137,7 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
     }
   }
 
-  /** Runs have the owner's identity, so whoever causes one must be allowed the same task. */
+  /** Runs have the owner's identity, so the caller must be allowed to submit the same task. */
   private void requireAllowed(ScheduleName name, ScheduleRule rule, Submitter by) {
     launches.admission().requireAllowed(nextTask(name, rule), rule.plan().template(), by);
   }

@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Has the release log take what somebody has signed. */
+/** Appends signed statements to the release log. */
 final class StatementOrders {
-  /** The time that a node leaves its answer to be sent, before it reads that it was removed. */
+  /** The time that a node gets to send its answer before it reads of its own removal. */
   private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
   private final EntityClient asking;
@@ -41,9 +41,8 @@ final class StatementOrders {
   /**
    * Orders of this node.
    *
-   * @param agent is told that there is more to read
-   * @param revoked takes other nodes out of the fleet, and says whether this one is revoked too.
-   *     Blocks
+   * @param agent is notified of new statements
+   * @param revoked expels other nodes, and returns whether this one is revoked too. Blocks
    */
   StatementOrders(
       EntityClient asking,
@@ -124,8 +123,9 @@ final class StatementOrders {
   }
 
   /**
-   * A node that is to be revoked may be the one that has the log, and would not write it down. What
-   * the root has signed needs nobody's consent, so that node leaves first, and the log moves.
+   * Expels the revoked nodes before the statement is appended, since one of them may host the
+   * release log's entity and refuse to write it. The root's signature is enough for that, and the
+   * entity then moves.
    *
    * @return whether this node is among them; it stays until it has answered
    */

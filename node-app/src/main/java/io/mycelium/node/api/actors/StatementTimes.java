@@ -12,8 +12,9 @@ import java.util.Map;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * When statements came into the release log, folded from the journal: it is read on from where it
- * was read last. A statement has no time of its own, so this is what the node wrote that took it.
+ * The times at which statements entered the release log, read incrementally from the journal. A
+ * statement has no time of its own, so this is the time of its event, by the clock of the node that
+ * appended it.
  */
 final class StatementTimes {
   private static final String LOG =
@@ -39,7 +40,7 @@ final class StatementTimes {
         page.forEach(this::fold);
       } while (page.size() == PAGE);
     } catch (UnavailableException e) {
-      // Who signed what is known without the journal, and is shown without times.
+      // Without the journal, the statements are still shown, but without times.
     }
     return Map.copyOf(times);
   }

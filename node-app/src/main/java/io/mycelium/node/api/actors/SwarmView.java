@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** A download with what each source gave. */
+/** Shows a download with the share of each source. */
 final class SwarmView {
   private SwarmView() {}
 
@@ -40,7 +40,7 @@ final class SwarmView {
             report.blamed().stream().map(DownloadReport.Blame::toString).toList()));
   }
 
-  /** Nothing where nothing had to come. */
+  /** The efficiency in percent; empty if no bytes were transferred. */
   private static String efficiency(DownloadReport report) {
     return report.transferredBytes() == 0
         ? ""

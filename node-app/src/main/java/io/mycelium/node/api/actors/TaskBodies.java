@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Tasks as the fleet knows them, from tasks as they are submitted. */
+/** Converts submissions of the API to the bodies that task entities take. */
 final class TaskBodies {
   static final String OFFLINE = TaskOptionTable.OFFLINE.name();
 
@@ -33,7 +33,7 @@ final class TaskBodies {
 
   private TaskBodies() {}
 
-  /** Refuses kinds, options and values that it does not know, by name. */
+  /** Refuses unknown kinds, options and values, and names them. */
   static NetworkTask of(TaskSubmission task) {
     if (task.options().containsKey(OFFLINE)) {
       throw new IllegalArgumentException(

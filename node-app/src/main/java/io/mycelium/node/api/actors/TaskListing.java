@@ -86,7 +86,7 @@ record TaskListing(EntityClient asking, TaskBoard board) implements Listing {
         .flatMap(TaskListing::withPast);
   }
 
-  /** A task that has no node now, if its entity has told all that is shown of it. */
+  /** The view of a task that has no node now, if the entity's reply includes its past. */
   private static Optional<Resource> withPast(TaskReply reply) {
     return reply instanceof TaskReply.Description task && task.node() == null
         ? Optional.ofNullable(task.past()).map(past -> TaskView.of(task, past))

@@ -201,7 +201,7 @@ final class TimelineIndex implements Fold {
     return shown;
   }
 
-  /** Their slots name no holders. */
+  /** The instances at a time. Their slots name no lease holders. */
   List<Resource> instances(long timeMs) {
     List<Resource> shown = new ArrayList<>();
     for (NodeId node : members(timeMs).keySet()) {
@@ -214,7 +214,7 @@ final class TimelineIndex implements Fold {
     return shown;
   }
 
-  /** In the order of their submission. */
+  /** The tasks at a time, in the order of their submission. */
   List<TaskLine> tasks(long timeMs) {
     List<TaskLine> lines = new ArrayList<>();
     for (Track<TaskLine> task : tasksInOrder.values()) {
@@ -263,7 +263,7 @@ final class TimelineIndex implements Fold {
         });
   }
 
-  /** Fills this empty index with what {@link #write} wrote, and returns it. */
+  /** Fills this empty index with the output of {@link #write}, and returns it. */
   TimelineIndex read(SavedInput in) {
     events = in.number();
     weight = in.number();

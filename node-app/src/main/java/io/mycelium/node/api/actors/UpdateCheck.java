@@ -32,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What is installed in the fleet and could be newer: what is loaded, and where nothing is, the
- * newest version on the disk. A component whose owner is silent is left out.
+ * Finds the updates for the installed versions: the loaded ones, or else the newest on the disk. A
+ * component whose entity does not answer is left out.
  */
 final class UpdateCheck {
   private final EntityClient asking;
@@ -83,13 +83,13 @@ final class UpdateCheck {
     return new InUse(update.node(), update.component(), update.fromVersion());
   }
 
-  /** Of what lies on the disk unused, only what would have to be fetched is worth a word. */
+  /** For an unused version on the disk, only an update that needs a download is listed. */
   private static boolean isNews(ComponentUpdate update, Set<InUse> installed) {
     return update.toVersion().compareTo(update.fromVersion()) > 0
         && !installed.contains(new InUse(update.node(), update.component(), update.toVersion()));
   }
 
-  /** The newest first, without the copies of other platforms' bundles. */
+  /** The versions on the disk, newest first, without the bundles of other platforms. */
   private static List<InUse> onDisk(
       ComponentDescription instance, ComponentVersionRegistry versions) {
     return instance.state().bundles().stream()

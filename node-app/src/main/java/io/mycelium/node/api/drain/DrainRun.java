@@ -78,7 +78,7 @@ final class DrainRun implements StepTasks.Observer {
     this.steps = new StepTasks(fleet, order, who, this);
   }
 
-  /** Does all that the order asks for. */
+  /** Carries out the whole order. */
   void run() {
     perform(
         () -> {
@@ -123,7 +123,7 @@ final class DrainRun implements StepTasks.Observer {
     requireWanted();
     var _ = fleet.nodes().setDrained(order.node(), true, who).orThrow();
     marked = true;
-    // The step that moves reports what is left.
+    // The later step that moves the data reports any copies that are left.
     var _ = tell(keepers, "drain", DataSteps.LIMIT);
     moved.values().removeIf(succeeded -> !succeeded);
     moveDeclared(open(keepers));
@@ -133,7 +133,7 @@ final class DrainRun implements StepTasks.Observer {
     left = moveTasks(keepers);
   }
 
-  /** Waits until the pods of the node's Kubernetes are gone; returns what has stayed. */
+  /** Waits until the node's Kubernetes pods are gone; returns the problems that remain. */
   private List<String> evictPods() {
     Duration end = fleet.clock().now().plus(order.timeout());
     DrainedFleet.Pods pods = fleet.nodes().evictPods(order.node());

@@ -32,7 +32,7 @@ public record DrainedFleet(Nodes nodes, Tasks tasks, Clock clock) {
     /** The components that declare {@code mycelium.drain}, and have an instance or a resident. */
     List<String> keepersOfData();
 
-    /** How a task is moved, if a declared step applies to it now. */
+    /** The declared step that moves a task, if one applies to it now. */
     Optional<DeclaredMove> moveOf(Resource task, Duration timeout);
 
     /** Starts the next attempt of a task on another node, if one can run it. */
@@ -43,13 +43,13 @@ public record DrainedFleet(Nodes nodes, Tasks tasks, Clock clock) {
   }
 
   /**
-   * What is left of a node's pods.
+   * The remaining pods of a node.
    *
-   * @param leaving those that are worth waiting for
-   * @param problems what waiting will not mend
+   * @param leaving the pods that are expected to end
+   * @param problems the obstacles that waiting will not remove
    */
   public record Pods(List<String> leaving, List<String> problems) {
-    /** Nothing. */
+    /** No pods are left. */
     public static final Pods NONE = new Pods(List.of(), List.of());
   }
 

@@ -60,7 +60,7 @@ final class Removal {
     return new RemovalApi.RemovalFacts(node.value(), removed, appended, work);
   }
 
-  /** Does all that the order asks for. */
+  /** Carries out the whole order. */
   void run() {
     run.perform(
         () -> {
@@ -99,7 +99,7 @@ final class Removal {
     }
   }
 
-  /** Refuses to lose finished logs, and returns what else may be lost. */
+  /** Refuses to lose finished logs, and returns notes on the other possible losses. */
   private List<String> lostLogs() {
     Duration patience = order.force() ? Duration.ZERO : LOG_PATIENCE;
     var _ =

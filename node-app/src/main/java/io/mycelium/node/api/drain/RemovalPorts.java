@@ -17,7 +17,7 @@ import java.util.function.Function;
  *
  * @param self the member that does the work
  * @param list lists the nodes and the components
- * @param lastCopies what only one member has
+ * @param lastCopies the data that only one member has
  * @param release appends a statement to the release log
  */
 public record RemovalPorts(

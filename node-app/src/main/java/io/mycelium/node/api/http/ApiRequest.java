@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A request that has passed the gates.
+ * A request that has passed the checks of {@link Gatekeeper}.
  *
  * @param path the values of the placeholders of the route
  * @param query the first value of each query parameter
@@ -57,7 +57,7 @@ public record ApiRequest(
     return query.getOrDefault(name, otherwise);
   }
 
-  /** A query parameter as a number; refuses what is not one. */
+  /** A query parameter as a number; refuses other text. */
   public long number(String name, long otherwise) {
     String text = query.get(name);
     if (text == null) {

@@ -28,7 +28,7 @@ public sealed interface ApiResponse {
   /** Writes any part of some bytes; may block. */
   @FunctionalInterface
   interface Slices {
-    /** Writes those from {@code start} up to, but without, {@code end}. */
+    /** Writes the bytes from {@code start}, included, to {@code end}, excluded. */
     void writeTo(long start, long end, OutputStream out) throws IOException;
   }
 
@@ -55,7 +55,7 @@ public sealed interface ApiResponse {
     void writeTo(EventSink sink) throws IOException;
   }
 
-  /** Where events are written. */
+  /** The receiver of a stream's events. */
   interface EventSink {
     /** One event with its id, its name and its data as JSON, sent at once. */
     void event(String id, String name, Object data) throws IOException;

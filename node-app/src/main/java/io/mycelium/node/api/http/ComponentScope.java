@@ -54,7 +54,7 @@ public final class ComponentScope {
 
   private final BiFunction<ResourceKind, String, Optional<Resource>> describe;
 
-  /** A scope that looks up whose work a name means; {@code describe} may block. */
+  /** A scope that looks up the component of a named resource; {@code describe} may block. */
   public ComponentScope(BiFunction<ResourceKind, String, Optional<Resource>> describe) {
     this.describe = describe;
   }
@@ -156,7 +156,7 @@ public final class ComponentScope {
     return ofWork(work, Set.of());
   }
 
-  /** Its own component, and those of its predecessors, whose outputs it would get. */
+  /** The work's own component, and those of its predecessors, whose outputs it would get. */
   private Stream<String> ofWork(JsonNode work, Set<String> submittedWith) {
     Stream<String> predecessors =
         Stream.of(work.path("after"), work.at("/options/after"))

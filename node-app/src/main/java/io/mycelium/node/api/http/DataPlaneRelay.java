@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the connections to the API's port that open like those of the data plane on to the node's
- * data plane, unchanged. That authenticates them, and has their timeouts and limits.
+ * data plane, unchanged. The data plane authenticates them, and applies its timeouts and limits.
  */
 final class DataPlaneRelay extends AbstractConnectionFactory
     implements ConnectionFactory.Detecting {

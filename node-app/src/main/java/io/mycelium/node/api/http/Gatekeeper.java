@@ -30,7 +30,7 @@ import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a request through to its route, or answers with the error that kept it out. */
+/** Checks a request, and passes it to its route or answers with an error. */
 final class Gatekeeper extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(Gatekeeper.class);
   private static final int MAX_DISCARDED_BYTES = 4 << 20;
@@ -319,7 +319,7 @@ final class Gatekeeper extends Handler.Abstract {
     long announced = request.getLength();
     if (announced <= limit) {
       try (InputStream in = Content.Source.asInputStream(request)) {
-        // One byte more than allowed tells a body that did not announce its length.
+        // Reading one byte beyond the limit detects an oversized body without a declared length.
         byte[] body = in.readNBytes(limit + 1);
         if (body.length <= limit) {
           return body;

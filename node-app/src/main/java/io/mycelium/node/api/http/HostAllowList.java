@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The host names that a request may name. A page in a browser that had its own name point to
- * loopback would otherwise speak to the API.
+ * The host names that a request may name. This prevents DNS rebinding, by which a web page could
+ * reach the API on loopback.
  */
 final class HostAllowList {
   private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-fA-F:.]+]");

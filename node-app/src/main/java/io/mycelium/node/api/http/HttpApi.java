@@ -44,12 +44,12 @@ public final class HttpApi implements AutoCloseable {
     this.connector = connector;
   }
 
-  /** Listens, or refuses with the address that could not be had. */
+  /** Starts to listen; the refusal names an address that can't be bound. */
   public static HttpApi start(HttpSettings settings, Tokens tokens, List<Route> routes) {
     return start(settings, tokens, routes, _ -> {});
   }
 
-  /** The same; {@code refusals} hears of each refused login, and must not block. */
+  /** The same; {@code refusals} receives each refused login, and must not block. */
   public static HttpApi start(
       HttpSettings settings, Tokens tokens, List<Route> routes, Consumer<RefusedLogin> refusals) {
     QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
@@ -131,7 +131,7 @@ public final class HttpApi implements AutoCloseable {
     }
   }
 
-  /** The port that it listens on. */
+  /** The port that the server listens on. */
   public int port() {
     return connector.getLocalPort();
   }

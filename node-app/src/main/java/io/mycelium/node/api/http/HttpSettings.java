@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the HTTP API is served.
+ * The settings of the HTTP server.
  *
  * @param host the address to listen on
  * @param port the port, 0 to let the system choose

@@ -33,7 +33,7 @@ public final class NamedNodeRoutes {
   private final Supplier<NodeNames> names;
   private final CreationTimes created;
 
-  /** When nodes and instances were first recorded. */
+  /** The times at which nodes and instances were first recorded. */
   @FunctionalInterface
   public interface CreationTimes {
     /** The times that are known, by the resource's name. */

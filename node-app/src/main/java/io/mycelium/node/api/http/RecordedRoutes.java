@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Records the requests that let a machine or a person in, and change no entity. */
+/** Records the requests that admit a machine or log a person in, since no entity does. */
 public final class RecordedRoutes {
   private RecordedRoutes() {}
 

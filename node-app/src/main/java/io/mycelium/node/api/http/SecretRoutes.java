@@ -29,7 +29,7 @@ final class SecretRoutes {
 
   private static ComponentId component(ApiRequest request) {
     ComponentId component = request.component();
-    // Whoever chooses one of its secrets can read the key of the authority for workloads.
+    // A caller that sets a secret of this component can read the key of the workloads' authority.
     if (component.equals(Protocol.POLICY_ENGINE) && !request.who().role().includes(Role.ADMIN)) {
       throw new ApiException(
           ApiError.FORBIDDEN,

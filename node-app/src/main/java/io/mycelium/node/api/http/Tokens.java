@@ -78,7 +78,7 @@ public final class Tokens {
         .findFirst();
   }
 
-  /** Whom a token stands for, after a refresh if it is unknown. */
+  /** The owner of a token, after a refresh if the token is unknown. */
   Optional<Principal> principal(String token, boolean loopback) {
     Optional<Principal> found = find(token, loopback);
     if (found.isPresent() || !refreshing.tryAcquire()) {
@@ -92,7 +92,7 @@ public final class Tokens {
     return find(token, loopback);
   }
 
-  /** Whom a token stands for now. */
+  /** The owner of a token, without a refresh. */
   Optional<Principal> find(String token, boolean loopback) {
     return find(token, known.get())
         .or(() -> loopback ? find(token, machine.get().stream().toList()) : Optional.empty());
@@ -101,7 +101,7 @@ public final class Tokens {
   private static Optional<Principal> find(String token, List<ApiToken> among) {
     byte[] given = ApiToken.hash(token).getBytes(StandardCharsets.US_ASCII);
     Optional<Principal> found = Optional.empty();
-    // All are compared, each in constant time, so that the time tells nothing of what is known.
+    // All hashes are compared, each in constant time, so that the timing reveals nothing.
     for (ApiToken each : among) {
       if (MessageDigest.isEqual(given, each.sha256().getBytes(StandardCharsets.US_ASCII))) {
         found = Optional.of(each.principal());
