@@ -14,7 +14,7 @@ import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.NodeNames;
-import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.AuthorityPin;
@@ -86,6 +86,9 @@ public final class LoginCommand extends OutputCommand {
           "The loopback port to which the browser returns (default: " + BrowserLogin.PORT + ").")
   private int callbackPort = BrowserLogin.PORT;
 
+  /** The owner of a token. The role is text, because a later version may have further roles. */
+  public record Owner(String name, String role, String expires) {}
+
   @Override
   public Integer call() {
     if (oidc && tokenFile != null) {
@@ -104,7 +107,7 @@ public final class LoginCommand extends OutputCommand {
                 ApiClient.ofAny(List.of(url), "none", authority), callbackPort, err())
             : token();
     ApiClient client = ApiClient.ofAny(List.of(url), token, authority);
-    Principal who = client.send(SecurityApi.GET_PRINCIPAL.at());
+    Owner who = Records.read(client.json(SecurityApi.GET_PRINCIPAL.at()), Owner.class);
     JsonNode fleet = client.json(SecurityApi.GET_IDENTITY.at());
     String rootKey =
         Base64.getEncoder().encodeToString(Answers.facts(fleet, IdentityFacts.class).rootKey());
@@ -114,7 +117,7 @@ public final class LoginCommand extends OutputCommand {
     Contexts contexts = Contexts.ofUser();
     contexts.save(context);
     contexts.use(chosen);
-    String role = who.role().name().toLowerCase(Locale.ROOT);
+    String role = who.role().toLowerCase(Locale.ROOT);
     Map<String, Object> facts =
         Map.of("fleet", Answers.name(fleet), "token", who.name(), "role", role);
     return done(
