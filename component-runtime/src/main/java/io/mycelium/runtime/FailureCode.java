@@ -54,6 +54,11 @@ public enum FailureCode {
     return "[%s] %s".formatted(code, message);
   }
 
+  /** Whether a text has the form of a code, which may be that of a later version. */
+  public static boolean isWellFormed(String code) {
+    return MARK.matcher(marked(code, "")).matches();
+  }
+
   /** The code in the mark of a reason, if it has one. */
   public static Optional<String> markOf(String reason) {
     Matcher mark = MARK.matcher(reason);

@@ -1,5 +1,7 @@
 package io.mycelium.runtime;
 
+import io.mycelium.api.NotAvailableException;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskFailedException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,19 @@ public final class FailureText {
       at = cause(at);
     }
     return cut(text.toString());
+  }
+
+  /** Whether a failure or one of its causes is that a service or the fleet did not answer. */
+  public static boolean isUnanswered(Throwable failure) {
+    @Nullable Throwable at = failure;
+    for (int i = 0; i <= MAX_CAUSES && at != null; i++) {
+      if (at instanceof UnansweredException
+          || (at instanceof NotAvailableException lack && lack.facility() == Facility.SERVICES)) {
+        return true;
+      }
+      at = cause(at);
+    }
+    return false;
   }
 
   private static void appendFrames(StringBuilder text, Throwable failure) {

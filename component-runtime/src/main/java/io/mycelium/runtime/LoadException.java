@@ -13,6 +13,8 @@ public final class LoadException extends RuntimeException {
   /** Why. */
   private final Reason reason;
 
+  private final boolean unanswered;
+
   /** What is left to unload; null for nothing. */
   private transient @Nullable Left left;
 
@@ -61,8 +63,19 @@ public final class LoadException extends RuntimeException {
 
   /** Says why, as text. */
   public LoadException(Reason reason, String message) {
+    this(reason, message, false);
+  }
+
+  /** The same for a start that may have failed because a call of the component got no answer. */
+  public LoadException(Reason reason, String message, boolean unanswered) {
     super(message);
     this.reason = reason;
+    this.unanswered = unanswered;
+  }
+
+  /** Whether the same load may succeed soon, once a service or the fleet answers. */
+  public boolean passes() {
+    return unanswered || reason == Reason.SERVICE_MISSING;
   }
 
   /** Why. */

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.api.NotAvailableException;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.LoadException.Reason;
 import io.mycelium.runtime.layer.LoadedComponent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
@@ -219,6 +222,16 @@ class LoadTest {
                 + " public byte[] run(TaskContext t) { return null; }");
 
     assertRefused(Reason.START_FAILED, "no disk", "demo.Main", jar);
+  }
+
+  @Test
+  void start_thatThrows_passesByTheTypeOfItsCause() {
+    Throwable unanswered = new UncheckedIOException(new UnansweredException("any words", null));
+
+    assertThat(FailureText.isUnanswered(new IllegalStateException(unanswered))).isTrue();
+    assertThat(FailureText.isUnanswered(new NotAvailableException(Facility.SERVICES, ""))).isTrue();
+    assertThat(FailureText.isUnanswered(new NotAvailableException(Facility.TASKS, ""))).isFalse();
+    assertThat(FailureText.isUnanswered(new UncheckedIOException(new IOException()))).isFalse();
   }
 
   @Test

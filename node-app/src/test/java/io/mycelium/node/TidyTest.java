@@ -41,6 +41,12 @@ class TidyTest {
   private static final Pattern SIGNAL =
       Pattern.compile("\\b(\\w++) =\\s+new (?:CountDownLatch\\(|Semaphore\\(0\\))");
 
+  /** A comparison with an exception's message, but for the words of the operating system. */
+  private static final Pattern READS_A_MESSAGE =
+      Pattern.compile(
+          "getMessage\\(\\)\\)*\\s*\\.(contains|startsWith|endsWith|equals|matches)\\("
+              + "(?!\"(No space left|CAP_NET_ADMIN)\")");
+
   /** The folders that builds and tools fill. */
   private static final Set<String> GENERATED = Set.of("target", "node_modules", ".git");
 
@@ -128,6 +134,15 @@ class TidyTest {
           });
     }
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void mainSources_decideNothingByTheirOwnMessages() {
+    assertThat(allSources())
+        .filteredOn(file -> file.toString().contains("/src/main/"))
+        .filteredOn(file -> READS_A_MESSAGE.matcher(text(file)).find())
+        .as("set a code or a field where the failure arises")
+        .isEmpty();
   }
 
   @Test

@@ -6,7 +6,7 @@ import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.actors.wording.StoredWords;
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
@@ -38,7 +38,7 @@ final class Removals<M> {
 
   /** Why a bundle went, for people. */
   static final String RETENTION_IS_OVER =
-      "unused, and its publisher's %s time has expired".formatted(StoredWords.RETENTION);
+      "unused, and its publisher's %s time has expired".formatted(StoredCode.RETENTION.text());
 
   /** How far a removal is. */
   sealed interface Step {

@@ -1,6 +1,6 @@
 package io.mycelium.actors.capability;
 
-import io.mycelium.actors.wording.StoredWords;
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.distribution.Digest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class MissingModules {
 
   /** Whether {@link #failed} has found a missing module to be the cause of this failure. */
   public static boolean caused(String failure) {
-    return failure.contains(StoredWords.LACKS_MODULE);
+    return StoredCode.LACKS_MODULE.isIn(failure);
   }
 
   /** Remembers the bundle if a load or a task failed for a module; returns the text to report. */
@@ -69,7 +69,7 @@ public final class MissingModules {
       bundles.pollFirstEntry();
     }
     // Before the stack trace, whose end may be cut off.
-    return failure.replaceFirst("(?m)$", StoredWords.LACKS_MODULE + lack);
+    return failure.replaceFirst("(?m)$", StoredCode.LACKS_MODULE.text() + lack);
   }
 
   /** One missing capability for each bundle. */

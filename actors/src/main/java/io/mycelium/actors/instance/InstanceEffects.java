@@ -6,7 +6,7 @@ import io.mycelium.actors.instance.ComponentEvent.LeaseGranted;
 import io.mycelium.actors.instance.ComponentEvent.LeaseReleased;
 import io.mycelium.actors.instance.ComponentEvent.LeaseSuperseded;
 import io.mycelium.actors.instance.ComponentEvent.LeaseVoided;
-import io.mycelium.actors.wording.StoredWords;
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
@@ -395,7 +395,7 @@ final class InstanceEffects {
     idle.retain(unused, now);
     unused.stream()
         .filter(generation -> idle.nanos(generation, now) >= settings.get().idleGrace().toNanos())
-        .forEach(generation -> LoadDecisions.unloadIdle(draft, generation, StoredWords.IDLE));
+        .forEach(generation -> LoadDecisions.unloadIdle(draft, generation, StoredCode.IDLE.text()));
   }
 
   /** Gives the open orders again, and lets go what is there without anybody answering for it. */

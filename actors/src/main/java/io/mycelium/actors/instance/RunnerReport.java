@@ -2,6 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
@@ -104,6 +105,11 @@ public sealed interface RunnerReport extends WireMessage {
       boolean outOfRoom,
       @Nullable String code)
       implements RunnerReport {
+    /** Drops a malformed code, which events would store whole and unencrypted. */
+    public Failed {
+      code = code != null && FailureCode.isWellFormed(code) ? code : null;
+    }
+
     /** A failure without a code. */
     public Failed(
         TaskId task, long attempt, String reason, @Nullable AttemptFiles files, boolean outOfRoom) {

@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Registration;
+import io.mycelium.runtime.UnansweredException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -141,7 +142,6 @@ public final class FleetKeyValueStore implements KeyValueStore {
         last = e;
       }
     }
-    // INVARIANT: SlotException finds "never answered within" in the failure of a start.
     throw new UncheckedIOException(
         "'%s' was asked %d times and never answered within %s"
             .formatted(what, MAX_READS, ANSWER_LIMIT),
@@ -153,7 +153,6 @@ public final class FleetKeyValueStore implements KeyValueStore {
     try {
       return answer(what, command);
     } catch (IOException e) {
-      // INVARIANT: SlotException finds "not answered within" in the failure of a start.
       throw new UncheckedIOException(
           "'%s' was not answered within %s; it may have taken effect: read before you repeat it"
               .formatted(what, ANSWER_LIMIT),
@@ -172,7 +171,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("'%s' was interrupted".formatted(what), e);
     } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
+      throw new UnansweredException(String.valueOf(e.getCause()), e.getCause());
     }
   }
 

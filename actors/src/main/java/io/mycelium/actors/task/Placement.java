@@ -39,9 +39,6 @@ public sealed interface Placement {
   /** The same for a task that reserves processors. */
   String CPUS_TAKEN = "short of CPUs, which other tasks hold or are queued for";
 
-  /** The reason given for a node that does not answer, or has just left. */
-  String UNREACHABLE = "unreachable";
-
   /** The reason given for a worker, where other nodes could not reach the data. */
   String NO_DATA_ON_WORKERS = "a worker runs no component that keeps data on its node";
 
@@ -65,19 +62,16 @@ public sealed interface Placement {
     }
   }
 
-  /** No node can take the task now. */
-  record Nowhere(List<NotHere> nodes) implements Placement {
-    /** Copies the list. */
+  /**
+   * No node can take the task now.
+   *
+   * @param full the nodes that are eligible but full
+   */
+  record Nowhere(List<NotHere> nodes, List<NodeId> full) implements Placement {
+    /** Copies the lists. */
     public Nowhere {
       nodes = List.copyOf(nodes);
-    }
-
-    /** The nodes that are eligible but full. */
-    List<NodeId> full() {
-      return nodes.stream()
-          .filter(node -> node.reason().equals(FULL) || node.reason().equals(CPUS_TAKEN))
-          .map(NotHere::node)
-          .toList();
+      full = List.copyOf(full);
     }
   }
 
@@ -133,6 +127,7 @@ public sealed interface Placement {
     List<NotHere> refused = new ArrayList<>();
     List<Loads.Fit> fit = new ArrayList<>();
     List<Loads.Fit> mayHaveLoaded = new ArrayList<>();
+    List<NodeId> full = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     boolean elsewhere = false;
     Scheduling options = body.work().options();
@@ -160,6 +155,7 @@ public sealed interface Placement {
               fit.add(new Loads.Fit(node, loads, usage));
             } else if (reason == null) {
               reason = whyFull(options);
+              full.add(node.node());
             } else if (usage.hasRoom() && fitsIfLoaded(node, body, loads.releases())) {
               mayHaveLoaded.add(new Loads.Fit(node, loads, usage));
             }
@@ -173,7 +169,7 @@ public sealed interface Placement {
     if (!elsewhere && !missing.isEmpty()) {
       return new NoRelease(missing.getFirst(), false);
     }
-    Nowhere nowhere = new Nowhere(refused);
+    Nowhere nowhere = new Nowhere(refused, full);
     boolean isSample =
         nodes.size() < view.nodes().size() && body.work().requirements().node() == null;
     if (fit.isEmpty() && nowhere.full().isEmpty() && !isSample) {
@@ -239,7 +235,7 @@ public sealed interface Placement {
       return "a worker runs no virtual machine";
     }
     if (!node.reachable()) {
-      return UNREACHABLE;
+      return "unreachable";
     }
     if (node.capacity().memoryTotalBytes() == 0) {
       return "not ready: it is starting, or can't write its directory";

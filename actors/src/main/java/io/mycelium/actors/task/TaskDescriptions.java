@@ -103,7 +103,8 @@ final class TaskDescriptions {
             yield refused.isEmpty()
                 ? "no node is known"
                 : "none of %d nodes is eligible".formatted(refused.size())
-                    + cause(waiting.order().body().work().requirements().node(), refused);
+                    + cause(
+                        waiting.order().body().work().requirements().node(), refused, queue.view());
           }
         };
     TaskState.Order order = waiting.order();
@@ -127,7 +128,7 @@ final class TaskDescriptions {
   }
 
   /** Adds the reason of the node that the task is bound to, or one that all nodes share. */
-  static String cause(@Nullable NodeId bound, List<Placement.NotHere> refused) {
+  static String cause(@Nullable NodeId bound, List<Placement.NotHere> refused, FleetView view) {
     List<String> reasons =
         refused.stream()
             .filter(each -> bound == null || each.node().equals(bound))
@@ -137,7 +138,8 @@ final class TaskDescriptions {
     if (bound == null) {
       return reasons.size() == 1 ? ": " + reasons.getFirst() : "";
     }
-    return reasons.isEmpty() || reasons.contains(Placement.UNREACHABLE)
+    return reasons.isEmpty()
+            || view.nodes().stream().anyMatch(is -> is.node().equals(bound) && !is.reachable())
         ? "; it is bound to node %s, which is unreachable; if that has left the fleet, cancel the task"
             .formatted(bound.shortForm())
         : "; it is bound to node %s: %s".formatted(bound.shortForm(), reasons.getFirst());

@@ -3,7 +3,7 @@
  *
  * <p>New code sets a code or a flag where a failure arises. {@link
  * io.mycelium.actors.wording.ReleasedWording} reads the texts of releases that had no such field,
- * and {@link io.mycelium.actors.wording.StoredWords} holds the few words that still serve as codes.
+ * and {@link io.mycelium.actors.wording.StoredCode} lists the codes that stand inside stored texts.
  */
 @NullMarked
 package io.mycelium.actors.wording;

@@ -45,6 +45,13 @@ class FailureCodesTest {
   }
 
   @Test
+  void code_ofARunner_isStoredOnlyIfWellFormed() {
+    assertThat(code(reported("no", "of-a-later-version"))).isEqualTo("of-a-later-version");
+    assertThat(code(reported("no", "x".repeat(65)))).isEqualTo("operation-failed");
+    assertThat(code(reported("no", "a] any text"))).isEqualTo("operation-failed");
+  }
+
+  @Test
   void codes_ofTheTask_areStored_andAlsoFollowFromTheTextsAlone() {
     List<TaskEvent> overdue = TaskDecisions.outOfTime(RUNNING);
     List<TaskEvent> unloadable =

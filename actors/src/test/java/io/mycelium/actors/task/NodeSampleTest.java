@@ -76,7 +76,8 @@ final class NodeSampleTest {
         .isEqualTo(new Placement.Here(node(777), 1, List.of()));
     assertThat(place(large, bound, _ -> false))
         .isEqualTo(
-            new Placement.Nowhere(List.of(new Placement.NotHere(node(777), Placement.FULL))));
+            new Placement.Nowhere(
+                List.of(new Placement.NotHere(node(777), Placement.FULL)), List.of(node(777))));
     assertThat(((Placement.Nowhere) place(fleetOf(500), bound, _ -> true)).nodes())
         .extracting(Placement.NotHere::reason)
         .containsExactly("the task is bound to node " + node(777).shortForm());

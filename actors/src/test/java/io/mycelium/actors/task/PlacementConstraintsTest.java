@@ -26,7 +26,7 @@ final class PlacementConstraintsTest {
     assertThat(Placement.of(TASK, body(List.of(node(1))), fleetOf(1), Set.of()))
         .isEqualTo(
             new Placement.Nowhere(
-                List.of(new Placement.NotHere(node(1), "the task excludes this node"))));
+                List.of(new Placement.NotHere(node(1), "the task excludes this node")), List.of()));
   }
 
   @Test

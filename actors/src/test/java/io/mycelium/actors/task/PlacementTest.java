@@ -36,7 +36,9 @@ class PlacementTest {
             .with((node, _, _) -> new FleetView.Usage(0, false, node.equals(node(1))));
 
     assertThat(Placement.of(TASK, search(), view, Set.of(node(1))))
-        .isEqualTo(new Placement.Nowhere(List.of(new Placement.NotHere(node(2), Placement.FULL))));
+        .isEqualTo(
+            new Placement.Nowhere(
+                List.of(new Placement.NotHere(node(2), Placement.FULL)), List.of(node(2))));
     assertThat(Placement.of(TASK, search(), view, Set.of(node(1), node(2))))
         .isEqualTo(new Placement.Here(node(1), 1, List.of()));
   }
@@ -165,7 +167,8 @@ class PlacementTest {
                     new Placement.NotHere(node(3), "drained"),
                     new Placement.NotHere(
                         node(4), "free memory is 134217728 bytes, needed are 268435456"),
-                    new Placement.NotHere(node(5), "free disk is 999 bytes, needed are 1000"))));
+                    new Placement.NotHere(node(5), "free disk is 999 bytes, needed are 1000")),
+                List.of()));
   }
 
   @Test
@@ -271,6 +274,6 @@ class PlacementTest {
                 new NetworkTask.RunComponent(Tasks.KEEPER, VersionRange.ANY, Tasks.work("run"))))
         .isEqualTo(
             new Placement.Nowhere(
-                List.of(new Placement.NotHere(node(1), Placement.NO_DATA_ON_WORKERS))));
+                List.of(new Placement.NotHere(node(1), Placement.NO_DATA_ON_WORKERS)), List.of()));
   }
 }

@@ -5,7 +5,7 @@ import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.wording.StoredWords;
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.History.Kind;
@@ -111,7 +111,7 @@ final class WhatIfReplay {
         case ComponentEvent.BundleRemoved e -> {
           cached.remove(e.version());
           recorded.add(Measure.DISK_EVICTIONS, 1);
-          if (query.retention() == null || !e.why().contains(StoredWords.RETENTION)) {
+          if (query.retention() == null || !StoredCode.RETENTION.isIn(e.why())) {
             node.delete(held(e.version()));
           }
         }
@@ -160,10 +160,10 @@ final class WhatIfReplay {
       if (held == null) {
         return;
       }
-      if (reason.startsWith(StoredWords.MEMORY)) {
+      if (StoredCode.MEMORY.isIn(reason)) {
         recorded.add(Measure.MEMORY_EVICTIONS, 1);
         node.recordedEviction(held);
-      } else if (query.idleGrace() == null || !reason.equals(StoredWords.IDLE)) {
+      } else if (query.idleGrace() == null || !StoredCode.IDLE.isIn(reason)) {
         node.unload(held);
       }
     }

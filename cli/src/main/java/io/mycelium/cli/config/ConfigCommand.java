@@ -45,11 +45,8 @@ public final class ConfigCommand extends CommandGroup {
     SettingBody body = new SettingBody(key, scope(verb.fleet, on), value, false);
     JsonNode answer = verb.ask(SettingsApi.CHANGE_SETTING.at().body(body));
     SettingFacts setting = Answers.facts(answer, SettingFacts.class);
-    String effect = setting.effect();
     String note =
-        effect.equals("in force") || effect.equals("for other nodes")
-            ? ""
-            : "; but on %s, %s".formatted(setting.node(), effect);
+        setting.overruled() ? "; but on %s, %s".formatted(setting.node(), setting.effect()) : "";
     return verb.done(answer, "set " + Answers.name(answer) + note);
   }
 

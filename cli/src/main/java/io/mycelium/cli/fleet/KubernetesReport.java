@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.machine.settings.KubernetesSettings;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ final class KubernetesReport {
   /** Adds a node by the facts of its description. */
   void add(String node, NodeFacts.Capabilities facts) {
     String remedy = remedy(facts, KubernetesSettings.CAPABILITY);
-    if (remedy.equals(KubernetesSettings.TURNED_OFF)) {
+    if (StoredCode.TURNED_OFF.isIn(remedy)) {
       off = true;
       add(node, (remedy + "; " + remedy(facts, "k3s")).replaceFirst("; $", ""));
     } else if (!remedy.isEmpty()) {

@@ -24,7 +24,10 @@ public final class Sandbox {
   /** The name of the capability of a node on which programs run in the sandbox. */
   public static final String CAPABILITY = "sandbox";
 
-  /** Begins the {@link #remedy} of a node that loads no program for lack of the sandbox. */
+  /**
+   * Begins the {@link #remedy} of a node that loads no program for lack of the sandbox. INVARIANT:
+   * nodes store it as the code for that, so it never changes.
+   */
   public static final String REQUIRED = "mycelium.programs.sandbox is required, but ";
 
   static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));

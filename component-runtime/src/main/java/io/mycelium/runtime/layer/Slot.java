@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ final class Slot {
   }
 
   /** The result of a call into the component; {@code failure} is null if it returned normally. */
-  private record Call(boolean ended, @Nullable String failure) {}
+  private record Call(boolean ended, @Nullable String failure, boolean unanswered) {}
 
   @FunctionalInterface
   private interface Body {
@@ -94,7 +95,9 @@ final class Slot {
     }
     if (call.failure() != null) {
       throw new LoadException(
-          Reason.START_FAILED, "start of %s has failed: %s".formatted(name, call.failure()));
+          Reason.START_FAILED,
+          "start of %s has failed: %s".formatted(name, call.failure()),
+          call.unanswered());
     }
   }
 
@@ -167,6 +170,7 @@ final class Slot {
   private Call call(String what, Duration limit, Body body) throws InterruptedException {
     CountDownLatch end = new CountDownLatch(1);
     AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    AtomicBoolean unanswered = new AtomicBoolean();
     Thread thread =
         threads.startCode(
             what,
@@ -175,17 +179,19 @@ final class Slot {
                 body.run();
               } catch (Throwable thrown) {
                 failure.set(FailureText.full(thrown));
+                unanswered.set(FailureText.isUnanswered(thrown));
               } finally {
                 end.countDown();
               }
             });
     if (end.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-      return new Call(true, failure.get());
+      return new Call(true, failure.get(), unanswered.get());
     }
     String at = SlotThreads.describe(thread, thread.getStackTrace());
     thread.interrupt();
     boolean obeyed = end.await(limits.interrupted().toNanos(), TimeUnit.NANOSECONDS);
-    return new Call(false, at + (obeyed ? ", ended when interrupted" : ", ignores interrupts"));
+    return new Call(
+        false, at + (obeyed ? ", ended when interrupted" : ", ignores interrupts"), false);
   }
 
   void run(TaskRun run) {

@@ -62,7 +62,18 @@ public final class SettingsApi {
       String value,
       @Field("The name of the answering node") String node,
       @Field("'in force', or why that node does not use the value") String effect)
-      implements ApiRecord {}
+      implements ApiRecord {
+    /** The effect of a value that the node uses. INVARIANT: clients compare it. */
+    public static final String IN_FORCE = "in force";
+
+    /** The effect of a value whose scope leaves the node out. INVARIANT: clients compare it. */
+    public static final String FOR_OTHERS = "for other nodes";
+
+    /** Whether the node does not use a value that is meant for it. */
+    public boolean overruled() {
+      return !effect.equals(IN_FORCE) && !effect.equals(FOR_OTHERS);
+    }
+  }
 
   /** One change of a setting. */
   public record SettingChangeFacts(

@@ -1,6 +1,7 @@
 package io.mycelium.machine.identity;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeIdentity;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class FleetDirectory {
   /** The reason that a worker keeps in {@link #revoked} when it leaves. */
-  public static final String LEFT = "it has left the fleet";
+  public static final String LEFT = StoredCode.LEFT.text();
 
   /** The most nodes of one machine. */
   public static final int MAX_NODES = 32;
@@ -256,7 +257,7 @@ public final class FleetDirectory {
   }
 
   private static String whyRevoked(NodeId id, String reason) {
-    return reason.equals(LEFT)
+    return StoredCode.LEFT.isIn(reason)
         ? LEFT
         : "the key of node %s was revoked (%s)".formatted(id.shortForm(), reason);
   }

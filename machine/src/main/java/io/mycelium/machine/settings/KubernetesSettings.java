@@ -2,6 +2,7 @@ package io.mycelium.machine.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
+import io.mycelium.actors.wording.StoredCode;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +25,7 @@ public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kube
 
   /** Why a node whose mode is off lacks that capability. */
   public static final String TURNED_OFF =
-      "turned off: set mycelium.kubernetes.mode to k3s or attach";
+      StoredCode.TURNED_OFF.text() + "set mycelium.kubernetes.mode to k3s or attach";
 
   private static final String PATH = "mycelium.kubernetes";
   private static final int MAX_CLUSTER_CHARS = 40;

@@ -3,6 +3,7 @@ package io.mycelium.node.setting;
 import com.typesafe.config.Config;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.setting.SettingId;
+import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
 import io.mycelium.machine.settings.ComponentValues;
 import io.mycelium.machine.settings.LiveKeys;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ record EffectiveSettings(Config config, ComponentValues components, Map<SettingI
               .findFirst()
               .orElse("");
       if (!scopes.contains(id.on())) {
-        reasons.put(id, "for other nodes");
+        reasons.put(id, SettingFacts.FOR_OTHERS);
       } else if (local.contains(id.key())) {
         reasons.put(id, "mycelium.conf wins");
       } else if (!narrowest.equals(id.on())) {

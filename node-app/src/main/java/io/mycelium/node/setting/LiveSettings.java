@@ -111,7 +111,8 @@ public final class LiveSettings {
 
   synchronized Resource shown(SettingId id) {
     String value = revision.values().get(id);
-    String effect = value == null ? "not set" : current.unused().getOrDefault(id, "in force");
+    String effect =
+        value == null ? "not set" : current.unused().getOrDefault(id, SettingFacts.IN_FORCE);
     return Resource.of(
         id.toString(),
         new SettingFacts(id.key(), id.on(), Objects.requireNonNullElse(value, ""), node, effect));

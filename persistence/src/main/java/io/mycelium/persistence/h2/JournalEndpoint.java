@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * Where the journal of this machine listens and how a node logs in. The server writes it to the
- * connection file; clients read it again at every connect, so a successor may have another port.
+ * The port of this machine's journal, and a node's login. The server writes it to the connection
+ * file; clients read it again at every connect, so a successor may have another port.
  *
  * @param port on the loopback interface
  * @param user the name of the node user
@@ -25,12 +25,15 @@ public record JournalEndpoint(int port, String user, String password) {
   /** The file with that user's password, beside the connection file. */
   public static final String ADMINISTRATOR_FILE = "administrator.secret";
 
+  /** The SQL state of a server's refusal during an outage that ends by itself. */
+  public static final String OUTAGE_STATE = "MY001";
+
   private static final int MAX_PORT = 65_535;
 
   // More than the 10 s for which an append waits for its turn at the server.
   private static final int SILENCE_LIMIT_MS = 12_000;
 
-  /** Refuses what is no port. */
+  /** Refuses an invalid port. */
   public JournalEndpoint {
     if (port < 1 || port > MAX_PORT) {
       throw new IllegalArgumentException(
@@ -38,7 +41,7 @@ public record JournalEndpoint(int port, String user, String password) {
     }
   }
 
-  /** The JDBC address. Who listens there may be a stranger by now, so its silence has a limit. */
+  /** The JDBC address. Another program may own the port by now, so the address sets a timeout. */
   public String url() {
     return "jdbc:h2:tcp://127.0.0.1:%d/journal;NETWORK_TIMEOUT=%d"
         .formatted(port, SILENCE_LIMIT_MS);
@@ -50,7 +53,7 @@ public record JournalEndpoint(int port, String user, String password) {
     try {
       properties.load(new StringReader(Files.readString(file)));
     } catch (IOException e) {
-      throw new JournalUnavailableException(
+      throw JournalUnavailableException.withoutWarden(
           "connection file of the journal is not readable: " + file, e);
     }
     return new JournalEndpoint(

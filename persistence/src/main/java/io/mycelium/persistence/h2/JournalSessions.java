@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Sessions with the journal, one for each thread that asks at the same time. One that failed is
- * thrown away; the next is made from the connection file as it is then.
+ * A pool of journal sessions, one for each concurrent thread. A session that failed is discarded;
+ * the next one is opened from the current connection file.
  */
 final class JournalSessions implements AutoCloseable {
   private static final long CHECK_AFTER_IDLE_NANOS = 500_000_000L;
@@ -44,8 +44,11 @@ final class JournalSessions implements AutoCloseable {
     try {
       return call(work);
     } catch (SQLException e) {
-      throw new JournalUnavailableException(
-          "journal at %s could not %s: %s".formatted(connectionFile, what, e.getMessage()), e);
+      String message =
+          "journal at %s could not %s: %s".formatted(connectionFile, what, e.getMessage());
+      throw JournalEndpoint.OUTAGE_STATE.equals(e.getSQLState())
+          ? new JournalUnavailableException(message, e)
+          : JournalUnavailableException.withoutWarden(message, e);
     }
   }
 

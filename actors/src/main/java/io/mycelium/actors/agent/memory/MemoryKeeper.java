@@ -3,7 +3,7 @@ package io.mycelium.actors.agent.memory;
 import io.mycelium.actors.agent.slot.HeldSlot;
 import io.mycelium.actors.agent.slot.SlotTable;
 import io.mycelium.actors.agent.slot.Slots;
-import io.mycelium.actors.wording.StoredWords;
+import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.memory.ComponentMemoryManager;
@@ -122,7 +122,7 @@ public final class MemoryKeeper {
               each ->
                   evict.putIfAbsent(
                       each,
-                      StoredWords.MEMORY
+                      StoredCode.MEMORY.text()
                           + ": needed for %s %s, hard limit %d bytes of %s"
                               .formatted(
                                   key.component(),
@@ -160,7 +160,7 @@ public final class MemoryKeeper {
               each ->
                   evict.putIfAbsent(
                       each,
-                      StoredWords.MEMORY
+                      StoredCode.MEMORY.text()
                           + ": %d bytes used, soft limit %d, target %d of %s"
                               .formatted(
                                   used,

@@ -164,7 +164,8 @@ public final class RuntimeSlots implements Slots {
           isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text));
     } catch (LoadException e) {
       isInUse = e.left().isPresent();
-      throw new SlotException(
+      throw SlotException.refused(
+          e,
           missingModules.failed(wanted.root(), e.coded()),
           choice.isolation() == Isolation.LAYER
               && e.reason() == LoadException.Reason.START_TIMED_OUT,

@@ -10,15 +10,11 @@ import org.jspecify.annotations.Nullable;
 public final class SlotException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
-  /**
-   * The words of the operating system, and exceptions of the component's context. Both reach the
-   * node only inside the text of what a component has thrown.
-   */
-  private static final Pattern PASSING =
+  /** The operating system's words for a shortage, which Java gives only as text. */
+  private static final Pattern SHORTAGE =
       Pattern.compile(
           "No space left on device|Disk quota exceeded|Too many open files|Cannot allocate memory"
-              + "|Resource temporarily unavailable|facility SERVICES is not available"
-              + "|UncheckedIOException: .*(never|not) answered within");
+              + "|Resource temporarily unavailable");
 
   private final Stage stage;
   private final boolean stalled;
@@ -54,6 +50,12 @@ public final class SlotException extends RuntimeException {
     return new SlotException(message, Stage.LOAD, false, true, null);
   }
 
+  /** A tier has refused the load; {@code message} is the text to report for that. */
+  static SlotException refused(
+      LoadException refusal, String message, boolean stalled, Slots.@Nullable Left left) {
+    return new SlotException(message, Stage.LOAD, stalled, refusal.passes(), left);
+  }
+
   /** The bundle is encrypted, and no key of this node opens it. */
   static SlotException withoutKey(String message) {
     return new SlotException(message, Stage.UNENTITLED, false, false, null);
@@ -76,10 +78,7 @@ public final class SlotException extends RuntimeException {
 
   /** Whether the same load may succeed soon. */
   public boolean passes() {
-    String text = String.valueOf(getMessage());
-    return passing
-        || LoadException.Reason.SERVICE_MISSING.isCodeOf(text)
-        || PASSING.matcher(text).find();
+    return passing || SHORTAGE.matcher(String.valueOf(getMessage())).find();
   }
 
   /** What is to be unloaded; null for nothing. */

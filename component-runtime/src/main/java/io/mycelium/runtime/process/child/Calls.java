@@ -1,6 +1,7 @@
 package io.mycelium.runtime.process.child;
 
 import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.runtime.UnansweredException;
 import io.mycelium.runtime.process.protocol.Connection;
 import io.mycelium.runtime.process.protocol.FacilityPorts;
 import io.mycelium.runtime.process.protocol.ToChild;
@@ -98,7 +99,8 @@ final class Calls {
   private static RuntimeException failure(ToChild.Kind kind, String text) {
     return switch (kind) {
       case ARGUMENT -> new IllegalArgumentException(text);
-      case UNANSWERED -> new UncheckedIOException(new IOException(text));
+      case UNANSWERED -> new UncheckedIOException(new UnansweredException(text, null));
+      case IO -> new UncheckedIOException(new IOException(text));
       case STATE -> new IllegalStateException(text);
     };
   }

@@ -68,7 +68,7 @@ final class ChildSlot {
   /** A failure must be told when no file can be opened any more: its classes are loaded now. */
   private static void prepareForTheWorst() {
     LoadException refusal = new LoadException(LoadException.Reason.START_FAILED, "prepared");
-    var _ = ToNodeCodec.encode(new ToNode.Refused(refusal.reason(), "prepared"));
+    var _ = ToNodeCodec.encode(new ToNode.Refused(refusal.reason(), "prepared", false));
     var _ = ToNodeCodec.encode(new ToNode.Ended(0, new TaskOutcome.Failed("prepared")));
   }
 
@@ -122,14 +122,14 @@ final class ChildSlot {
       }
       tell(new ToNode.Loaded());
     } catch (LoadException e) {
-      tell(new ToNode.Refused(e.reason(), String.valueOf(e.getMessage())));
+      tell(new ToNode.Refused(e.reason(), String.valueOf(e.getMessage()), e.passes()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
       // The component has left no memory or no files to go on with; the node must not wait.
       tell(
           new ToNode.Refused(
-              LoadException.Reason.START_FAILED, "its process failed during start: " + e));
+              LoadException.Reason.START_FAILED, "its process failed during start: " + e, false));
     }
   }
 

@@ -85,7 +85,8 @@ final class PortHost implements AutoCloseable {
       ToChild.Kind kind =
           switch (e) {
             case IllegalArgumentException _ -> ToChild.Kind.ARGUMENT;
-            case UncheckedIOException _ -> ToChild.Kind.UNANSWERED;
+            case UncheckedIOException _ ->
+                FailureText.isUnanswered(e) ? ToChild.Kind.UNANSWERED : ToChild.Kind.IO;
             default -> ToChild.Kind.STATE;
           };
       return new Reply.Failed(kind, FailureText.cut(String.valueOf(e.getMessage())));

@@ -150,8 +150,8 @@ final class ProcessSlot implements LoadedSlot {
           asked.complete(Duration.ofMillis(millis));
         }
       }
-      case ToNode.Refused(var reason, String text) ->
-          loaded.complete(new LoadException(reason, text));
+      case ToNode.Refused(var reason, String text, boolean passes) ->
+          loaded.complete(new LoadException(reason, text, passes));
       case ToNode.Progress(long run, double fraction, String message) ->
           runs.progress(run, fraction, message);
       case ToNode.Status(long run, String json) -> runs.status(run, json);

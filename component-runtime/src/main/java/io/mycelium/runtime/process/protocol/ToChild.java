@@ -93,6 +93,8 @@ public sealed interface ToChild {
     ARGUMENT,
     /** No answer came in time: {@link java.io.UncheckedIOException}. */
     UNANSWERED,
+    /** Any other {@link java.io.UncheckedIOException}. */
+    IO,
     /** Anything else: {@link IllegalStateException}. */
     STATE
   }

@@ -28,8 +28,8 @@ public sealed interface ToNode {
   /** For how long the component puts its replacement off; 0 for not. */
   record Deferred(long question, long millis) implements ToNode {}
 
-  /** The component does not load; the process waits to be ended. */
-  record Refused(LoadException.Reason reason, String text) implements ToNode {}
+  /** The component does not load, as in {@link LoadException}; the process waits to be ended. */
+  record Refused(LoadException.Reason reason, String text, boolean passes) implements ToNode {}
 
   /** How far an attempt is. */
   record Progress(long run, double fraction, String message) implements ToNode {}

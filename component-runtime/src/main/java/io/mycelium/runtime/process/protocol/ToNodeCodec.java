@@ -46,8 +46,8 @@ public final class ToNodeCodec {
           case ToNode.MayDefer() -> new FrameWriter(MAY_DEFER);
           case ToNode.Deferred(long question, long millis) ->
               new FrameWriter(DEFERRED).number(question).number(millis);
-          case ToNode.Refused(var reason, String text) ->
-              new FrameWriter(REFUSED).choice(reason).text(text);
+          case ToNode.Refused(var reason, String text, boolean passes) ->
+              new FrameWriter(REFUSED).choice(reason).text(text).small(passes ? 1 : 0);
           case ToNode.Progress(long run, double fraction, String message) ->
               new FrameWriter(PROGRESS).number(run).decimal(fraction).text(message);
           case ToNode.Status(long run, String json) ->
@@ -92,7 +92,9 @@ public final class ToNodeCodec {
           case LOADED -> new ToNode.Loaded();
           case REFUSED ->
               new ToNode.Refused(
-                  in.choice(LoadException.Reason.values()), in.cleanText(Parts.MAX_TEXT_BYTES));
+                  in.choice(LoadException.Reason.values()),
+                  in.cleanText(Parts.MAX_TEXT_BYTES),
+                  in.small() != 0);
           case PROGRESS ->
               new ToNode.Progress(
                   in.number(), fraction(in.decimal()), in.cleanText(MAX_MESSAGE_BYTES));

@@ -283,13 +283,17 @@ class ProcessTierTest {
     Path broken =
         fixture.jars.component(
             "broken",
-            "public void start(ComponentContext c) { throw new IllegalStateException(\"no luck\");"
+            "public void start(ComponentContext c) { throw new IllegalStateException(\"no luck\","
+                + " new NotAvailableException(NotAvailableException.Facility.SERVICES, \"none\"));"
                 + " } public byte[] run(TaskContext t) { return null; }");
 
     assertThatThrownBy(() -> fixture.load(broken))
         .isInstanceOfSatisfying(
             LoadException.class,
-            refused -> assertThat(refused.reason()).isEqualTo(LoadException.Reason.START_FAILED))
+            refused -> {
+              assertThat(refused.reason()).isEqualTo(LoadException.Reason.START_FAILED);
+              assertThat(refused.passes()).isTrue();
+            })
         .hasMessageContaining("no luck");
     assertThatThrownBy(() -> fixture.load(broken, ProcessLimits.DEFAULTS.maxMemoryBytes() + 1))
         .hasMessageContaining("mycelium.isolation.process.max-memory");

@@ -68,7 +68,7 @@ class FrameTest {
           new ToNode.Loaded(),
           new ToNode.MayDefer(),
           new ToNode.Deferred(3, 60_000),
-          new ToNode.Refused(LoadException.Reason.START_FAILED, "no\n  at demo"),
+          new ToNode.Refused(LoadException.Reason.START_FAILED, "no\n  at demo", true),
           new ToNode.Progress(1, 0.5, "half"),
           new ToNode.Status(1, "{\"a\":1}"),
           new ToNode.Line(1, "line"),

@@ -178,12 +178,9 @@ final class EntityClient {
   }
 
   private static UnavailableException unreachable(JournalUnavailableException e) {
-    String reason = String.valueOf(e.getMessage());
-    String remedy =
-        reason.matches("(?is).*(no space|cassandra).*")
-            ? ""
-            : "; start the warden again with 'mycelium up'";
-    return new UnavailableException("the event log can't be reached: " + reason + remedy, e);
+    String remedy = e.needsWarden() ? "; start the warden again with 'mycelium up'" : "";
+    return new UnavailableException(
+        "the event log can't be reached: " + e.getMessage() + remedy, e);
   }
 
   /** The answers that come in time, in the order of the questions; a missing one is left out. */

@@ -1,5 +1,6 @@
 package io.mycelium.persistence.h2.server;
 
+import io.mycelium.persistence.h2.JournalEndpoint;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -20,7 +21,7 @@ final class JournalListener extends TcpServer {
     String name = super.checkKeyAndGetDatabaseName(key);
     Optional<String> reason = outage.get();
     if (reason.isPresent()) {
-      throw DbException.convert(new SQLException(reason.get()));
+      throw DbException.convert(new SQLException(reason.get(), JournalEndpoint.OUTAGE_STATE));
     }
     return name;
   }

@@ -33,6 +33,16 @@ class JournalFileTest {
   @TempDir private Path directory;
 
   @Test
+  void check_afterTheServerHasStopped_needsTheWarden() {
+    JournalServer server = JournalServer.start(directory, 0);
+    try (JournalReader reader = H2Reader.open(server.connectionFile())) {
+      server.close();
+
+      assertThatThrownBy(reader::check).hasFieldOrPropertyWithValue("needsWarden", true);
+    }
+  }
+
+  @Test
   void journal_afterAWriteFailedForLackOfSpace_saysSoAndIsReopened() throws SQLException {
     try (JournalServer server = JournalServer.start(directory, 0);
         JournalReader reader = H2Reader.open(server.connectionFile());
@@ -44,7 +54,9 @@ class JournalFileTest {
       try {
         failAWrite();
         assertThatThrownBy(reader::check).isNotNull();
-        assertThatThrownBy(reader::check).hasMessageContaining("no space for the journal");
+        assertThatThrownBy(reader::check)
+            .hasMessageContaining("no space for the journal")
+            .hasFieldOrPropertyWithValue("needsWarden", false);
         assertThatThrownBy(() -> server.backup(directory.resolve("backup.zip")))
             .hasMessageContaining("no space for the journal");
       } finally {
