@@ -13,4 +13,9 @@ public interface SettledClock extends InstantSource {
   default Instant ago(Duration time) {
     return instant().minus(time);
   }
+
+  /** Whether the wall clock may have been set back so lately that its return would be no step. */
+  default boolean hasUnrecordedStepBack() {
+    return false;
+  }
 }

@@ -39,7 +39,9 @@ public record ClockRecord(long lastMs, long latestMs, List<Step> steps) {
   /** After a longer step, a member starts only when its operator has confirmed the time. */
   static final Duration MAX_STEP = Duration.ofDays(365);
 
+  /** An older step counts as time that has passed, or a fleet that seldom runs never cleans up. */
   private static final int MAX_STEPS = 64;
+
   private static final Logger LOG = LoggerFactory.getLogger(ClockRecord.class);
   private static final String FILE = "clock.json";
 
@@ -65,8 +67,7 @@ public record ClockRecord(long lastMs, long latestMs, List<Step> steps) {
       next.add(new Step(lastMs, nowMs));
     }
     if (next.size() > MAX_STEPS) {
-      Step oldest = next.removeFirst();
-      next.set(0, new Step(oldest.fromMs(), next.getFirst().toMs()));
+      next.removeFirst();
     }
     return new ClockRecord(nowMs, Math.max(latestMs, nowMs), next);
   }
@@ -96,6 +97,11 @@ public record ClockRecord(long lastMs, long latestMs, List<Step> steps) {
       @Override
       public Instant ago(Duration time) {
         return Instant.ofEpochMilli(at(root, clock.millis()).agoMs(time));
+      }
+
+      @Override
+      public boolean hasUnrecordedStepBack() {
+        return read(root).filter(known -> known.lastMs() <= clock.millis()).isEmpty();
       }
     };
   }

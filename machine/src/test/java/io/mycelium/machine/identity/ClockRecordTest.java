@@ -68,14 +68,27 @@ final class ClockRecordTest {
   }
 
   @Test
-  void steps_addUp_howeverManyThereAre() {
+  void fleet_thatRunsBrieflyEachWeek_cleansUpAfter64Stops() {
+    long weekMs = Duration.ofDays(7).toMillis();
     ClockRecord record = new ClockRecord(0, 0, List.of());
     for (int week = 1; week <= 200; week++) {
-      record = record.after(Duration.ofDays(7L * week).toMillis());
+      record = record.after(week * weekMs);
+      assertThat(record.settledMs()).isEqualTo(Math.max(0, week - 64) * weekMs);
     }
 
-    assertThat(record.settledMs()).isZero();
-    assertThat(record.steps()).hasSizeLessThan(100);
+    assertThat(record.agoMs(Duration.ofDays(14))).isEqualTo((200 - 64 - 2) * weekMs);
+    assertThat(record.steps()).hasSize(64);
+  }
+
+  @Test
+  void stepBack_isUnrecorded_untilTheWardenHasSeenIt() {
+    ClockRecord.note(root, AHEAD);
+    var clock = ClockRecord.settled(root, InstantSource.fixed(NOW));
+    assertThat(clock.hasUnrecordedStepBack()).isTrue();
+
+    ClockRecord.note(root, NOW);
+    assertThat(clock.hasUnrecordedStepBack()).isFalse();
+    assertThat(ago(AHEAD, 1)).isBefore(NOW);
   }
 
   @Test

@@ -152,7 +152,8 @@ public final class FileKeeper {
       FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open, long oldestMs) {
     Digest digest = own.file().digest();
     if (own.keptAtMs() - folder.nowMs() > MAX_SKEW.toMillis()) {
-      return folder.restart(digest);
+      // The present time may be the wrong one, and its correction would then expire all files.
+      return settled.hasUnrecordedStepBack() ? Optional.of(own) : folder.restart(digest);
     }
     if (open.filter(digests -> digests.contains(digest)).isPresent()) {
       return folder.renew(digest, folder.nowMs());

@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.file.FileEndpoint.Command;
 import io.mycelium.actors.agent.file.FileEndpoint.Reply;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.SettledClock;
 import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
@@ -60,6 +61,9 @@ final class FileFleet implements AutoCloseable {
   /** The length of a step of the clock that is still in doubt. */
   volatile long doubtedMs;
 
+  /** Whether the clock was set back, and no record of that exists yet. */
+  volatile boolean setBack;
+
   volatile long freeBytes = Long.MAX_VALUE / 2;
 
   FileFleet(ActorTestKit actors, Path root) {
@@ -99,7 +103,17 @@ final class FileFleet implements AutoCloseable {
               uploads,
               limits,
               () -> needed,
-              () -> Instant.ofEpochMilli(nowMs.get() - doubtedMs));
+              new SettledClock() {
+                @Override
+                public Instant instant() {
+                  return Instant.ofEpochMilli(nowMs.get() - doubtedMs);
+                }
+
+                @Override
+                public boolean hasUnrecordedStepBack() {
+                  return setBack;
+                }
+              });
       folder.whenFull(keeper::makeRoom);
       endpoint =
           actors.spawn(

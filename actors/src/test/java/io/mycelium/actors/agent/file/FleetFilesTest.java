@@ -246,6 +246,19 @@ final class FleetFilesTest {
   }
 
   @Test
+  void file_outlastsAClockThatWasBrieflyBehind() throws IOException {
+    Node node = fleet.start("a");
+    StoredFile file = keep(node, bytes(9));
+    fleet.after(Duration.ofDays(1));
+
+    fleet.setBack = true;
+    fleet.after(Duration.ofDays(-200));
+    fleet.setBack = false;
+    fleet.after(Duration.ofDays(200));
+    assertThat(node.has(file)).isTrue();
+  }
+
+  @Test
   void add_toFullNodes_evictsOnlyCopiesBeyondTwo() throws IOException {
     List<Node> nodes =
         Stream.of("a", "b", "c").map(name -> fleet.start(name, "host", 4096)).toList();
