@@ -42,6 +42,15 @@ public record LimitedProcess(Process process, Confinement.Held held) {
   public static LimitedProcess start(
       ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold)
       throws IOException {
+    LimitedProcess limited = paused(builder, inherited, hold);
+    limited.begin();
+    return limited;
+  }
+
+  /** The same, but the command waits for {@link #begin}. */
+  public static LimitedProcess paused(
+      ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold)
+      throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -54,18 +63,24 @@ public record LimitedProcess(Process process, Confinement.Held held) {
     builder.command(command);
     Process process =
         (inherited.capabilities() ? builder : AmbientCapabilities.clear(builder)).start();
-    boolean begun = false;
-    try (OutputStream go = process.getOutputStream()) {
+    boolean isHeld = false;
+    try {
       Confinement.Held held = hold.apply(process.pid());
-      go.write('\n');
-      begun = true;
+      isHeld = true;
       return new LimitedProcess(process, held);
     } catch (IllegalStateException e) {
       throw new IOException(e);
     } finally {
-      if (!begun) {
+      if (!isHeld) {
         process.destroyForcibly();
       }
+    }
+  }
+
+  /** Lets a paused process run its command. */
+  public void begin() throws IOException {
+    try (OutputStream go = process.getOutputStream()) {
+      go.write('\n');
     }
   }
 

@@ -58,15 +58,21 @@ final class AttemptOutput {
 
   private static CompletableFuture<Void> read(
       InputStream pipe, Consumer<InputStream> reader, Executor threads) {
-    return CompletableFuture.runAsync(
-        () -> {
-          // The JDK closes the pipe under this lock when the process exits, although others of the
-          // program's processes may still write to it.
-          synchronized (pipe) {
-            reader.accept(pipe);
-          }
-        },
-        threads);
+    CompletableFuture<Void> locked = new CompletableFuture<>();
+    CompletableFuture<Void> done =
+        CompletableFuture.runAsync(
+            () -> {
+              // The JDK closes the pipe under this lock when the process exits, although others of
+              // the
+              // program's processes may still write to it.
+              synchronized (pipe) {
+                locked.complete(null);
+                reader.accept(pipe);
+              }
+            },
+            threads);
+    locked.join();
+    return done;
   }
 
   private void readResult(InputStream from) {

@@ -69,7 +69,7 @@ final class AttemptProcess {
     this.stdout = stdout;
   }
 
-  /** Starts the process. The calling thread must live until {@link #end} has returned. */
+  /** Starts it paused. The calling thread must live until {@link #end} has returned. */
   static AttemptProcess start(
       ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
       throws AttemptException, IOException {
@@ -91,7 +91,7 @@ final class AttemptProcess {
         slot.sandbox() == null || confinement.hasLimits() ? confinement : Confinement.none("");
     AtomicReference<String> stdout = new AtomicReference<>("");
     LimitedProcess limited =
-        LimitedProcess.start(
+        LimitedProcess.paused(
             builder,
             new LimitedProcess.Inherited(limits.files(), input, false),
             pid -> {
@@ -213,6 +213,11 @@ final class AttemptProcess {
       }
       Deadline.pauseUnlessInterrupted(LINGER_STEP);
     }
+  }
+
+  /** Lets the program run. Its pipes need their readers first, or its exit would close them. */
+  void begin() throws IOException {
+    limited.begin();
   }
 
   Process process() {

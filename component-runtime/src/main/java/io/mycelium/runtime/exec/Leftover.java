@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param runs whether it uses or waits for a processor or the disk
  * @param cpuMs its processor time, with that of its ended children
  * @param listens whether it accepts connections on a socket
+ * @param follows whether it is a {@code tail} that follows files, and so holds nothing back
  * @param hasStdout whether it can write to the program's standard output
  * @param outputs the sizes of the output files that it has open for writing, by name
  */
@@ -31,6 +32,7 @@ record Leftover(
     boolean runs,
     long cpuMs,
     boolean listens,
+    boolean follows,
     boolean hasStdout,
     Map<String, Long> outputs) {
   private static final Path PROC = Path.of("/proc");
@@ -73,14 +75,19 @@ record Leftover(
             fields.getFirst().matches("[RD]"),
             TICK_MS * fields.subList(11, 15).stream().mapToLong(Long::parseLong).sum(),
             listens(process, open),
+            follows(process),
             !stdout.isEmpty() && open.contains(stdout),
             written));
   }
 
   /** The path, pipe or socket behind a descriptor of a process; empty if it can't be read. */
   static String target(long pid, String descriptor) {
+    return target(PROC.resolve(Long.toString(pid)), descriptor);
+  }
+
+  private static String target(Path process, String descriptor) {
     try {
-      return Files.readSymbolicLink(PROC.resolve(Long.toString(pid), "fd", descriptor)).toString();
+      return Files.readSymbolicLink(process.resolve("fd", descriptor)).toString();
     } catch (IOException closed) {
       return "";
     }
@@ -89,6 +96,15 @@ record Leftover(
   private static boolean writes(Path info) {
     String flags = ProcFile.value(ProcFile.read(info), "flags:");
     return !flags.isEmpty() && (Long.parseLong(flags, 8) & ACCESS_MODE) != 0;
+  }
+
+  /** A {@code tail} that reads a pipe ignores the option, and prints only at the pipe's end. */
+  private static boolean follows(Path process) {
+    List<String> words = List.of(ProcFile.read(process.resolve("cmdline")).split("\0", -1));
+    return words.getFirst().matches("(.*/)?tail")
+        && words.stream().anyMatch(word -> word.matches("-\\w*[fF].*|--follow.*"))
+        && (target(process, "0").equals("/dev/null")
+            || Files.isRegularFile(process.resolve("fd", "0")));
   }
 
   private static boolean listens(Path process, List<String> open) {

@@ -1,10 +1,10 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.runtime.TaskInvocation;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +15,15 @@ final class LeftoverWatch {
 
   private final Supplier<Leftovers> look;
   private final Duration period;
-  private final Consumer<String> log;
+  private final TaskInvocation.Listener listener;
   private @Nullable Leftovers last;
   private long lastNanos;
   private boolean announced;
 
-  LeftoverWatch(Supplier<Leftovers> look, Duration grace, Consumer<String> log) {
+  LeftoverWatch(Supplier<Leftovers> look, Duration grace, TaskInvocation.Listener listener) {
     this.look = look;
     this.period = Collections.max(List.of(grace, MIN_PERIOD));
-    this.log = log;
+    this.listener = listener;
   }
 
   /**
@@ -40,6 +40,13 @@ final class LeftoverWatch {
     last = now;
     lastNanos = nowNanos;
     if (before == null) {
+      if (!now.all().isEmpty()) {
+        // A waiting command shows the progress, but not the log.
+        listener.progress(
+            0,
+            "the program has exited without 'wait' or 'kill' for %s: the task waits while they work, and idle ones are killed"
+                .formatted(now.names()));
+      }
       return false;
     }
     if (now.workedSince(before, period)) {
@@ -60,7 +67,7 @@ final class LeftoverWatch {
   private void announce(Leftovers working) {
     if (!announced) {
       announced = true;
-      log.accept(
+      listener.log(
           "(the program has exited, and the task waits for its processes %s: let the program end those that never finish)"
               .formatted(working.names()));
     }

@@ -63,6 +63,7 @@ record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
   Optional<String> unfinished() {
     Stream<String> writers =
         all.values().stream()
+            .filter(each -> !each.follows())
             .flatMap(
                 each ->
                     each.outputs().keySet().stream()
@@ -76,7 +77,8 @@ record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
 
   /** A server mostly has the standard output, and often a script around it, without using them. */
   private static Optional<String> unfinished(List<Leftover> family) {
-    if (family.stream().anyMatch(Leftover::listens)) {
+    if (family.stream().anyMatch(Leftover::listens)
+        || family.stream().allMatch(Leftover::follows)) {
       return Optional.empty();
     }
     return family.stream()

@@ -141,11 +141,12 @@ final class ProgramAttempt implements RunningTask, Runnable {
           new AttemptOutput(
               child.process(), invocation, slot.node().programs().maxDiskBytes(), slot.threads());
       Path outputs = folders.outputs().toRealPath();
+      child.begin();
       LeftoverWatch leftovers =
           new LeftoverWatch(
               () -> Leftovers.of(child.leftovers(outputs), stdout.sizeBytes()),
               slot.node().programs().stopGrace(),
-              invocation.listener()::log);
+              invocation.listener());
       onlyHelpers = awaitExit(child, output, measured, leftovers);
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {

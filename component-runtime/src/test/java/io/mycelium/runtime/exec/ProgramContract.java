@@ -225,6 +225,17 @@ abstract class ProgramContract {
   }
 
   @Test
+  @Tag("programs")
+  void exit_endsATailThatFollowsAFile_butNotOneThatHoldsBackItsLines() throws IOException {
+    ProgramFixture.Attempt follows = node.run("echo 42 >$TMPDIR/f; tail -n 9 -F $TMPDIR/f &");
+    ProgramFixture.Attempt holds = node.run("mkfifo $TMPDIR/p; tail -f <>$TMPDIR/p &");
+
+    assertThat(follows.text()).isEqualTo("42\n");
+    assertThat(follows.progress()).singleElement().asString().contains("'tail'", "killed");
+    assertThat(holds.text()).contains("[program-failed]", "'tail'");
+  }
+
+  @Test
   void cancel_sendsSigterm_andSigkillAfterTheGrace() throws IOException {
     ProgramFixture.Attempt polite =
         node.run("trap 'echo cleaned >&2; exit' TERM; sleep 600 & echo up >&2; wait")
