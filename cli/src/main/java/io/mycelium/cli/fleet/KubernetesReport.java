@@ -49,7 +49,7 @@ final class KubernetesReport {
     return failing;
   }
 
-  /** Whether it is turned off on a node. */
+  /** Whether Kubernetes is turned off on a node. */
   boolean isOff() {
     return off;
   }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Has the fleet remove a node: a worker on an admin's word, any other on the root's statement. */
+/** Removes a node from the fleet: a worker on an admin's order, others by a root statement. */
 @Command(
     name = "remove",
     description =

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The signers of a statement: one key, here and now, or several people one after the other. */
+/** The options that choose how a statement is signed: by one key now, or as a draft by several. */
 public final class SigningOptions {
   @Option(names = "--key", paramLabel = "KEY", description = "The private key to sign with.")
   private @Nullable Path key;
@@ -53,7 +53,7 @@ public final class SigningOptions {
    * Sends a statement, or writes it to be signed.
    *
    * @param usual the key that signs if none is named; null if one must be
-   * @return what to show
+   * @return the text to print
    */
   public String tell(
       FleetCommand command, ReleaseStatement statement, PrivateKeys keys, @Nullable Path usual) {
@@ -74,7 +74,7 @@ public final class SigningOptions {
             () -> tell(command, statement.get(), keys, command.fleet.rootKeyFile())));
   }
 
-  /** How a statement is signed and sent; {@code send} returns the release log's answer. */
+  /** The keys and the sender of a statement; {@code send} returns the release log's answer. */
   record Route(PrivateKeys keys, Function<SignedStatement, JsonNode> send) {}
 
   /** Whether a key or a draft is named. */
@@ -130,7 +130,7 @@ public final class SigningOptions {
     return tell(command, statement, keys, own);
   }
 
-  /** The release log's answer to a statement: what now holds for people, its facts for programs. */
+  /** Formats the release log's answer: a sentence for people, or its facts for programs. */
   static String done(OutputOptions output, ReleaseStatement statement, JsonNode answer) {
     return done(output, output.display().named(StatementMeaning.of(statement)), answer);
   }
@@ -155,7 +155,7 @@ public final class SigningOptions {
             + (policy.isEmpty() ? "" : "\n" + policy));
   }
 
-  /** The refusal of one signature, in words that help where that one could not be enough. */
+  /** The refusal of a statement, with advice if its one signature could not be enough. */
   private RefusedException advised(
       FleetOptions fleet, ReleaseStatement statement, RefusedException refused) {
     try {
@@ -169,10 +169,10 @@ public final class SigningOptions {
   }
 
   /**
-   * What to do where one key has signed in vain.
+   * The advice after a statement with one signature was refused.
    *
-   * @param asked says who has to sign
-   * @param byFounder whether it was the key that the fleet was founded with
+   * @param asked names the required signers
+   * @param byFounder whether the fleet's first root key has signed
    */
   private static Optional<String> advice(StatementDraft asked, boolean byFounder) {
     if (asked.groups().stream().allMatch(group -> group.threshold() > 1)) {

@@ -81,7 +81,7 @@ public final class TaskWaiting {
         : unfinished.during(err, () -> follow(first, fleet, end, atMost, err));
   }
 
-  /** Shows the task's progress until it ends, and says what goes on if the command ends first. */
+  /** Shows the task's progress until it ends, and prints the notice if the command ends first. */
   JsonNode await(ApiClient client, TaskId task, Unfinished unfinished, PrintWriter err) {
     return unfinished.during(err, () -> await(client, task, err));
   }

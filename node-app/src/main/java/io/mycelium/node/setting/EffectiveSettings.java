@@ -21,7 +21,7 @@ record EffectiveSettings(Config config, ComponentValues components, Map<SettingI
   /**
    * Lays live settings over these. The node's own file wins, then the narrowest scope.
    *
-   * @param scopes those that hold the node, narrowest first
+   * @param scopes the scopes that include the node, narrowest first
    * @param local the keys that its file sets
    */
   EffectiveSettings with(

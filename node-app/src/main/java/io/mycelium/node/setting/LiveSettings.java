@@ -69,7 +69,7 @@ public final class LiveSettings {
     return revision;
   }
 
-  /** Those whose keys begin with a text, with their effect on this node. */
+  /** The settings whose keys begin with a text, with their effect on this node. */
   public List<Resource> list(String prefix) {
     return stored().values().keySet().stream()
         .filter(id -> id.key().startsWith(SettingId.shortKey(prefix)))
@@ -100,7 +100,7 @@ public final class LiveSettings {
     return components.computeIfAbsent(component, _ -> new HeldConfiguration(valuesOf(component)));
   }
 
-  /** A component's keys, each with where it was set. */
+  /** A component's keys, each with the scope that sets it. */
   public Map<String, String> origins(ComponentId component) {
     return current.components().origins(component);
   }

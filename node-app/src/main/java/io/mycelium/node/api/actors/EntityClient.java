@@ -22,10 +22,10 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 
 /** Asks entities and waits; calls are made on virtual threads. */
 final class EntityClient {
-  /** How long one question waits; an entity that moves is there again before that. */
+  /** The timeout of one request; an entity that moves is available again within it. */
   static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
-  /** How often a question that may be repeated is asked. */
+  /** The number of tries for a request that may be repeated. */
   static final int TRIES = 4;
 
   /**
@@ -56,15 +56,15 @@ final class EntityClient {
     return new EntityNames(journal, key);
   }
 
-  /** One question. */
+  /** Sends a request once. */
   <M, R> CompletableFuture<R> once(
       EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
     return entities.ask(key, id, question, ANSWER_LIMIT).toCompletableFuture();
   }
 
   /**
-   * An order that may be repeated, given until it is answered. An entity that can't write keeps
-   * what it is told and does it later, so nothing is sent while the journal is down.
+   * Sends an idempotent order until it is answered. Nothing is sent while the journal is down,
+   * because an entity that can't write would keep the order and carry it out later.
    *
    * @throws UnavailableException when the journal is down, or no answer came; it says whether the
    *     order may have been carried out
@@ -73,7 +73,7 @@ final class EntityClient {
     return order(TRIES, key, id, order);
   }
 
-  /** An order that is given up to {@code tries} times. */
+  /** The same with at most {@code tries} tries. */
   <M, R> R order(int tries, EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> order) {
     refuseWithoutJournal();
     try {
@@ -88,7 +88,7 @@ final class EntityClient {
   }
 
   /**
-   * A question that may be answered late. It is repeated, since an entity that moves forgets it.
+   * Sends a request that may be answered late, and repeats it, since an entity that moves loses it.
    */
   <M, R> Optional<R> within(
       Duration limit, EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
@@ -168,7 +168,7 @@ final class EntityClient {
     }
   }
 
-  /** Reads the journal; one that is down is told as such. */
+  /** Reads the journal; an outage is thrown as {@link UnavailableException}. */
   static <R> R reading(Supplier<R> read) {
     try {
       return read.get();
