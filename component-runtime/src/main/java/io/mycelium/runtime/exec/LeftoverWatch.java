@@ -13,11 +13,16 @@ final class LeftoverWatch {
   /** The kernel counts processor time too coarsely for a shorter period. */
   private static final Duration MIN_PERIOD = Duration.ofMillis(500);
 
+  /** A loop that has changed no output for this many periods counts as idle. */
+  private static final int LOOP_PERIODS = 6;
+
   private final Supplier<Leftovers> look;
   private final Duration period;
   private final TaskInvocation.Listener listener;
   private @Nullable Leftovers last;
   private long lastNanos;
+  private @Nullable Leftovers quiet;
+  private long quietNanos;
   private boolean announced;
 
   LeftoverWatch(Supplier<Leftovers> look, Duration grace, TaskInvocation.Listener listener) {
@@ -51,7 +56,7 @@ final class LeftoverWatch {
     }
     if (now.workedSince(before, period)) {
       announce(now);
-      return false;
+      return onlyLoopsRemain(before, now, nowNanos);
     }
     Optional<String> unfinished = now.unfinished();
     if (unfinished.isPresent()) {
@@ -62,6 +67,16 @@ final class LeftoverWatch {
               .formatted(unfinished.get(), period.toMillis()));
     }
     return true;
+  }
+
+  private boolean onlyLoopsRemain(Leftovers before, Leftovers now, long nowNanos) {
+    if (quiet == null || !now.continues(quiet)) {
+      quiet = now;
+      quietNanos = nowNanos;
+    }
+    Duration quietFor = Duration.ofNanos(nowNanos - quietNanos);
+    return quietFor.compareTo(period.multipliedBy(LOOP_PERIODS)) >= 0
+        && now.onlyLoopsRemain(quiet, quietFor, before, period);
   }
 
   private void announce(Leftovers working) {

@@ -1,7 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import java.time.Duration;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,28 +16,28 @@ import java.util.stream.Stream;
  * one may still have had something to write.
  *
  * @param all by their ids
- * @param stdoutBytes the size of the program's standard output
+ * @param writtenBytes the size of the program's standard output and output files
  */
-record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
+record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
   private static final String SLEEP = "sleep";
 
   /** An idle server uses less than this part of a processor. */
   private static final int IDLE_SHARE = 20;
 
   /** Leaves out each {@code sleep} that no other process waits for, since nothing follows it. */
-  static Leftovers of(List<Leftover> found, long stdoutBytes) {
+  static Leftovers of(List<Leftover> found, long writtenBytes) {
     Set<Long> ids = found.stream().map(Leftover::pid).collect(Collectors.toSet());
     Map<Long, Leftover> all = new TreeMap<>();
     found.stream()
         .filter(each -> !each.name().equals(SLEEP) || ids.contains(each.parent()))
         .forEach(each -> all.put(each.pid(), each));
-    return new Leftovers(all, stdoutBytes);
+    return new Leftovers(all, writtenBytes);
   }
 
   /** Whether any has worked in the time since an earlier look. */
   boolean workedSince(Leftovers earlier, Duration time) {
     return !all.isEmpty()
-        && (stdoutBytes != earlier.stdoutBytes
+        && (writtenBytes != earlier.writtenBytes
             || !all.keySet().equals(earlier.all.keySet())
             || all.values().stream()
                 .anyMatch(now -> worked(earlier.all.getOrDefault(now.pid(), now), now, time)));
@@ -49,6 +49,58 @@ record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
         || now.name().equals(SLEEP)
         || now.cpuMs() - before.cpuMs() > time.toMillis() / IDLE_SHARE
         || !now.outputs().equals(before.outputs());
+  }
+
+  /** Whether nothing was written, begun or ended since an earlier look that saw a {@code sleep}. */
+  boolean continues(Leftovers earlier) {
+    return writtenBytes == earlier.writtenBytes
+        && families().keySet().equals(earlier.families().keySet())
+        && earlier.all.values().stream().anyMatch(each -> each.name().equals(SLEEP));
+  }
+
+  /**
+   * Whether all that still work are loops such as a heartbeat: scripts that have gone from one
+   * {@code sleep} to another, with hardly any processor time and no output file.
+   *
+   * @param quiet a look that this one {@link #continues}, {@code quietFor} ago
+   * @param last the latest look, one {@code period} ago
+   */
+  boolean onlyLoopsRemain(Leftovers quiet, Duration quietFor, Leftovers last, Duration period) {
+    Set<Long> loops =
+        families().keySet().stream()
+            .filter(root -> loops(quiet.family(root), family(root), quietFor))
+            .collect(Collectors.toSet());
+    Leftovers others = without(loops);
+    return !loops.isEmpty()
+        && !others.workedSince(last.without(loops), period)
+        && others.unfinished().isEmpty();
+  }
+
+  private static boolean loops(List<Leftover> before, List<Leftover> now, Duration time) {
+    Set<Long> slept = sleeps(before);
+    Set<Long> sleeps = sleeps(now);
+    return !slept.isEmpty()
+        && !sleeps.isEmpty()
+        && Collections.disjoint(slept, sleeps)
+        && cpuMs(now) - cpuMs(before) <= time.toMillis() / IDLE_SHARE
+        && now.stream().allMatch(each -> each.outputs().isEmpty());
+  }
+
+  private static Set<Long> sleeps(List<Leftover> family) {
+    return family.stream()
+        .filter(each -> each.name().equals(SLEEP))
+        .map(Leftover::pid)
+        .collect(Collectors.toSet());
+  }
+
+  private static long cpuMs(List<Leftover> family) {
+    return family.stream().mapToLong(Leftover::cpuMs).sum();
+  }
+
+  private Leftovers without(Set<Long> ancestors) {
+    Map<Long, Leftover> others = new TreeMap<>(all);
+    others.values().removeIf(each -> ancestors.contains(ancestor(each)));
+    return new Leftovers(others, writtenBytes);
   }
 
   /** Their names, for a message. */
@@ -71,7 +123,8 @@ record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
                             file ->
                                 "'%s' still had the output file '%s' open"
                                     .formatted(each.name(), file)));
-    return Stream.concat(writers, families().stream().flatMap(each -> unfinished(each).stream()))
+    return Stream.concat(
+            writers, families().values().stream().flatMap(each -> unfinished(each).stream()))
         .findFirst();
   }
 
@@ -96,8 +149,12 @@ record Leftovers(Map<Long, Leftover> all, long stdoutBytes) {
   }
 
   /** The processes, grouped by their oldest ancestor among them. */
-  private Collection<List<Leftover>> families() {
-    return all.values().stream().collect(Collectors.groupingBy(this::ancestor)).values();
+  private Map<Long, List<Leftover>> families() {
+    return all.values().stream().collect(Collectors.groupingBy(this::ancestor));
+  }
+
+  private List<Leftover> family(long ancestor) {
+    return families().getOrDefault(ancestor, List.of());
   }
 
   private long ancestor(Leftover process) {

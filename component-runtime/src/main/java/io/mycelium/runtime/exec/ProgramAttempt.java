@@ -6,6 +6,7 @@ import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.port.SecretPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -144,7 +145,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
       child.begin();
       LeftoverWatch leftovers =
           new LeftoverWatch(
-              () -> Leftovers.of(child.leftovers(outputs), stdout.sizeBytes()),
+              () ->
+                  Leftovers.of(
+                      child.leftovers(outputs),
+                      stdout.sizeBytes() + new SlotDirectory(outputs, 0).usedBytes()),
               slot.node().programs().stopGrace(),
               invocation.listener());
       onlyHelpers = awaitExit(child, output, measured, leftovers);

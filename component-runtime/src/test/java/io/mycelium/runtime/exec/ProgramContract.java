@@ -236,6 +236,25 @@ abstract class ProgramContract {
   }
 
   @Test
+  @Tag("programs")
+  void exit_besideAnEndlessLoopThatWritesNoOutput_succeeds_butALoopThatDoesIsAwaited()
+      throws IOException {
+    ProgramFixture.Attempt heartbeat =
+        node.run("while :; do echo alive >&2; sleep 0.4; done & echo done");
+    ProgramFixture.Attempt writer =
+        node.run(
+            """
+            (for i in $(seq 15); do echo $i >"$MYCELIUM_OUTPUTS/$i"; sleep 0.4; done) &
+            """);
+
+    assertThat(heartbeat.text()).isEqualTo("done\n");
+    assertThat(heartbeat.log()).contains(AttemptProcess.KILLED);
+    assertThat(writer.text()).isEmpty();
+    assertThat(writer.folders().outputs().resolve("15")).hasContent("15");
+    assertThat(node.living()).isEmpty();
+  }
+
+  @Test
   void cancel_sendsSigterm_andSigkillAfterTheGrace() throws IOException {
     ProgramFixture.Attempt polite =
         node.run("trap 'echo cleaned >&2; exit' TERM; sleep 600 & echo up >&2; wait")
