@@ -14,7 +14,7 @@ public final class FailureText {
 
   private FailureText() {}
 
-  /** One line for people: what and why. */
+  /** One human-readable line with the failure and its cause. */
   public static String headline(Throwable failure) {
     String message = message(failure);
     if (failure instanceof PlainException && message != null) {

@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
 public final class LoadException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Why. */
+  /** Why the load was refused or failed. */
   private final Reason reason;
 
   private final boolean unanswered;
 
-  /** What is left to unload; null for nothing. */
+  /** The remains to unload; null for none. */
   private transient @Nullable Left left;
 
   /**
-   * What a component has begun before its start failed, and what may stay of that.
+   * The remains of a component whose start has failed.
    *
-   * @param component unloads already; its answer to another unload says how that ends
-   * @param bytes that it held until then
+   * @param component is already unloading; another unload returns the result
+   * @param bytes its memory until then
    */
   public record Left(LoadedSlot component, long bytes) {}
 
@@ -42,7 +42,7 @@ public final class LoadException extends RuntimeException {
     MAIN_CLASS_WRONG_TYPE,
     /** The main class or its constructor without arguments is not public. */
     NO_PUBLIC_CONSTRUCTOR,
-    /** Nobody on this node offers a service that it requires. */
+    /** No component on this node offers a required service. */
     SERVICE_MISSING,
     /** The scratch or data directory can't be made. */
     STORAGE_FAILED,
@@ -50,9 +50,12 @@ public final class LoadException extends RuntimeException {
     START_FAILED,
     /** The constructor or {@code start} took longer than the start limit. */
     START_TIMED_OUT,
-    /** Its process can't be started, or has ended before the component worked. */
+    /** The component's process can't be started, or ended before the component had started. */
     PROCESS_FAILED,
-    /** The WebAssembly module can't be read, is beyond a limit, or asks for what is not granted. */
+    /**
+     * The WebAssembly module can't be read, is beyond a limit, or has an import that is not
+     * granted.
+     */
     MODULE_REFUSED;
 
     /** Whether a text is {@link LoadException#coded} with this reason. */
@@ -61,7 +64,7 @@ public final class LoadException extends RuntimeException {
     }
   }
 
-  /** Says why, as text. */
+  /** Creates the exception; the message gives the cause as text. */
   public LoadException(Reason reason, String message) {
     this(reason, message, false);
   }
@@ -78,7 +81,7 @@ public final class LoadException extends RuntimeException {
     return unanswered || reason == Reason.SERVICE_MISSING;
   }
 
-  /** Why. */
+  /** Why the load was refused or failed. */
   public Reason reason() {
     return reason;
   }
@@ -88,7 +91,7 @@ public final class LoadException extends RuntimeException {
     return reason.name() + ": " + getMessage();
   }
 
-  /** What is left to unload; nothing when the failure was before the component's own code ran. */
+  /** The remains to unload; empty if the load failed before the component's own code ran. */
   public Optional<Left> left() {
     return Optional.ofNullable(left);
   }

@@ -19,10 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The removals that were ordered of a node: each waits for the retention of its bundle, then frees
- * the disk and says so. A bundle may be of several releases: it goes when none of them is in use,
- * and each that has ordered it hears of it. Steps come back to the actor that it is part of as
- * messages.
+ * The pending bundle removals of a node. Each waits for the bundle's retention to end, deletes the
+ * files and reports that. Releases may share a bundle: it is deleted when none of them is in use,
+ * and each that ordered the removal gets a report. Steps return to the enclosing actor as messages.
  *
  * @param <M> the messages of that actor
  */
@@ -33,22 +32,22 @@ final class Removals<M> {
   /** The longest timer: a longer retention is asked for again when it is over. */
   static final Duration LONGEST_TIMER = Duration.ofDays(1);
 
-  /** How long after that what is kept is looked at again: others may have it by then. */
+  /** The delay before a kept bundle is checked again; other nodes may have it by then. */
   static final Duration KEPT = Duration.ofHours(1);
 
-  /** Why a bundle went, for people. */
+  /** The human-readable reason of a removal. */
   static final String RETENTION_IS_OVER =
       "unused, and its publisher's %s time has expired".formatted(StoredCode.RETENTION.text());
 
-  /** How far a removal is. */
+  /** A step of a removal. */
   sealed interface Step {
-    /** It is time to look whether the bundle may go. */
+    /** The check whether the bundle may be deleted is due. */
     record Due(Digest root) implements Step {}
 
-    /** Its retention is not over. */
+    /** The bundle's retention is not over. */
     record Retained(Digest root, Duration left) implements Step {}
 
-    /** It stays nevertheless. */
+    /** The bundle is kept although its retention is over. */
     record Kept(Digest root, String why) implements Step {}
 
     /** A step failed and is tried again. */
@@ -58,10 +57,10 @@ final class Removals<M> {
     record Done(Digest root, long freedBytes) implements Step {}
   }
 
-  /** A release whose instance has ordered that its bundle goes. */
+  /** A release whose instance has ordered the removal of its bundle. */
   private record Release(ComponentId component, Version version) {}
 
-  /** Who hears of each bundle. */
+  /** The recipients of each bundle's removal reports. */
   private final Map<Digest, Map<Release, ActorRef<AgentReport>>> orders = new HashMap<>();
 
   private final ActorContext<M> context;
@@ -82,15 +81,15 @@ final class Removals<M> {
   }
 
   /**
-   * What is removed from.
+   * The collaborators of a removal.
    *
    * @param bundles the bundles
-   * @param inTurn orders the work on them
-   * @param slots who uses them
+   * @param inTurn serializes the work on each bundle
+   * @param slots the slots, which may use the bundles
    */
   record Disk(Bundles bundles, KeyedSerialExecutor inTurn, SlotTable slots) {}
 
-  /** A release wants its bundle again; others that have it too may still want it to go. */
+  /** Cancels one release's removal; those of other releases with the same bundle remain. */
   void callOff(ComponentId component, Version version, Digest root) {
     Map<Release, ActorRef<AgentReport>> waiting = orders.getOrDefault(root, new HashMap<>());
     waiting.remove(new Release(component, version));
@@ -134,7 +133,7 @@ final class Removals<M> {
     }
   }
 
-  /** Whether a bundle is to go still. What a slot uses is looked at again later. */
+  /** Whether a bundle is still to be removed. One that a slot uses is checked again later. */
   private boolean mayGo(Digest root) {
     boolean used = slots.uses(root);
     if (used) {

@@ -23,8 +23,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows from events once they are stored: orders to the hands, answers, words to holders.
- * What it keeps is lost with the process and comes back from the inventory and from renewals.
+ * The effects of an instance's stored events: commands to the node agent, replies, and notices to
+ * lease holders. Its state is in memory only, and is rebuilt from the inventory and renewals.
  */
 final class InstanceEffects {
   /** How often open orders are repeated, since they or their reports may be lost. */
@@ -78,8 +78,8 @@ final class InstanceEffects {
   }
 
   /**
-   * After a recovery every holder has its full time again, also after one that a failed write has
-   * caused: then holders may have had to recover too.
+   * Gives every lease its full time again after a recovery, also after one caused by a failed
+   * write, since the holders may have had to recover too.
    */
   void startWatching(ComponentState state) {
     heard.clear();
@@ -90,7 +90,7 @@ final class InstanceEffects {
     heard.mark(lease, ports.nanos().getAsLong());
   }
 
-  /** The holder of a lease has said that it needs it still. */
+  /** Records the renewal of a lease. */
   void renewed(ComponentCommand.Renew renew, ComponentState state) {
     Lease lease = renew.lease();
     heard(lease);
@@ -117,7 +117,7 @@ final class InstanceEffects {
     }
   }
 
-  /** The same with a report; there is none while the slot unloads or its node is away. */
+  /** Stops an attempt with a report; there is none while the slot unloads or its node is away. */
   void stop(ComponentCommand.StopAttempt order, ComponentState state) {
     Lease lease = order.lease();
     ActorRef<RunnerCommand> runner = runners.get(lease.generation());
@@ -136,7 +136,7 @@ final class InstanceEffects {
     runners.put(generation, runner);
   }
 
-  /** Does what the events ask for, in their order. */
+  /** Carries out the effects of the events, in their order. */
   void carryOut(List<ComponentEvent> events, ComponentState state) {
     events.forEach(event -> carryOut(event, state));
     if (!events.isEmpty()) {
@@ -158,9 +158,9 @@ final class InstanceEffects {
         observed(died.version(), false, null, "died: " + died.reason());
       }
       case ComponentEvent.LoadFailed failed -> {
-        // What did not work may still hold a bundle that nobody will use.
+        // A failed load may have left a bundle that nothing will use.
         redriveRemoval(state);
-        // What only this node lacks says nothing of the release.
+        // A failure caused by this node alone does not count against the release.
         boolean passes = failed.stage() == AgentReport.Stage.LOAD && failed.retryable();
         if (!passes && !LoadDecisions.isOfNode(failed.stage(), failed.reason())) {
           observed(failed.version(), false, null, "load: " + failed.reason());
@@ -214,7 +214,7 @@ final class InstanceEffects {
     }
   }
 
-  /** A node bears witness to what it has seen itself, so not for one that is away. */
+  /** A node reports only its own observations, so there is none for an instance of another node. */
   private void observed(
       Version version, boolean passed, @Nullable LeaseHolder holder, String detail) {
     if (ports.hands().isOn(id.node())) {
@@ -339,7 +339,7 @@ final class InstanceEffects {
                     .tell(new LeaseReply.Refused(entry.request().asked(), reason, true)));
   }
 
-  /** Tells again whose leases went with the last start or loss of the node. */
+  /** Notifies again the holders of the leases that ended with the node's last restart or loss. */
   void tellVoided(ComponentState state) {
     state.voided().forEach(lease -> lost(lease, state, "its slot is gone"));
   }
@@ -362,7 +362,7 @@ final class InstanceEffects {
   }
 
   /**
-   * Drains what was replaced, and ends what has drained for too long.
+   * Drains the replaced slots, and ends those that have drained for too long.
    *
    * @param load loads a release that nobody has asked for
    */
@@ -372,7 +372,7 @@ final class InstanceEffects {
         draft, ports.nanos().getAsLong(), settings.get().drainDeadline().toNanos());
   }
 
-  /** Notes which slots have worked for longer than any death is waited for. */
+  /** Records the slots that have run for longer than the longest retry delay. */
   void prove(PendingEvents draft) {
     long now = ports.nanos().getAsLong();
     List<Slot> live = draft.state().liveSlots().stream().filter(Slot::works).toList();
@@ -383,7 +383,7 @@ final class InstanceEffects {
                 draft, slot, working.nanos(slot.generation(), now) / 1_000_000, settings.get()));
   }
 
-  /** Unloads the slots that nobody held for the grace. */
+  /** Unloads the slots that have had no lease for the idle grace period. */
   void unloadIdle(PendingEvents draft) {
     long now = ports.nanos().getAsLong();
     List<Long> unused =
@@ -398,7 +398,10 @@ final class InstanceEffects {
         .forEach(generation -> LoadDecisions.unloadIdle(draft, generation, StoredCode.IDLE.text()));
   }
 
-  /** Gives the open orders again, and lets go what is there without anybody answering for it. */
+  /**
+   * Resends the open commands, and unloads or removes the slots and bundles that the state does not
+   * account for.
+   */
   void driveAgain(ComponentState state, Set<Long> loaded, List<AgentReport.Holding> holdings) {
     state.liveSlots().forEach(slot -> order(slot, state));
     Preheating.open(state).forEach(bundle -> fetch(bundle.version(), bundle.root()));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a runner says of an attempt: core types and bytes only, errors as rendered text. */
+/** A runner's report on an attempt: core types and bytes only, errors as rendered text. */
 public sealed interface RunnerReport extends WireMessage {
   /** The task. */
   TaskId task();
@@ -22,7 +22,7 @@ public sealed interface RunnerReport extends WireMessage {
   }
 
   /**
-   * The attempt has come this far.
+   * The attempt's progress.
    *
    * @param fraction from 0 to 1
    * @param status the structured status as JSON text, or empty
@@ -78,7 +78,7 @@ public sealed interface RunnerReport extends WireMessage {
   }
 
   /**
-   * The operation ended well.
+   * The operation has succeeded.
    *
    * @param result at most 64 KiB; not copied, so nobody writes to it
    */
@@ -91,7 +91,7 @@ public sealed interface RunnerReport extends WireMessage {
   }
 
   /**
-   * The operation ended with an error.
+   * The operation has failed.
    *
    * @param outOfRoom whether the node lacked disk space, so that another may succeed
    * @param code that of a {@code FailureCode}; null if the reason has a mark, and from a node
@@ -128,7 +128,7 @@ public sealed interface RunnerReport extends WireMessage {
   }
 
   /**
-   * The operation ended because it was told to.
+   * The operation has stopped on request.
    *
    * @param givenBack whether it has never started, and ends at {@link RunnerCommand.Watch#giveBack}
    */

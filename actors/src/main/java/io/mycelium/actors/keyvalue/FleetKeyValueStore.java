@@ -21,17 +21,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * The fleet-wide store of one component, as a slot sees it. Calls wait for the owner of the store
- * and so belong on virtual threads. A watch goes on when the owner moves: it is repeated, and says
- * up to where the watcher knows everything.
+ * The fleet-wide store of one component, as a slot uses it. Calls wait for the store's entity and
+ * so belong on virtual threads. A watch survives a move of the entity: it is repeated with the
+ * revision up to which the watcher has all changes.
  */
 public final class FleetKeyValueStore implements KeyValueStore {
-  /** How long a call waits for the owner of the store. */
+  /** How long a call waits for the store's entity. */
   public static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
   /**
-   * How often a read is asked, for it changes nothing: together as long as the fleet may need to
-   * find out that the node of the owner is silent and to place the owner elsewhere.
+   * How often a read is tried, which is safe since it changes nothing. Together the tries last as
+   * long as the fleet may need to detect that the entity's node is down and to move the entity.
    */
   static final int MAX_READS = 6;
 
@@ -43,7 +43,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
   private final KeyValueWriter writer;
   private final Cause cause;
 
-  /** The store of a component, written to in the name of a node under its present start. */
+  /** The store of a component, written in the name of a node's current incarnation. */
   public FleetKeyValueStore(
       ActorSystem<?> system, Entities entities, ComponentId component, KeyValueWriter writer) {
     this(

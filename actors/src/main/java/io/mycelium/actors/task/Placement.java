@@ -36,7 +36,7 @@ public sealed interface Placement {
   /** The reason given for a node that is eligible but full. */
   String FULL = "at its limit of %d tasks of the component".formatted(RunnerCommand.MAX_RUNNING);
 
-  /** The same for a task that reserves processors. */
+  /** The reason given for a full node if the task reserves processors. */
   String CPUS_TAKEN = "short of CPUs, which other tasks hold or are queued for";
 
   /** The reason given for a worker, where other nodes could not reach the data. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells how a task is, and why it does not run. */
+/** Describes a task's status, and why it does not run. */
 final class TaskDescriptions {
   /** The most nodes that a description explains. */
   static final int MAX_NODES = 100;

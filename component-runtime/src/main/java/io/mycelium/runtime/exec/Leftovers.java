@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The attempt waits while they work. Once all are idle they are killed, which fails the attempt if
  * one may still have had something to write.
  *
- * @param all by their ids
+ * @param all the processes by their ids
  * @param writtenBytes the size of the program's standard output and output files
  */
 record Leftovers(Map<Long, Leftover> all, long writtenBytes) {

@@ -33,7 +33,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private final LongSupplier nanos;
   private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
 
-  /** When it is killed; null unless it was cancelled. */
+  /** When the program is killed; null unless the attempt was cancelled. */
   private volatile @Nullable Long killAtNanos;
 
   private volatile @Nullable AttemptLimits limits;
@@ -48,7 +48,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     this.nanos = slot.node().nanos();
   }
 
-  /** Has it run as soon as the node has room. */
+  /** Queues the attempt, which runs as soon as the node has room. */
   void enqueue() {
     if (invocation.isCheck()) {
       // A check that waited behind other programs would end a healthy attempt.
@@ -104,7 +104,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       }
       return supervise(AttemptProcess.start(slot, invocation, folders), folders);
     } catch (AttemptException e) {
-      // What a stopped program has written is incomplete, and may be what fills the disk.
+      // The output of a stopped program is incomplete, and may be the reason why the disk is full.
       FileTree.delete(folders.outputs());
       Files.createDirectory(folders.outputs());
       throw e;
@@ -249,7 +249,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     cancelWithin(slot.node().programs().stopGrace());
   }
 
-  /** Cancels it, with a grace period of at most this long. */
+  /** Cancels the attempt, with a grace period of at most this long. */
   void cancelWithin(Duration limit) {
     long at =
         nanos.getAsLong() + Math.min(limit.toNanos(), slot.node().programs().stopGrace().toNanos());

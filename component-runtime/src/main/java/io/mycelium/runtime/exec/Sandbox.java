@@ -36,7 +36,9 @@ public final class Sandbox {
 
   private static final double STEP_SECONDS = AttemptProcess.LINGER_STEP.toMillis() / 1000.0;
 
-  /** The script into which process 1 turns after a success, so that the node can tell. */
+  /**
+   * The script that process 1 becomes after a success, by which the node recognizes the success.
+   */
   private static final String AWAIT_OTHERS =
       "while kill -s 0 -- -1; do command -p sleep %s; done; exit 0".formatted(STEP_SECONDS);
 
@@ -107,7 +109,7 @@ public final class Sandbox {
       words.addAll(mount("--ro-bind", node.secrets(), inside.secrets()));
       words.addAll(mount("--bind", node.outputs(), inside.outputs()));
       words.addAll(mount("--bind", node.state(), inside.state()));
-      // What is written to a file system in memory would count towards no limit.
+      // Writes to an in-memory file system would count towards no limit.
       words.addAll(mount("--bind", node.temporary(), Path.of("/dev/shm")));
       words.addAll(List.of("--remount-ro", "/dev", "--remount-ro", "/"));
       variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));

@@ -86,7 +86,7 @@ public record ClockRecord(long lastMs, long latestMs, List<Step> steps) {
     return ms;
   }
 
-  /** The clock for what can't be undone. Each call reads the record. */
+  /** The clock for irreversible actions. Each call reads the record. */
   public static SettledClock settled(Path root, InstantSource clock) {
     return new SettledClock() {
       @Override

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directory of one fleet on one machine: who it is, its authority, its tokens, and one
+ * The directory of one fleet on one machine: its identity, its authority, its tokens, and one
  * directory for each of its nodes.
  */
 public final class FleetDirectory {
@@ -33,7 +33,10 @@ public final class FleetDirectory {
   /** The version of the layout that this program writes, and the newest that it reads. */
   public static final int LAYOUT = 1;
 
-  /** What an operator may set for all nodes of a fleet: HOCON, as {@code reference.conf} lists. */
+  /**
+   * The operator's settings for all nodes of a fleet: HOCON, with the keys of {@code
+   * reference.conf}.
+   */
   public static final String OPERATOR_FILE = "mycelium.conf";
 
   /** The fleet's settings as a machine received them when it joined; the operator's file wins. */
@@ -58,7 +61,7 @@ public final class FleetDirectory {
   private final Fleet fleet;
 
   /**
-   * What {@code fleet.json} holds.
+   * The content of {@code fleet.json}.
    *
    * @param layout the version of the layout
    * @param fleet the fleet's id
@@ -66,11 +69,11 @@ public final class FleetDirectory {
   @JsonIgnoreProperties(ignoreUnknown = true) // A newer layout is refused by its number.
   record Fleet(int layout, String fleet) {}
 
-  /** What a node was given of the fleet's root when it was admitted. */
+  /** The digest of the fleet's root key that a node was given at its admission. */
   record NodeRoot(String root) {}
 
   /**
-   * How to reach the fleet as its operator; holds the token itself.
+   * The operator's credentials for the fleet, including the token's text.
    *
    * @param name the name of the token
    * @param token its text
@@ -94,8 +97,9 @@ public final class FleetDirectory {
   }
 
   /**
-   * Founds a fleet under a root key whose private half is elsewhere, so that it takes what that
-   * root has said to another part of the fleet. One that is there must have this root.
+   * Founds a fleet under a root key whose private half is elsewhere, so that it accepts the
+   * statements that this root has signed for another part of the fleet. An existing fleet must have
+   * this root.
    */
   public static void requireFoundedUnder(
       PublicKeySet firstKey, Path root, InstantSource clock, SecureRandom random) {
@@ -112,7 +116,7 @@ public final class FleetDirectory {
     }
   }
 
-  /** Refuses what can't be the directory of a fleet, before anything is made there. */
+  /** Refuses a path that can't be a fleet directory, before anything is created there. */
   public static void requireUsable(Path root) {
     FleetFounding.requireUsable(root);
   }
@@ -133,7 +137,9 @@ public final class FleetDirectory {
     return root.resolve("root.key");
   }
 
-  /** The fleet's root key: what a node was installed with and checks everything against. */
+  /**
+   * The fleet's public root key, which a node is installed with and verifies everything against.
+   */
   public PublicKeySet rootPublicKey() {
     try {
       return KeyFiles.readPublic(root.resolve("root.pub"));
@@ -163,7 +169,7 @@ public final class FleetDirectory {
     return key;
   }
 
-  /** Where it is. */
+  /** The path of the directory. */
   public Path root() {
     return root;
   }
@@ -180,7 +186,7 @@ public final class FleetDirectory {
         && nodeNames().stream().anyMatch(name -> identity(name).isWorker());
   }
 
-  /** Refuses a worker's directory, which lacks what the command needs. */
+  /** Refuses a worker's directory, which lacks something that the command needs. */
   public void requireMember(String needed) {
     if (isWorker()) {
       throw new WardenException(
@@ -189,7 +195,7 @@ public final class FleetDirectory {
     }
   }
 
-  /** How its operator reaches it. */
+  /** The operator's credentials for the fleet. */
   public Client client() {
     return PrivateFiles.read(root.resolve("client.json"), Client.class)
         .orElseThrow(
@@ -203,7 +209,7 @@ public final class FleetDirectory {
                                 authority().resolve("authority.crt"))));
   }
 
-  /** The keys that a fleet runs without, where their owners keep them elsewhere. */
+  /** The keys that a fleet can run without, if their owners keep them elsewhere. */
   public List<Path> keysElsewhere() {
     return Stream.of(rootKey(), authority().resolve(IdentityFiles.AUTHORITY_KEY))
         .filter(Files::notExists)
@@ -211,8 +217,8 @@ public final class FleetDirectory {
   }
 
   /**
-   * The files that make this fleet what it is, without journal and bundles: keys, certificates,
-   * tokens, and who was revoked.
+   * The files of the fleet's identity, without journal and bundles: keys, certificates, tokens and
+   * revocations.
    */
   public List<Path> identityFiles() {
     return BackupIdentity.filesOf(this);
@@ -228,14 +234,14 @@ public final class FleetDirectory {
     return root.resolve("source");
   }
 
-  /** Which nodes the root of the fleet has revoked, as the nodes of this machine have read. */
+  /** The folder of the revoked nodes, as far as this machine's nodes have read of them. */
   public Path revoked() {
     return root.resolve("revoked");
   }
 
   /**
-   * Why a node may not run any more, and what to do; nothing if the root of the fleet has not
-   * revoked it, or nobody can tell who it is.
+   * Why a node may not run any more, with the remedy; empty if the fleet's root has not revoked it,
+   * or its identity can't be read.
    */
   public Optional<String> revocation(String name) {
     try {
@@ -262,17 +268,17 @@ public final class FleetDirectory {
         : "the key of node %s was revoked (%s)".formatted(id.shortForm(), reason);
   }
 
-  /** By which nodes know their warden. */
+  /** The key by which nodes authenticate their warden. */
   public PublicKeySet wardenPublicKey() {
     return WardenKey.publicKey(root);
   }
 
-  /** Where the embedded journal keeps its files. */
+  /** The folder of the embedded journal's files. */
   public Path journal() {
     return root.resolve("journal");
   }
 
-  /** Where finished tasks are archived. */
+  /** The folder of the archives of finished tasks. */
   public Path archives() {
     return root.resolve("archive");
   }
@@ -318,8 +324,8 @@ public final class FleetDirectory {
   }
 
   /**
-   * Gives a node another certificate when its own ends before long or is not valid yet. Key and
-   * address stay, so it is the same node to all others.
+   * Gives a node another certificate when its own expires soon or is not valid yet. Key and address
+   * stay, so it is the same node to all others.
    */
   public void renew(String name, InstantSource clock, SecureRandom random) {
     new NodeAdmission(this, clock, random).renew(name);

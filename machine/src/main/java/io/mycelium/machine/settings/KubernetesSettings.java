@@ -51,20 +51,20 @@ public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kube
           "with-node-id",
           "write-kubeconfig");
 
-  /** Where the node's Kubernetes comes from. */
+  /** The source of the node's Kubernetes cluster. */
   public enum Mode {
-    /** It has none. */
+    /** The node uses no Kubernetes. */
     OFF,
-    /** It runs k3s. */
+    /** The node runs k3s. */
     K3S,
-    /** It uses a cluster that it does not run. */
+    /** The node uses a cluster that it does not run. */
     ATTACH,
-    /** Another node of its machine runs k3s, and it uses that cluster. */
+    /** Another node of the machine runs k3s, and this node uses that cluster. */
     BESIDE_K3S
   }
 
   /**
-   * How k3s is run.
+   * The settings of k3s.
    *
    * @param options flags of k3s for servers and agents
    * @param serverOptions flags for servers only

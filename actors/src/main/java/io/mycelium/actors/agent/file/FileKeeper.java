@@ -41,7 +41,7 @@ public final class FileKeeper {
   /** An upload without a part for this time gives way to a file that needs its room. */
   private static final Duration IDLE_UPLOAD = Duration.ofMinutes(5);
 
-  /** After a search for room in vain, further files are refused at once for this time. */
+  /** After a failed attempt to make room, further files are refused at once for this time. */
   private static final Duration FULL_FOR = Duration.ofSeconds(10);
 
   /** A file that is further in the future was stored under a wrong clock. */
@@ -211,8 +211,8 @@ public final class FileKeeper {
   }
 
   /**
-   * How many files the fleet would lose with a node. One that does not answer may have any file, so
-   * then those count that open tasks need and no other node has.
+   * How many files the fleet would lose with a node. A node that does not answer may have any file,
+   * so the count is then of the files that open tasks need and no other node has.
    */
   public long lastCopies(NodeId node) {
     return peers
@@ -230,7 +230,7 @@ public final class FileKeeper {
             });
   }
 
-  /** How many files of this node no other node has that answers. */
+  /** How many files of this node have no copy on another node that answers. */
   long lastCopies() {
     long last = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {

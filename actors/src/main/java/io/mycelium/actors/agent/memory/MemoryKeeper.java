@@ -23,21 +23,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the slots of a node within their memory: it is asked before each load, and looks for too
- * much now and then. It only chooses; who asked orders the unload, and the instance looks again
- * whether the slot is idle. One thread uses it.
+ * Keeps the slots of a node within their memory limits: it is asked before each load, and
+ * periodically checks for excess. It only chooses slots to evict; the caller requests the unload,
+ * and the instance checks again that the slot is idle. Not thread-safe.
  */
 public final class MemoryKeeper {
-  /** A reload this soon after a slot has left shows that it had better stayed. */
+  /** A reload this soon after an unload counts the unload as a mistake. */
   static final Duration REGRET = Duration.ofSeconds(60);
 
-  /** Of how many contents the keeper remembers what they took. */
+  /** The most bundles whose measured memory is remembered. */
   static final int MAX_REMEMBERED = 1_024;
 
   private final MemoryLimits limits;
   private final LRUTracker tracker = new LRUTracker();
 
-  /** That of all components first. */
+  /** The first scope covers all components. */
   private final List<Scope> scopes = new ArrayList<>();
 
   private final Map<SlotKey, Slots.Demand> loading = new LinkedHashMap<>();
@@ -45,7 +45,7 @@ public final class MemoryKeeper {
   private final Set<SlotKey> asked = new HashSet<>();
   private final Map<Digest, Left> left = new HashMap<>();
 
-  /** What left the table and not the memory. */
+  /** The slots that have left the table but are still in memory. */
   private final Map<SlotKey, Leak> leaks = new TreeMap<>();
 
   private record Leak(Version version, String publisher, long bytes) {}
@@ -66,15 +66,15 @@ public final class MemoryKeeper {
   private long idleRegretted;
   private long refusals;
 
-  /** What becomes of a load. */
+  /** The decision on a load. */
   sealed interface Verdict {
-    /** It fits; its memory is counted from now on. */
+    /** The load fits; its memory is counted from now on. */
     record Fits() implements Verdict {}
 
-    /** It fits once these are gone, and what leaves already. */
+    /** The load fits once these slots, and those already unloading, are gone. */
     record Waits(Map<SlotKey, String> evict) implements Verdict {}
 
-    /** It does not fit, even without all that is idle. */
+    /** The load would not fit even if all idle slots were evicted. */
     record Refused(String reason) implements Verdict {}
   }
 
@@ -107,7 +107,7 @@ public final class MemoryKeeper {
           || fits(scope, usages(slots, scope, true), bytes, nowNanos)) {
         continue;
       }
-      // What leaves is still there, but no reason to refuse.
+      // Unloading slots still take memory, but are no reason to refuse.
       switch (scope.manager().admit(usages(slots, scope, false), bytes, nowNanos)) {
         case ComponentMemoryManager.Admission.Refused(String reason) -> {
           refusals++;
@@ -147,7 +147,7 @@ public final class MemoryKeeper {
         && first.isEmpty();
   }
 
-  /** What is too much now, with the reason of each. */
+  /** The slots to evict now, each with its reason. */
   Map<SlotKey, String> excess(SlotTable slots, long nowNanos) {
     Map<SlotKey, String> evict = new LinkedHashMap<>();
     for (Scope scope : scopes) {
@@ -172,7 +172,7 @@ public final class MemoryKeeper {
     return evict;
   }
 
-  /** A slot in memory was told to leave; an eviction, if it was chosen for one. */
+  /** Records that a loaded slot starts to unload; counts an eviction if it was chosen for one. */
   public void leaves(SlotKey key, HeldSlot slot, long nowNanos) {
     boolean evicted = asked.remove(key);
     if (evicted) {
@@ -197,7 +197,7 @@ public final class MemoryKeeper {
     }
   }
 
-  /** So many leases of a slot there are now; each new one is a use, which lasts until it ends. */
+  /** Records a slot's number of leases; each new lease is a use that lasts until it ends. */
   public void held(SlotKey key, HeldSlot slot, int leases, long nowNanos) {
     for (int more = slot.leases; more < leases; more++) {
       tracker.used(key, nowNanos);
@@ -207,26 +207,24 @@ public final class MemoryKeeper {
     }
     slot.leases = leases;
     if (leases > 0) {
-      // Whoever was asked to let it go has not.
+      // A leased slot is not evicted, so a pending request to evict it is void.
       asked.remove(key);
     }
   }
 
-  /**
-   * A slot that was to leave is held. What it held is counted until it is gone, for it is not free.
-   */
+  /** Records a leaked slot, whose memory stays counted until it is collected. */
   public void leaked(SlotKey key, HeldSlot slot) {
     Leak leak = new Leak(slot.wanted.version(), publisherOf.getOrDefault(key, ""), slot.heldBytes);
     gone(key);
     leaks.put(key, leak);
   }
 
-  /** A slot that was held is gone. */
+  /** Records that a leaked slot was collected. */
   public void collected(SlotKey key) {
     leaks.remove(key);
   }
 
-  /** A slot is gone, or never came to be. */
+  /** Forgets a slot that was unloaded or never loaded. */
   public void gone(SlotKey key) {
     loading.remove(key);
     publisherOf.remove(key);
@@ -234,7 +232,7 @@ public final class MemoryKeeper {
     tracker.removed(key);
   }
 
-  /** What is held now. */
+  /** The current memory use. */
   MemoryReading reading(SlotTable slots) {
     List<MemoryUsage> all = usages(slots, scopes.getFirst(), true);
     long used = all.stream().mapToLong(MemoryUsage::bytes).sum();
@@ -275,12 +273,12 @@ public final class MemoryKeeper {
     return all;
   }
 
-  /** A slot that leaves says 0 from the first moment, and takes its memory until it is gone. */
+  /** An unloading slot reports 0 at once, but takes its memory until it is gone. */
   private static long held(HeldSlot slot, Slots.Loaded loaded) {
     return slot.unloading ? slot.heldBytes : loaded.memoryBytes();
   }
 
-  /** Whose memory is limited together. */
+  /** A group of slots that share one memory limit. */
   private record Scope(
       String name, String publisher, MemoryLimits limits, ComponentMemoryManager manager) {
     boolean has(String of) {
@@ -310,7 +308,7 @@ public final class MemoryKeeper {
               usages.add(new MemoryUsage(key, own, goes ? 1 : slot.leases));
               // Programs have a limit of their own, so only a publisher's quota counts them.
               if (all > own && !scope.publisher().isEmpty()) {
-                // Programs beside it outlive it, so nobody gets that by unloading it.
+                // Its programs outlive the slot, so unloading it does not free their memory.
                 usages.add(new MemoryUsage(key, all - own, 1));
               }
             }

@@ -53,7 +53,7 @@ import java.util.function.UnaryOperator;
 /** Slots in some tier: each bundle is checked against its chunks, unpacked and loaded by itself. */
 public final class RuntimeSlots implements Slots {
   /**
-   * Where slots live on disk.
+   * The directories of slots.
    *
    * @param unpacked the jars of loaded bundles
    * @param scratch one folder for each slot
@@ -87,8 +87,8 @@ public final class RuntimeSlots implements Slots {
 
   /**
    * @param tiers where components are loaded
-   * @param releases the verified manifest of the release that is wanted
-   * @param facilities what the node lends to a component
+   * @param releases the verified manifest of the wanted release
+   * @param facilities the node's services for a component
    */
   public RuntimeSlots(
       NodeId node,
@@ -103,7 +103,7 @@ public final class RuntimeSlots implements Slots {
     this.releases = releases;
     this.facilities = facilities;
     this.folders = folders;
-    // What a crash has left: nothing of it is loaded, and others may not be meant to read it.
+    // Deletes the leftovers of a crash: none is loaded, and they may hold decrypted files.
     new UnpackedFolder(folders.unpacked()).delete();
   }
 
@@ -226,7 +226,7 @@ public final class RuntimeSlots implements Slots {
     return releases.apply(wanted).map(VerifiedManifest::manifest).flatMap(this::unreadable);
   }
 
-  /** For which groups a bundle is encrypted is in the bundle; that it is says the manifest. */
+  /** The manifest says whether a bundle is encrypted; only the bundle says for which groups. */
   private Optional<String> unreadable(Manifest manifest) {
     try {
       return ConfidentialFiles.isIn(manifest) && KeyFiles.readGroups(folders.groups()).isEmpty()

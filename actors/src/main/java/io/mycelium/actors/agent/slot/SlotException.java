@@ -6,7 +6,7 @@ import java.io.Serial;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A slot did not load or start; the message is text that names why. */
+/** A slot did not load or start; the message gives the reason. */
 public final class SlotException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 
@@ -21,16 +21,16 @@ public final class SlotException extends RuntimeException {
   private final boolean passing;
   private final transient Slots.@Nullable Left left;
 
-  /** Says why; keeps no object of the component. */
+  /** Creates the exception, which keeps no object of the component. */
   public SlotException(String message) {
     this(message, false, null);
   }
 
   /**
-   * The same.
+   * Creates the exception for a failed start.
    *
-   * @param stalled whether the component did not end its start in time
-   * @param left what it has begun before; null for nothing
+   * @param stalled whether the component did not start in time
+   * @param left the partly started slot; null for none
    */
   public SlotException(String message, boolean stalled, Slots.@Nullable Left left) {
     this(message, Stage.LOAD, stalled, false, left);
@@ -66,12 +66,12 @@ public final class SlotException extends RuntimeException {
     return new SlotException(message, Stage.UNENTITLED, false, false, null);
   }
 
-  /** What was under way. */
+  /** The stage at which the load failed. */
   public Stage stage() {
     return stage;
   }
 
-  /** Whether the component did not end its start in time. */
+  /** Whether the component did not start in time. */
   public boolean stalled() {
     return stalled;
   }
@@ -81,7 +81,7 @@ public final class SlotException extends RuntimeException {
     return passing || SHORTAGE.matcher(String.valueOf(getMessage())).find();
   }
 
-  /** What is to be unloaded; null for nothing. */
+  /** The partly started slot, which is to be unloaded; null for none. */
   public Slots.@Nullable Left left() {
     return left;
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The calls of a component to its node that wait for their answers; on the side of the child. */
+/** The child's pending calls from its component to the node. */
 final class Calls {
   private final Connection node;
   private final AtomicLong numbers = new AtomicLong();
@@ -113,7 +113,7 @@ final class Calls {
     }
   }
 
-  /** Fails all that wait, and all later calls: the node is gone. */
+  /** Fails all pending and later calls: the node is gone. */
   void close() {
     closed = true;
     waiting

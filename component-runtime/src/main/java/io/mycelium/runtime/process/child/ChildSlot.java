@@ -65,14 +65,14 @@ final class ChildSlot {
     prepareForTheWorst();
   }
 
-  /** A failure must be told when no file can be opened any more: its classes are loaded now. */
+  /** Loads the classes that report a failure now, since later no file descriptor may be left. */
   private static void prepareForTheWorst() {
     LoadException refusal = new LoadException(LoadException.Reason.START_FAILED, "prepared");
     var _ = ToNodeCodec.encode(new ToNode.Refused(refusal.reason(), "prepared", false));
     var _ = ToNodeCodec.encode(new ToNode.Ended(0, new TaskOutcome.Failed("prepared")));
   }
 
-  /** Does what the node says; never blocks for long. */
+  /** Handles a frame from the node; never blocks for long. */
   void heard(ToChild frame) {
     switch (frame) {
       case ToChild.Load load -> Thread.ofVirtual().name("load").start(() -> load(load));
@@ -136,7 +136,7 @@ final class ChildSlot {
   private void defer(ToChild.Defer ask) {
     LoadedComponent loaded = component;
     Duration answer = loaded == null ? Duration.ZERO : loaded.defer(ask.next());
-    // No more than counts anyway, for more may not fit into a number.
+    // Capped at the longest deferral, since a larger duration may overflow a long.
     long millis =
         answer.compareTo(Component.MAX_DEFER) < 0
             ? Math.max(0, answer.toMillis())
@@ -221,7 +221,7 @@ final class ChildSlot {
     }
   }
 
-  /** Carries what an attempt says. */
+  /** Forwards an attempt's updates to the node. */
   private final class ToTheNode implements TaskInvocation.Listener {
     private final long run;
 
@@ -255,7 +255,7 @@ final class ChildSlot {
     if (loaded == null) {
       return;
     }
-    // The tasks, the component's own stop and what it left running, each with its limit.
+    // The sum of the limits for the tasks, the component's stop and its leftover threads.
     Duration limit =
         limits.stop().plus(limits.interrupted().multipliedBy(4)).plus(limits.endingThreads());
     var _ = loaded.unload(limit);
@@ -270,7 +270,7 @@ final class ChildSlot {
     }
   }
 
-  /** The node is gone: stops the component, and ends what it has started. */
+  /** The node is gone: stops the component, and ends the processes that it has started. */
   void endWithTheNode(String mark) {
     calls.close();
     services.close();

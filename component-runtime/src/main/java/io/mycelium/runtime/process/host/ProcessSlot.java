@@ -42,7 +42,7 @@ final class ProcessSlot implements LoadedSlot {
   /** How long a child whose socket is closed may take to end by itself. */
   private static final Duration SILENT = Duration.ofSeconds(1);
 
-  /** How long the child is waited for; it answers for a component that thinks for too long. */
+  /** How long to wait for the child, which answers for a component that takes too long. */
   private static final Duration ANSWER_LIMIT = LoadedSlot.DEFER_LIMIT.multipliedBy(2);
 
   /**
@@ -106,7 +106,7 @@ final class ProcessSlot implements LoadedSlot {
                         .thenRun(() -> ended(left)));
   }
 
-  /** Waits for the child and hears it until it ends, on a thread of its own. */
+  /** Waits for the child and reads its frames until it ends, on a thread of its own. */
   void serve(ChildSocket socket) {
     Thread.ofPlatform()
         .daemon()
@@ -195,7 +195,7 @@ final class ProcessSlot implements LoadedSlot {
             request.requires()));
   }
 
-  /** The child works in another folder. */
+  /** Makes the paths absolute, since the child has another working folder. */
   private static SlotStorage absolute(SlotStorage storage) {
     return new SlotStorage(
         storage.scratch().toAbsolutePath(),
@@ -349,7 +349,7 @@ final class ProcessSlot implements LoadedSlot {
     return died;
   }
 
-  /** Nothing of it runs any more, or what is left can't be ended. */
+  /** Called when all processes of the slot have ended, or the remaining ones can't be killed. */
   private void ended(List<Long> left) {
     boolean expected;
     synchronized (this) {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a node says to the process of a slot. */
+/** The frames from a node to the process of a slot. */
 public sealed interface ToChild {
-  /** Load this; the first and only of its kind. */
+  /** Loads the component; the first frame, and the only one of its kind. */
   record Load(
       ComponentId component,
       Version version,
@@ -54,10 +54,10 @@ public sealed interface ToChild {
   /** Tell an attempt to stop. */
   record Cancel(long run) implements ToChild {}
 
-  /** Say, under this number, for how long a newer version is to wait. */
+  /** Asks, under this number, how long to defer the replacement by a newer version. */
   record Defer(long question, Version next) implements ToChild {}
 
-  /** Stop the component in good order. */
+  /** Stops the component cleanly. */
   record Stop() implements ToChild {}
 
   /** A one-way call of a method of {@link FacilityPorts.Child}. */
@@ -69,27 +69,27 @@ public sealed interface ToChild {
   /** A part of a value that is too long for one frame; the frame with its end follows. */
   record Page(byte[] bytes) implements ToChild {}
 
-  /** A call of what the child offers under this number. */
+  /** A call of the service that the child offers under this number. */
   record ServiceCalled(long call, long offer, ServiceCall what) implements ToChild {}
 
-  /** Nobody waits for the answer of this call any more. */
+  /** The caller no longer waits for the answer to this call. */
   record ServiceCancelled(long call) implements ToChild {}
 
   /** The answer to a call that the child has made. */
   record ServiceAnswered(long call, ServiceAnswer what) implements ToChild {}
 
-  /** What a call can be answered with. */
+  /** The reply to a call. */
   sealed interface Reply {
     /** The result of a port's method. */
     record Value(byte[] bytes) implements Reply {}
 
-    /** It has failed. */
+    /** The call has failed. */
     record Failed(Kind kind, String text) implements Reply {}
   }
 
-  /** What kind of failure a call ended with. */
+  /** The kind of a call's failure. */
   enum Kind {
-    /** The caller asked for what can't be: {@link IllegalArgumentException}. */
+    /** An argument is invalid: {@link IllegalArgumentException}. */
     ARGUMENT,
     /** No answer came in time: {@link java.io.UncheckedIOException}. */
     UNANSWERED,

@@ -8,7 +8,7 @@ import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.services.ServiceAnswer;
 import io.mycelium.runtime.services.ServiceCall;
 
-/** What the process of a slot says to its node. */
+/** The frames from the process of a slot to its node. */
 public sealed interface ToNode {
   /** The most calls of ports at a time; a read and a write may block on each stream. */
   int MAX_INVOCATIONS = 4096;
@@ -16,22 +16,22 @@ public sealed interface ToNode {
   /** The number of a call that gets no answer; such calls run in the order of their frames. */
   long ONE_WAY = 0;
 
-  /** The first frame: what proves that the child is the one that was started. */
+  /** The first frame; the mark proves that the child is the one that the node started. */
   record Hello(int protocol, String mark) implements ToNode {}
 
-  /** The component works. */
+  /** The component has started. */
   record Loaded() implements ToNode {}
 
-  /** The component wants to be asked before it is replaced; told before that it works. */
+  /** The component wants to be asked before it is replaced; sent before {@link Loaded}. */
   record MayDefer() implements ToNode {}
 
-  /** For how long the component puts its replacement off; 0 for not. */
+  /** How long the component defers its replacement; 0 for no delay. */
   record Deferred(long question, long millis) implements ToNode {}
 
   /** The component does not load, as in {@link LoadException}; the process waits to be ended. */
   record Refused(LoadException.Reason reason, String text, boolean passes) implements ToNode {}
 
-  /** How far an attempt is. */
+  /** The progress of an attempt. */
   record Progress(long run, double fraction, String message) implements ToNode {}
 
   /** The structured status of an attempt, as JSON text. */
@@ -69,7 +69,7 @@ public sealed interface ToNode {
   /** The component calls a service. */
   record ServiceCalled(long call, String contract, ServiceCall what) implements ToNode {}
 
-  /** Nobody waits for the answer of this call any more. */
+  /** The caller no longer waits for the answer to this call. */
   record ServiceCancelled(long call) implements ToNode {}
 
   /** The answer to a call that the node has made. */
