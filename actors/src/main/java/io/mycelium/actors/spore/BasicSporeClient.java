@@ -59,7 +59,6 @@ public final class BasicSporeClient {
    *
    * @param signer the node's key
    * @param board receives the verified cards
-   * @param drops counts the dropped cards
    * @param clock for the age of cards
    * @param nanos a monotonic clock, for the pace
    * @param pace how often the card is written
@@ -67,7 +66,6 @@ public final class BasicSporeClient {
   public record Ports(
       CardSigner signer,
       SporeBoard board,
-      SporeDrops drops,
       InstantSource clock,
       LongSupplier nanos,
       PublishPace pace) {}
@@ -203,8 +201,6 @@ public final class BasicSporeClient {
       for (NodeCard card : bucket.cards()) {
         if (card.facts().fleet().equals(facts.fleet())) {
           cards.put(card.node(), card);
-        } else {
-          ports.drops().countForeign();
         }
       }
     }

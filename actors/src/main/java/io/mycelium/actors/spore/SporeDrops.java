@@ -11,7 +11,6 @@ public final class SporeDrops implements Extension {
   public static final AbstractExtensionId<SporeDrops> ID = new Id();
 
   private final LongAdder refused = new LongAdder();
-  private final LongAdder foreign = new LongAdder();
 
   SporeDrops() {}
 
@@ -20,17 +19,8 @@ public final class SporeDrops implements Extension {
     return refused.sum();
   }
 
-  /** Changes of the view that left out cards of another fleet. */
-  public long foreignCards() {
-    return foreign.sum();
-  }
-
   void countRefused() {
     refused.increment();
-  }
-
-  void countForeign() {
-    foreign.increment();
   }
 
   private static final class Id extends AbstractExtensionId<SporeDrops> {

@@ -175,7 +175,6 @@ final class SporeGossipTest {
                   new BasicSporeClient.Ports(
                       signer,
                       board,
-                      drops(),
                       () -> InstantSource.system().instant().plus(clockIsAhead.get()),
                       System::nanoTime,
                       FAST),

@@ -6,7 +6,6 @@ import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.spore.BasicSporeClient;
 import io.mycelium.actors.spore.PublishPace;
-import io.mycelium.actors.spore.SporeDrops;
 import io.mycelium.api.Audit;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.distribution.bundle.Extras;
@@ -129,7 +128,6 @@ final class NodeFeatures implements AutoCloseable {
         new BasicSporeClient.Ports(
             context.self().signer(),
             context.spores(),
-            SporeDrops.ID.get(context.system().classicSystem()),
             InstantSource.system(),
             System::nanoTime,
             PublishPace.DEFAULT);
