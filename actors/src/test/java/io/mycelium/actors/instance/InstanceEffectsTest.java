@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.node.Drains;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.LoadException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -64,8 +65,8 @@ class InstanceEffectsTest {
   void load_thatFails_isWitnessedOnlyIfTheReleaseIsTheCause() {
     happened(
         new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "SERVICE_MISSING", true, 9));
-    happened(
-        new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "STORAGE_FAILED", false, 9));
+    String full = new LoadException(LoadException.Reason.STORAGE_FAILED, "no room").coded();
+    happened(new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, full, false, 9));
     happened(
         new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "START_FAILED", false, 9));
 
