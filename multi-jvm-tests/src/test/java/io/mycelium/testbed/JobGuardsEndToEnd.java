@@ -180,6 +180,10 @@ final class JobGuardsEndToEnd {
     assertThat(
             refused("schedule add bad --cron @daily --at +1h --each-line WORK/lines" + OPERATION))
         .contains("leave them out");
+    write(
+        "late.yaml",
+        "schedules: {bad: {cron: '@daily', component: script, operation: main, options: {at: +2h}}}");
+    assertThat(refused("apply -f WORK/late.yaml")).contains("leave them out");
     assertThat(events("", "job.item-page")).isEqualTo(pages);
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
@@ -13,12 +14,14 @@ import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.Scheduling;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
@@ -35,6 +38,13 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
   ScheduleRule rule(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
     CronLine line = CronLine.parse(body.cron(), body.timeZone());
+    // The plan's own check of the value would advise another form of the time.
+    TaskTemplate task = body.task();
+    if (task != null
+        && task.options().get(TaskOptionTable.AT.name()) instanceof TextNode at
+        && !at.asText().isEmpty()) {
+      throw takesNoTime();
+    }
     ScheduleRule rule =
         new ScheduleRule(
             line.text(),
@@ -52,10 +62,14 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
                 by));
     Scheduling options = rule.plan().template().work().options();
     if (!options.equals(options.immediate())) {
-      throw new IllegalArgumentException(
-          "a schedule takes no option 'at' or 'after', because its cron line says when it runs; leave them out");
+      throw takesNoTime();
     }
     return rule;
+  }
+
+  private static IllegalArgumentException takesNoTime() {
+    return new IllegalArgumentException(
+        "a schedule takes no option 'at' or 'after', because its cron line says when it runs; leave them out");
   }
 
   /** Refuses a rule as {@link #add} would, but adds nothing. */
