@@ -139,8 +139,9 @@ public final class SigningOptions {
   public static String done(OutputOptions output, String sentence, JsonNode answer) {
     AppendedStatementFacts facts = Answers.facts(answer, AppendedStatementFacts.class);
     String policy = Objects.toString(facts.policy(), "");
+    // An answer without these two flags means yes, which the record would read as no.
     String entry =
-        facts.fresh()
+        answer.at("/facts/fresh").asBoolean(true)
             ? "This is entry %s of the release log."
             : "The release log had this already, as entry %s.";
     return output.done(
@@ -148,7 +149,7 @@ public final class SigningOptions {
         sentence
             + "\n"
             + entry.formatted(facts.index())
-            + (facts.known()
+            + (answer.at("/facts/known").asBoolean(true)
                 ? ""
                 : "\nThe node that answered does not follow it yet: "
                     + Objects.toString(facts.waitsFor(), ""))
