@@ -1,4 +1,4 @@
-/** A component that does nothing. Nothing is exported: the node instantiates the main class. */
+/** A component that does nothing. Nothing is exported: the node makes the main class. */
 module io.mycelium.empty {
   requires io.mycelium.api;
   requires static org.jspecify;

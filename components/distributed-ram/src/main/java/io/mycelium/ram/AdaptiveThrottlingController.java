@@ -22,7 +22,7 @@ final class AdaptiveThrottlingController {
   private static final long RAISE_AFTER_NANOS = Duration.ofMillis(200).toNanos();
   private static final long RELEASE_AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** The link's next action. */
+  /** What the link does next. */
   enum Decision {
     /** Wait for an epoch. */
     READY,
@@ -46,7 +46,7 @@ final class AdaptiveThrottlingController {
     return THROTTLE_PERCENT[step];
   }
 
-  /** Records the speed of a finished pass or epoch. */
+  /** Takes the speed of a finished pass or epoch. */
   void sent(int pages, long nanos) {
     // The time of a handful of pages is all latency, and would hide what the link can carry.
     if (pages >= MIN_READY_PAGES) {

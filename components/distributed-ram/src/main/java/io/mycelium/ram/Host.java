@@ -5,7 +5,7 @@ import java.lang.foreign.Arena;
 import java.nio.channels.ByteChannel;
 import java.util.concurrent.Executor;
 
-/** The node's facilities that the engine needs. */
+/** What the engine needs from its node. */
 interface Host {
   /** Opens a stream to the engine on another node. */
   ByteChannel connect(String node) throws IOException;

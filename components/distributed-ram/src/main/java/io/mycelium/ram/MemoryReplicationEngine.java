@@ -144,7 +144,7 @@ final class MemoryReplicationEngine implements DistributedRam, AutoCloseable {
     ReplicaStore store = store(replica);
     Optional<Checkpoint> checkpoint = unchecked(() -> store.takeOver(replica.fence()));
     if (checkpoint.isPresent()) {
-      // The store stays registered, so that the old source learns that it is fenced.
+      // It stays registered, so that the old source learns that it is fenced.
       register(store);
     }
     return checkpoint;

@@ -14,7 +14,7 @@ import java.util.Queue;
 final class PageStream {
   private static final int FRAME_BYTES = 63 * 1024;
 
-  /** Is notified before each frame is sent, and may delay it. */
+  /** Is told of each frame before it is sent, and may delay it. */
   interface Pacer {
     void sending(int bytes) throws IOException;
   }

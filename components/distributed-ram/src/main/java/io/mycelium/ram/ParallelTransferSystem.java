@@ -40,7 +40,7 @@ final class ParallelTransferSystem implements AutoCloseable {
   record Batch(BitSet pages, MemorySegment memory, boolean packed, DirtyPageTracker tracker) {}
 
   /**
-   * The result of sending a batch.
+   * What sending a batch came to.
    *
    * @param changed the pages that differed from the replica's
    * @param again pages that the tracker may not report although they differ from what was sent

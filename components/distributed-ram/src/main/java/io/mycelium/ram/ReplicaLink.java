@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The source's state for one replica. A link runs at most one background job: a connection attempt,
- * a pass or an epoch. Jobs only return results, so the owner's lock guards all fields.
+ * The source's state for one replica. It runs at most one background job: a connection attempt, a
+ * pass or an epoch. Jobs only return results, so the owner's lock guards all fields.
  */
 final class ReplicaLink {
   /** The most pages of one capture, 64 MiB. */

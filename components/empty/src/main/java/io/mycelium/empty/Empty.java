@@ -4,7 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 
-/** A component whose only operation returns at once. */
+/** The component: its only operation is over at once. */
 public final class Empty implements Component {
   private static final byte[] NOTHING = {};
 

@@ -1,4 +1,4 @@
-/** A component that does nothing, to measure the overhead of a task. */
+/** A component that does nothing, to measure what everything around it costs. */
 @NullMarked
 package io.mycelium.empty;
 

@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.util.Map;
 
-/** The component's routes. Unlike a task, a request names its caller, and stays out of the log. */
+/** The component's routes. Unlike a task, a request tells who asks, and stays out of the log. */
 record SecurityRoutes(HttpRoutes http) {
 
   private static final int MAX_BODY_BYTES = 256 * 1024;

@@ -1,4 +1,4 @@
-/** The component: its operations, and the routes for calls that depend on the caller. */
+/** The component: its operations, and the routes for calls that depend on who asks. */
 @NullMarked
 package io.mycelium.security;
 

@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The operation {@code mycelium.drain}: handles the data when a node is drained, resumed or
- * removed.
+ * The operation {@code mycelium.drain}: what a node's drain, resumption or removal means for the
+ * data.
  */
 record Drain(Storage storage, Moves moves, NodeId node) {
   private static final int MAX_NAMED = 200;
   private static final String REMEDY =
       "move each with 'mycelium volume move NAME --to NODE' (a snapshot with --snapshot), or delete it";
 
-  /** Runs a step, and names the data whose last copy is on the node afterwards. */
+  /** Does a step, and names what has its last copy on the node afterwards. */
   Map<String, Object> run(String step) throws InterruptedException {
     List<String> failures = new ArrayList<>();
     switch (step) {

@@ -22,7 +22,7 @@ record Forwarding(Storage storage, TaskContext parent) {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int MAX_WAITING_POLLS = 60;
 
-  /** The work of the child task. */
+  /** What the child task does. */
   interface Handler {
     Object handle(String operation, Fields input) throws InterruptedException;
   }

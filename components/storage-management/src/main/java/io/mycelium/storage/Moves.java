@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes which nodes have the copies of a volume. It only records the request and waits: the
- * primary makes the new copies, and then drops the leaving ones.
+ * Changes which nodes have the copies of a volume. It only records the wish and waits: the primary
+ * makes the new copies, and then drops the leaving ones.
  */
 record Moves(Storage storage, ReplicationManager replication, TaskContext task) {
   private static final Duration POLL = Duration.ofMillis(250);

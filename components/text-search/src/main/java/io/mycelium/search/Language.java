@@ -24,7 +24,7 @@ enum Language {
 
   private static final int MAX_SAMPLE = 4096;
 
-  /** Letters that mark a language count if at least one in this many letters is one of them. */
+  /** A language is taken for what its own letters say if they are one in so many. */
   private static final int RARE = 50;
 
   private static final String POLISH_LETTERS = "ąćęłńśźż";
@@ -36,7 +36,7 @@ enum Language {
     return "text_" + name().toLowerCase(Locale.ROOT);
   }
 
-  /** The names of all languages, for display. */
+  /** The names of all, for people. */
   static String names() {
     return Stream.of(values())
         .map(each -> each.name().toLowerCase(Locale.ROOT))

@@ -36,7 +36,7 @@ import org.apache.lucene.store.NIOFSDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The component: {@code index} reads the text files of a directory, {@code search} queries them.
+ * The component: {@code index} reads the text files of a directory, {@code search} asks for them.
  */
 public final class TextSearch implements Component {
   /** The largest file that is read. */
@@ -103,7 +103,7 @@ public final class TextSearch implements Component {
     return result;
   }
 
-  /** Merges on the task's thread, since Lucene's own threads would not belong to the slot. */
+  /** Merges on the thread of the task: Lucene's own threads would be none of the slot's. */
   private static IndexWriterConfig writing(Analyzer analyzer) {
     return new IndexWriterConfig(analyzer).setMergeScheduler(new SerialMergeScheduler());
   }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The facilities that the parts of one slot share. */
+/** What the parts of one slot share. */
 record Facilities(
     ComponentContext context,
     MachineStore store,

@@ -38,7 +38,7 @@ final class Guest implements QmpClient.Listener {
   private static final String DEVICES = "devices";
   private static final int MAX_LOG_CHARACTERS = 500;
 
-  /** The state that is kept for the slot that adopts the process. */
+  /** What the slot that adopts the process needs to know. */
   record Identity(String name, Path folder, boolean paused) {
     static Optional<Identity> of(byte[] state) {
       Map<String, @Nullable Object> fields = Json.object(state);
@@ -253,7 +253,7 @@ final class Guest implements QmpClient.Listener {
     return qmp.execute("human-monitor-command", Map.of("command-line", command)).equals("");
   }
 
-  /** The given ports that QEMU does not forward yet. */
+  /** Those of the ports that QEMU does not forward yet. */
   List<MachineSpec.Port> missing(List<MachineSpec.Port> ports) throws InterruptedException {
     String table =
         qmp.execute("human-monitor-command", Map.of("command-line", "info usernet")).toString();

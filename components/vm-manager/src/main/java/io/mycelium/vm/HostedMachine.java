@@ -37,7 +37,7 @@ final class HostedMachine {
   enum Outcome {
     /** The guest has powered off. */
     OFF,
-    /** The machine's task was cancelled. */
+    /** Its task was cancelled. */
     CANCELLED,
     /** Another guest owns the machine. */
     MOVED,
@@ -102,7 +102,7 @@ final class HostedMachine {
     return origin;
   }
 
-  /** Counts the attempts that watch the machine; without one, it checks its task by itself. */
+  /** Counts the attempts that watch it; without one it asks by itself whether it is wanted. */
   AtomicInteger attempts() {
     return attempts;
   }
@@ -119,7 +119,7 @@ final class HostedMachine {
     return !activity.isEmpty() ? activity : guest.isPaused() ? "paused" : "running";
   }
 
-  /** A problem to show to the operator; empty if there is none. */
+  /** What an operator should know; empty if all is well. */
   String problem() {
     return Stream.of(checkpointer.problem(), replicas.problem(), portProblem)
         .filter(it -> !it.isEmpty())
@@ -131,7 +131,7 @@ final class HostedMachine {
     return checkpointer.throttlePercent();
   }
 
-  /** Waits for the end of the hosting, including the clean-up. */
+  /** Its end, once everything is cleaned up. */
   Optional<End> awaitEnd(Duration atMost) throws InterruptedException {
     return finished.await(atMost.toNanos(), TimeUnit.NANOSECONDS)
         ? Optional.ofNullable(end.get())

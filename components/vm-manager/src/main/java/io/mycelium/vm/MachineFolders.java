@@ -110,7 +110,7 @@ final class MachineFolders {
     }
   }
 
-  /** Deletes the folders that killed processes have left. */
+  /** Deletes what killed processes have left. */
   void sweep() {
     try {
       for (String id :

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The stored record of a machine that has been started.
+ * What the fleet knows of a machine that has been started.
  *
  * @param text its specification
  * @param crashes how many times in a row QEMU has ended unasked without a steady run in between
@@ -26,7 +26,7 @@ record MachineRecord(
   }
 
   /**
-   * The hardware that must be the same on every node that resumes the machine.
+   * What must be the same on every node that resumes the machine.
    *
    * @param boot the fence of the owner that has booted it
    * @param vendor of the processor, which a guest sees under KVM; otherwise empty
@@ -78,11 +78,11 @@ record MachineRecord(
     }
   }
 
-  /** The progress of a replica. The last three are the phases of a migration to it. */
+  /** How far a replica is. The last three are the phases of a migration to it. */
   enum Phase {
-    /** The replica's task is submitted, or its first copy is under way. */
+    /** Its task is submitted, or its first copy is under way. */
     COPYING,
-    /** The replica has committed an epoch. */
+    /** It has committed an epoch. */
     READY,
     /** The owner asks it to start a QEMU that waits for the machine. */
     PREPARING,

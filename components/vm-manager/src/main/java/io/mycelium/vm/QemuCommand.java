@@ -24,7 +24,7 @@ final class QemuCommand {
 
   private QemuCommand() {}
 
-  /** The arguments that the probe and a guest have in common. */
+  /** What both the probe and a guest start with. */
   static List<String> bare(String accelerator) {
     return List.of(
         "-no-user-config",

@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import java.util.List;
 
 /**
- * An attempt's decision about a machine that was started before, but that its slot does not host.
+ * What an attempt does about a machine that was started before, but that its slot does not host.
  */
 sealed interface Recovery {
   /** The guest runs on this node under an older slot, which will leave it to this one. */

@@ -150,7 +150,7 @@ final class ReplicaSet {
     }
     if (task.state() == Tasks.State.WAITING) {
       waiting = "a replica waits for a node: " + task.detail();
-      // The replica's task excludes a node that may be tried again by now.
+      // Its task excludes a node that may be tried again by now.
       return avoided.values().removeIf(Deadline::isOver) && replica.node().isEmpty()
           ? Optional.of(problem())
           : Optional.empty();
@@ -189,7 +189,7 @@ final class ReplicaSet {
         tasks().cancel(taskName(replica.id()));
       }
     } catch (IllegalArgumentException e) {
-      // The task was never submitted.
+      // It was never submitted.
     }
   }
 

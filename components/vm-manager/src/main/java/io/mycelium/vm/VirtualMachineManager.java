@@ -76,7 +76,7 @@ public final class VirtualMachineManager implements Component {
         return input;
       }
     } catch (IllegalArgumentException e) {
-      // The input is YAML, or the specification's parser reports the mistake.
+      // It is YAML, or the specification's parser reports the mistake.
     }
     return Map.of("spec", new String(task.input(), UTF_8));
   }

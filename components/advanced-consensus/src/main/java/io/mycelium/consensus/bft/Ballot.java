@@ -1,6 +1,6 @@
 package io.mycelium.consensus.bft;
 
-/** The content of a vote. It names the parent, so that one quorum of votes can prove a commit. */
+/** What a vote signs. It names the parent, so that one quorum of votes can prove a commit. */
 record Ballot(long round, Bytes block, long parentRound, Bytes parent) implements Encodable {
   static Ballot read(Decoder in) {
     return new Ballot(in.number(), in.digest(), in.number(), in.digest());

@@ -206,7 +206,7 @@ final class BlockTree {
     return path;
   }
 
-  /** The messages that a member needs to catch up from this committed height. */
+  /** What a member needs that has committed up to a height. */
   List<Message> since(long height) {
     List<Message> messages = new ArrayList<>();
     long behind = root.header().height() - height;

@@ -49,7 +49,7 @@ record Certificate(String group, Receipt receipt, Value value) implements Encoda
   }
 
   /**
-   * An ended epoch's members keep their keys, and may be fewer than a later epoch's faulty ones.
+   * The members of an ended epoch keep their keys, and may be fewer than the liars of a later one.
    */
   void verifyBefore(Epoch next) {
     require(index() <= next.base().count(), "its index is from after its epoch");

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that a replica must recover after a restart. The uncommitted blocks are part of it,
- * because the group can't extend a certified block that no member has.
+ * What a replica must find again after a restart. The uncommitted blocks are part of it, because
+ * the group can't extend a certified block that no member has.
  *
  * @param lastVotedRound the last round in which it has voted or timed out
  */

@@ -55,7 +55,7 @@ record Epoch(
     return members.size();
   }
 
-  /** How many Byzantine members the epoch tolerates. */
+  /** How many members may lie. */
   int faults() {
     return (size() - 1) / 3;
   }

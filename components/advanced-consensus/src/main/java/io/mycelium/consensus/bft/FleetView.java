@@ -8,9 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One member's observations of the fleet, on which the group must agree.
+ * What one member knows about the fleet that the group must agree on.
  *
- * @param successors the proposed next members; empty if the current ones should stay
+ * @param successors who should be the members; empty if they should stay as they are
  * @param ratings the nodes with a bad reputation as a download source
  */
 record FleetView(List<Member> successors, List<Rating> ratings) implements Encodable {
@@ -20,7 +20,7 @@ record FleetView(List<Member> successors, List<Rating> ratings) implements Encod
   /** The reputation of a node that has sent nothing yet. */
   private static final double NEUTRAL = 0.5;
 
-  /** A reputation as a percentage of that of an unknown node. */
+  /** A reputation in percent of a stranger's. */
   record Rating(NodeId node, int percent) implements Encodable {
     @Override
     public void write(Encoder out) {

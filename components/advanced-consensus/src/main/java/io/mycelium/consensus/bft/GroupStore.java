@@ -104,7 +104,7 @@ final class GroupStore {
         one.verify(epoch);
         consents.add(one);
       } catch (InvalidDataException _) {
-        // The consent is from an earlier restore, or forged.
+        // It is from an earlier restore, or forged.
       }
     }
     Restart.merge(consents)

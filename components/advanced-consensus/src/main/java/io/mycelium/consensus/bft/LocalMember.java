@@ -124,7 +124,7 @@ final class LocalMember implements AutoCloseable {
             .formatted(COMMIT_LIMIT.toSeconds()));
   }
 
-  /** Also waits for the replica itself, which starts a moment after its epoch. */
+  /** It also waits for the replica itself, which starts a moment after its epoch. */
   private boolean awaitQuorum(String ofGroup) throws InterruptedException {
     long deadline = System.nanoTime() + QUORUM_LIMIT.toNanos();
     do {

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides, once a second, which nodes should be the members of the group. */
+/** Decides, once a second, who should be the members of the group. */
 final class MemberChoice {
   /** For how many reviews a choice must hold; a restarted node's role is wrong for a moment. */
   static final int STEADY_REVIEWS = 2;
 
-  /** How many reviews wait for a sclerotium's key, so that one change is enough. */
+  /** For how many reviews it waits for the key of a sclerotium, so that one change is enough. */
   static final int PATIENT_REVIEWS = 15;
 
   private List<Member> last = List.of();

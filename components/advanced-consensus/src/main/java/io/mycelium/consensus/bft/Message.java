@@ -1,6 +1,6 @@
 package io.mycelium.consensus.bft;
 
-/** A message between the replicas of an epoch. */
+/** What the replicas of an epoch send to each other. */
 sealed interface Message extends Encodable
     permits Value,
         Votes,
@@ -37,11 +37,11 @@ sealed interface Message extends Encodable
   }
 
   /**
-   * The sender's progress.
+   * How far the sender is.
    *
    * @param height of its last committed block
    * @param tipRound of the highest certified block that it has
-   * @param stalled whether the sender asks to catch up
+   * @param stalled whether it asks for what it lacks
    */
   record Heartbeat(long height, long tipRound, long round, boolean stalled) implements Message {
     @Override

@@ -35,7 +35,7 @@ final class Replica {
   record Send(int to, Message message) {}
 
   /**
-   * The effects that the caller must carry out.
+   * What the caller must do.
    *
    * @param persist INVARIANT: it is on disk before anything else of this step leaves the node
    */
@@ -55,7 +55,7 @@ final class Replica {
 
   private final Map<Integer, Long> heardAtTick = new HashMap<>();
 
-  /** The members that asked to catch up in this tick; a small request causes a large answer. */
+  /** Who has asked to catch up since the last tick; one small request causes a large answer. */
   private final Set<Integer> answered = new HashSet<>();
 
   private final List<Send> sends = new ArrayList<>();
@@ -296,7 +296,7 @@ final class Replica {
           return true;
         }
         if (deservesVote) {
-          // The leader's signature is included, so that all members detect a double proposal.
+          // The leader's signature goes along, so that all see if it has proposed twice.
           Votes.Signed leaders = new Votes.Signed(from, proposal.signature());
           broadcast(new Votes(block.ballot(), List.of(leaders, vote(block))));
         }

@@ -1,7 +1,7 @@
 package io.mycelium.consensus.bft;
 
 /**
- * A replica's report of its own state. Only the checkpoint can be verified.
+ * What a replica says about itself. Only the checkpoint can be verified.
  *
  * @param heard how many members it has heard from in the last seconds, itself included
  * @param rejected how many messages have failed verification since it started

@@ -1,4 +1,4 @@
-/** The interface that the parts of the component share. */
+/** What the parts of the component have in common. */
 @NullMarked
 package io.mycelium.consensus.part;
 

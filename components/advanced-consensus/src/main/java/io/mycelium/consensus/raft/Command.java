@@ -20,7 +20,7 @@ import java.util.UUID;
  * @param number a lock's time to live in milliseconds, or its token
  */
 record Command(Kind kind, UUID request, String name, String expected, String text, long number) {
-  /** The type of a command. The log stores the names. */
+  /** What a command does. The log stores the names. */
   enum Kind {
     /** Advances the group's clock, and proves that there is a quorum. */
     TICK,

@@ -93,7 +93,7 @@ final class GroupClient {
                         .formatted(FORMATION_LIMIT.toSeconds())));
   }
 
-  /** A peer's own report of its state; empty if it does not answer. */
+  /** What a peer says about itself; empty if it does not answer. */
   Optional<GroupInfoReply> ask(Peer peer) {
     return roster
         .charter()
@@ -106,7 +106,7 @@ final class GroupClient {
         .map(GroupInfoReply.class::cast);
   }
 
-  /** The group's state, as reported by the member that committed last. */
+  /** What the member that committed last says about the group. */
   Optional<GroupInfoReply> askLeader() {
     return Optional.ofNullable(leader).flatMap(this::ask);
   }

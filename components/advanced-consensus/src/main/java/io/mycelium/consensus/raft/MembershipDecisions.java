@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Chooses the founders of the group, and the leader's next change of members.
+ * Who founds the group, and the leader's next change of members.
  *
  * @param nodes the fleet as gossip shows it; a member that answers is never removed on that basis
  */

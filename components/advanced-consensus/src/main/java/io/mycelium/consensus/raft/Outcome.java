@@ -13,11 +13,11 @@ import java.io.IOException;
 record Outcome(Status status, String text, long token) {
   /** Snapshots store the names. */
   enum Status {
-    /** The key or lock was found or changed. */
+    /** It was found or changed. */
     YES,
-    /** The key or lock was not found, or the command's condition did not hold. */
+    /** It was not found, or its condition did not hold. */
     NO,
-    /** The command would exceed a limit of the store. */
+    /** It would exceed a limit of the store. */
     REFUSED
   }
 

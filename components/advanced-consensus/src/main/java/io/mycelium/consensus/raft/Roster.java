@@ -69,7 +69,7 @@ final class Roster {
   /**
    * A candidate's report while it is no working member.
    *
-   * @param problem why the candidate is not a working member
+   * @param problem why it is none
    * @param restored whether the reason is a restore of the fleet
    * @param setAside the most that a recovery could read from the files that it has set aside
    */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Computes trust scores, and the leader order that follows from them.
  *
- * @param faults how many Byzantine members the group tolerates
+ * @param faults how many members of the group may lie
  * @param nowMs the time of the last committed change, not that of a local clock
  */
 public record TrustCalculator(int faults, long nowMs) {

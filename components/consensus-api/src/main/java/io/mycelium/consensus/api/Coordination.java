@@ -21,7 +21,7 @@ public interface Coordination {
   Duration MAX_TTL = Duration.ofHours(24);
 
   /**
-   * The holder of a lock.
+   * Who holds a lock.
    *
    * @param token the fencing token, which is greater for each later holder
    */

@@ -168,7 +168,7 @@ public interface DistributedRam {
   }
 
   /**
-   * The limits that a source applies to each link.
+   * What a source asks of each link.
    *
    * @param epochTime a link is ready when it can send the remaining pages in this time; for a
    *     planned move, this is the network's part of the pause
@@ -274,7 +274,7 @@ public interface DistributedRam {
   }
 
   /**
-   * A replica's state. Of two replicas, the one with the higher {@code epochFence} is newer, and
+   * What a replica holds. Of two replicas, the one with the higher {@code epochFence} is newer, and
    * with equal ones that with the higher {@code epoch}, unless the source was opened anew or its
    * provider replaced while one of them was unreachable. To be sure, record {@link Commit#nodes}.
    *

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The two JSON forms of alerts that Prometheus's Alertmanager defines. */
 enum AlertFormat {
-  /** The body that Alertmanager posts to a webhook, version 4. */
+  /** What Alertmanager posts to a webhook, version 4. */
   WEBHOOK("webhook-url", Duration.ofHours(4)),
-  /** The body for Alertmanager's {@code /api/v2/alerts}; an alert expires unless it is repeated. */
+  /** What Alertmanager takes at {@code /api/v2/alerts}; an alert expires unless it is repeated. */
   API("alertmanager-url", Duration.ofMinutes(1));
 
   private static final String NAME = "MyceliumThreshold";

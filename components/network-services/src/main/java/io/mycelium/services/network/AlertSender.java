@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Sends each change of this node's alerts to one receiver, and retries until it is accepted. */
+/** Tells one receiver of each change of this node's alerts, until it has accepted that. */
 final class AlertSender {
   private static final int TIMEOUT_MS = 10_000;
 

@@ -17,12 +17,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a fleet as numbered revisions. They are stored in a ring of keys: a revision
- * replaces the one that is {@value #MAX_REVISIONS} older, so the number of keys is bounded, and of
- * two writers of one number, one gets a conflict. The highest revision is in force; a watch
- * delivers it to each node, which holds it as its effective configuration.
+ * The configuration of a fleet as numbered revisions. They lie in a ring of keys: a revision takes
+ * the place of the one that is {@value #MAX_REVISIONS} older, so that there never are more keys,
+ * and of two writers of one number one finds that the place has changed. The highest revision is in
+ * force; a watch brings it to each node, which holds it as its effective configuration.
  *
- * <p>A task's change is applied only once: a later attempt is answered with the revision of the
+ * <p>What a task has changed it changes once: a later attempt is answered with the revision of the
  * earlier one.
  */
 public final class ConfigurationManagerService implements AutoCloseable {
@@ -58,7 +58,7 @@ public final class ConfigurationManagerService implements AutoCloseable {
   }
 
   /**
-   * A revision, with the version of its entry in the store.
+   * A revision and where it lies.
    *
    * @param version of its key
    * @param content its number, moment, author and settings
@@ -75,7 +75,7 @@ public final class ConfigurationManagerService implements AutoCloseable {
     }
   }
 
-  /** The configuration that is in force on this node now. */
+  /** What is in force on this node now. */
   Map<String, @Nullable Object> effective() {
     return effective;
   }
@@ -136,7 +136,7 @@ public final class ConfigurationManagerService implements AutoCloseable {
         : write(all, settingsOf(get(revision)), null, author);
   }
 
-  /** The author of a change: an attempt of a task. */
+  /** Who changes something: an attempt of a task. */
   record Author(TaskId task, long attempt) {
     private String text() {
       return prefix() + attempt;
@@ -190,7 +190,7 @@ public final class ConfigurationManagerService implements AutoCloseable {
             .orElse(0);
     WriteResult result = context.keyValue().put(key(highest + 1), bytes, place);
     if (result instanceof WriteResult.Conflict) {
-      // A revision that appeared meanwhile may be the late write of an earlier attempt.
+      // What has come meanwhile may be the late write of an earlier attempt.
       Optional<Revision> late = revisions().stream().filter(author::hasMade).findFirst();
       if (late.isPresent()) {
         return late.get().content();

@@ -35,7 +35,7 @@ record FleetProbe(ComponentContext context) {
     return checks;
   }
 
-  /** The checks that pass in time. */
+  /** Those of the checks that pass in time. */
   Map<String, Callable<Object>> passing(Map<String, Callable<Object>> checks)
       throws InterruptedException {
     // Not cancelled when late: an interrupt could close a connection that the node shares.

@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * Reads and changes the machine's network with ip, wg and nft.
  *
- * @param owner marks the interfaces and tables that this node has created
+ * @param owner marks what this node has created
  */
 record HostNetwork(Commands commands, String owner) {
   /** Two of them and a command fit into the node's default limit for a component's programs. */
@@ -26,7 +26,7 @@ record HostNetwork(Commands commands, String owner) {
   /** The kernel removes an address that is not confirmed by then, even if the node has died. */
   private static final String TRIAL_SECONDS = "30";
 
-  /** Fails for a missing program or privilege, but not for a transient cause like a full disk. */
+  /** Fails for a missing program or privilege, but not for what may pass, such as a full disk. */
   void requireTools() throws IOException, InterruptedException {
     for (String program : List.of("ip", "nft", "wg")) {
       Commands.find(program, Commands.PATH);

@@ -37,7 +37,7 @@ public final class MonitoringManagerService {
   private static final String LATEST = "monitor/latest/";
   private static final int MAX_TRIES = 16;
 
-  /** An unreachable limit: a sample every second for thousands of years. */
+  /** More than any watch takes in its life: a sample every second for thousands of years. */
   private static final long MAX_SAMPLES = 1L << 40;
 
   static final long MAX_INTERVAL_MS = 3_600_000;
@@ -146,7 +146,7 @@ public final class MonitoringManagerService {
     replace(THRESHOLDS, Json.bytes(wanted));
   }
 
-  /** Samples at each interval, for this number of samples or until the task is cancelled. */
+  /** Samples again and again, so many times or until the task is cancelled. */
   byte[] watch(TaskContext task, Duration interval, long samples)
       throws IOException, InterruptedException {
     long count = 0;
@@ -200,7 +200,7 @@ public final class MonitoringManagerService {
           return;
         }
       } catch (UncheckedIOException e) {
-        // The write replaces any value, so it is safe to repeat.
+        // Whatever was there is replaced, so a write that has happened may happen again.
         unanswered = e;
       }
     }

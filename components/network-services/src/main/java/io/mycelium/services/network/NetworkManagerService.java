@@ -31,7 +31,7 @@ public final class NetworkManagerService {
   private static final Duration SETTLE_LIMIT = Duration.ofSeconds(90);
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /** A single revert may be caused by a busy peer. */
+  /** One revert may be the work of a busy peer. */
   private static final long MAX_REVERTS = 2;
 
   private final ComponentContext context;
@@ -50,7 +50,7 @@ public final class NetworkManagerService {
     return Map.of("overlays", store.overlays().values().stream().map(Overlay::fields).toList());
   }
 
-  /** The changes that {@link #apply} would make to the declaration and on each node. */
+  /** What {@link #apply} would change in the declaration and on each node. */
   Map<String, Object> plan(Fields input) throws InterruptedException {
     Map<String, Overlay> declared = store.overlays();
     Overlay overlay = Overlay.requested(input, declared);

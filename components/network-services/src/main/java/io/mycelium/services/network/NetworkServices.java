@@ -12,7 +12,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The component: dispatches each operation to its service. Inputs and results are JSON. */
+/** The component: hands each operation to the service that knows it. JSON in, JSON out. */
 public final class NetworkServices implements Component {
   private final InstantSource clock;
   private @Nullable ComponentContext context;

@@ -19,7 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One overlay on this node: joins it, applies its plan, and reverts changes that isolate it. */
+/** One overlay on this node: joins it, applies its plan, and reverts what cuts the node off. */
 final class NodeOverlay {
   private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
   private static final Duration HANDSHAKE = Duration.ofSeconds(15);

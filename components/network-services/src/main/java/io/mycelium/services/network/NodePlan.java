@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Computes a node's changes for an overlay, and the conflicts that prevent them. */
+/** Decides what a node must change for an overlay, and what forbids that. */
 final class NodePlan {
   /** Shorter prefixes stand in for a default route, as those of VPN clients do. */
   private static final int MIN_ROUTE_PREFIX = 8;
@@ -36,7 +36,7 @@ final class NodePlan {
   /** Another node; {@code endpoint} is empty if its name does not resolve. */
   record Peer(String key, String address, String endpoint) {}
 
-  /** A node's desired state for an overlay. */
+  /** What a node should have for an overlay. */
   record Wanted(Overlay overlay, String address, OverlayKeys.Key key, List<Peer> peers) {
     String addressWithPrefix() {
       return address + "/" + overlay.subnet().prefix();
@@ -58,13 +58,13 @@ final class NodePlan {
     }
   }
 
-  /** A node's actual state for an overlay; {@code rules} is the listing of its table. */
+  /** What a node has for an overlay; {@code rules} is the listing of its table. */
   record Actual(HostState host, Device device, String rules) {}
 
-  /** The state that was applied last, and nft's listing of the table at that time. */
+  /** What was applied last, and how nft listed the table then. */
   record Applied(Wanted wanted, String rules) {}
 
-  /** The steps to the desired state; none if nothing has changed or drifted. */
+  /** The steps that lead to what is wanted; none if nothing has changed or drifted. */
   static Set<Step> steps(Wanted wanted, Actual actual, @Nullable Applied last) {
     Overlay overlay = wanted.overlay();
     HostState.Link link = actual.host().own(overlay.name()).orElse(null);

@@ -18,7 +18,7 @@ final class NodeSample {
     this.data = data;
   }
 
-  /** The figures by name; those that the operating system does not report are left out. */
+  /** The figures by name; what the operating system does not tell is left out. */
   Map<String, Double> read() throws IOException {
     Map<String, Double> figures = new LinkedHashMap<>();
     var runtime = Runtime.getRuntime();

@@ -84,7 +84,7 @@ public final class UpdateManagerService {
     return new TreeMap<>(Map.of("rollouts", lines, "skipped", idle(schedule, steps, List.of())));
   }
 
-  /** A line for each component that the schedule names but that has no update to roll out. */
+  /** A line for each component that the schedule names in vain. */
   private static List<String> idle(UpdateSchedule schedule, List<Step> steps, List<String> done) {
     List<String> releases = Stream.concat(steps.stream().map(Step::name), done.stream()).toList();
     return schedule.components().stream()
@@ -94,7 +94,7 @@ public final class UpdateManagerService {
         .toList();
   }
 
-  /** Rolls out all possible updates; fails as soon as one rollout is abandoned. */
+  /** Rolls out all that can be; fails as soon as one rollout is abandoned. */
   Map<String, Object> run(UpdateSchedule schedule) throws InterruptedException {
     check(schedule);
     Set<ComponentId> followed = new HashSet<>();

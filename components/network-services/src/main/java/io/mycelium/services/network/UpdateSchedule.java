@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The updates to roll out, with their time window and order.
+ * Which updates are rolled out, when and how.
  *
  * @param components their names, or {@code *} for all
  * @param window when a rollout may start; empty for any time
- * @param zones the zones that come first, in this order; the others follow by name
+ * @param zones those that come first, in this order; the others follow by name
  */
 record UpdateSchedule(
     List<String> components,

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A destination of forwarded records. */
+/** Where records are sent. */
 sealed interface Destination {
 
   Pattern NETWORK =

@@ -69,7 +69,7 @@ enum Format {
   private static Object objectOrText(byte[] event, String text) {
     try {
       Object object = Json.object(event);
-      // The record must not be nested too deeply for the result of a search.
+      // It must not be too deep for the result of a search.
       var _ = Json.bytes(List.of(List.of(List.of(object))));
       return object;
     } catch (IllegalArgumentException notAnObject) {

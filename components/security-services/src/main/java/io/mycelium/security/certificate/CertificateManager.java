@@ -36,7 +36,7 @@ public final class CertificateManager {
   private final InstantSource clock;
   private final SecureRandom random;
 
-  /** The caller: the name of an API token, and whether it has the role admin. */
+  /** Who asks: the name of an API token, and whether it has the role admin. */
   public record Caller(String token, boolean admin) {}
 
   /** A manager over the component's facilities. */

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param serial in lower-case hexadecimal digits
  * @param key the SHA-256 of its public key
  * @param authority the serial of its issuer
- * @param principal the caller that requested the certificate
+ * @param principal who asked for it
  */
 record Issued(
     String serial, String name, Instant expires, String key, String authority, String principal) {

@@ -103,7 +103,7 @@ record Issuer(X500Name name, SubjectPublicKeyInfo publicKey, PrivateKey key) {
     return new NameConstraints(permitted, excluded);
   }
 
-  /** The content of a workload's certificate. */
+  /** What a workload's certificate says. */
   record Workload(String domain, String name, SubjectPublicKeyInfo key, Duration lifetime) {}
 
   X509CertificateHolder issue(Workload workload, Instant now, Instant latest, SecureRandom random)

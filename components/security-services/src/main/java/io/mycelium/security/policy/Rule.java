@@ -23,7 +23,7 @@ record Rule(boolean denies, Action action, String name, String condition, int li
           "(allow|deny)\\s+(task|load)\\s+([a-z0-9][a-z0-9._-]{0,63})\\s*:(.*)",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-  /** An action that the core checks, with the variables known at that time. All are strings. */
+  /** What the core asks about, with the variables that are known at that time. All are strings. */
   enum Action {
     TASK(
         "principal.name",

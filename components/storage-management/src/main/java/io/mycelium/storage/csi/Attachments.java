@@ -35,7 +35,7 @@ final class Attachments {
     this.programs = programs;
   }
 
-  /** The user name under which this node attaches volumes. */
+  /** Who uses the volumes that this node has attached. */
   String user() {
     return "CSI on node " + context.node().shortForm();
   }

@@ -175,7 +175,7 @@ record Mounter(NodeVolumes volumes, Attachments attachments, Programs programs) 
     return mounts;
   }
 
-  /** The mounts and devices that a deleted volume has left on this node can still be removed. */
+  /** What a deleted volume has left on this node can still be removed. */
   private List<Mount> mountsToRemove(String volume, Path path)
       throws IOException, InterruptedException {
     return attachments.knows(volume) || Files.exists(path)

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Chooses the size and the node of a new volume, and creates it. */
 record Provisioner(NodeVolumes volumes, Members members) {
-  /** The source of a copy. The copy is made on the same node. */
+  /** What a copy is made from. It is made on the same node. */
   private record Origin(long sizeBytes, NodeId node) {
     static Origin of(Volume volume) {
       return new Origin(volume.sizeBytes(), new NodeId(volume.nodes().getFirst()));

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Translates between nodes and topology segments. */
 final class Topologies {
-  /** The value is the short form of a node's id, because a label has at most 63 characters. */
+  /** Its value is the short form of a node's id, because a label has at most 63 characters. */
   private static final String NODE = MyceliumCSIDriver.NAME + "/node";
 
   private static final String PRESENT = MyceliumCSIDriver.NAME + "/present";

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A volume's client, from its export name: {@code VOLUME} or {@code VOLUME/GENERATION/USER}.
+ * Who opens a volume, as its export name says: {@code VOLUME} or {@code VOLUME/GENERATION/USER}.
  *
  * @param user empty if it gave none
  * @param node that of its gateway

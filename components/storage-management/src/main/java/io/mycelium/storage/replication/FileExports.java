@@ -96,7 +96,7 @@ final class FileExports {
     return Path.of(file + ".pid");
   }
 
-  /** Does not touch the file, whose requests need this JVM's threads while they block one. */
+  /** It does not touch the file, whose requests need this JVM's threads while they block one. */
   private static boolean isServed(Path file, VolumeRecord volume) {
     try {
       Path commandLine = Path.of("/proc", Files.readString(pidFile(file)).strip() + "/cmdline");

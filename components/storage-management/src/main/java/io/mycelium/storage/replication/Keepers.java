@@ -44,7 +44,7 @@ final class Keepers {
         .allMatch(it -> !primary.isCurrent(it.getKey()) || it.getValue().hasTried());
   }
 
-  /** Starts the work that is due; never waits. */
+  /** Starts what is due; never waits. */
   void check() {
     if (!primary.isOpen()) {
       return;

@@ -11,7 +11,7 @@ import java.time.Duration;
 final class Labels {
   private static final Duration IDLE = Duration.ofSeconds(2);
 
-  /** The generation also grows without a pause, so that an older file can be recognised. */
+  /** Also without a pause the generation grows, so that an older file can be told. */
   private static final Duration MAX_AGE = Duration.ofSeconds(15);
 
   private static final Reply DONE = Reply.of(0);

@@ -30,7 +30,7 @@ record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
     } catch (VolumeException e) {
       Wire.refuse(stream, e);
     } catch (EOFException e) {
-      // The other end needs nothing more from the stream.
+      // The other end has what it wanted.
     } catch (InterruptedException e) {
       throw new InterruptedIOException("the component is unloading");
     }

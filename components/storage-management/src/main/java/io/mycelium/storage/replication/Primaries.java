@@ -147,7 +147,7 @@ final class Primaries {
     return new Clients(storage, primary, keepers);
   }
 
-  /** Runs the work that is due; never waits. */
+  /** Does what is due; never waits. */
   void check() {
     served.forEach(
         (id, clients) -> {

@@ -36,7 +36,7 @@ final class Primary {
   private final Object placement = new Object();
   private final Map<NodeId, Link> links = new ConcurrentHashMap<>();
 
-  /** INVARIANT: contains every other node that the store may list as current. */
+  /** INVARIANT: it has every other node that the store may list as current. */
   private final Set<NodeId> current = ConcurrentHashMap.newKeySet();
 
   /** The current copies that are known to equal the local one, apart from writes under way. */

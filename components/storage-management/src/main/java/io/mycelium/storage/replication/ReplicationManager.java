@@ -143,7 +143,7 @@ public final class ReplicationManager {
     }
   }
 
-  /** The address at which NBD clients on this node find a volume. */
+  /** Where NBD clients on this node find a volume. */
   public Map<String, String> address(String name) throws InterruptedException {
     var _ = storage.volume(name);
     String socket = socket().toString();

@@ -4,7 +4,7 @@ import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
 import java.io.IOException;
 
-/** An admitted client's session with a volume. */
+/** An admitted client's way to a volume. */
 interface Session {
   long sizeBytes();
 
@@ -17,6 +17,6 @@ interface Session {
   /** The client waits for no answer any more. */
   default void abandon() {}
 
-  /** Ends the session, and the claim too if the client has left rather than lost its connection. */
+  /** Ends the session, and the claim too if the client has left rather than lost its way. */
   void close(boolean hasLeft);
 }

@@ -13,11 +13,11 @@ public record Claim(String user, long generation, State state, String node) {
 
   /** How the claim ends. */
   public enum State {
-    /** The claim has ended. */
+    /** It has ended. */
     FREE,
-    /** The claim ends with the user's last NBD connection. */
+    /** It ends with the user's last NBD connection. */
     CONNECTED,
-    /** The claim ends when the user detaches the volume. */
+    /** It ends when the user detaches the volume. */
     ATTACHED
   }
 

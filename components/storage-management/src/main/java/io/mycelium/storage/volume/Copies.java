@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The nodes that hold the copies of a volume.
+ * Where the copies of a volume are.
  *
  * <p>INVARIANT: each node in {@code current} has every acknowledged write, and the primary is one
  * of them.
  *
  * @param epoch grows each time a node starts to serve the volume
  * @param nodes all that have a copy or are to get one
- * @param leaving the nodes that give up their copy once all others have one
+ * @param leaving those that give up their copy once all others have one
  */
 public record Copies(
     NodeId primary,

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param branches the oldest first
  */
 public record History(long floor, List<Branch> branches) {
-  /** The history of a volume whose files have had no label. */
+  /** That of a volume whose files have had no label. */
   public static final History NONE = new History(0, List.of(new Branch(0, 0)));
 
   private static final int MAX_BRANCHES = 8;

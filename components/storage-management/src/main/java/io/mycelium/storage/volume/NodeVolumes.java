@@ -12,7 +12,7 @@ public interface NodeVolumes extends Volumes {
    * Marks a volume as in use until {@link #detach}, also across restarts, and returns a file with
    * its content. The same user can repeat the call.
    *
-   * @param user the user's name, for display; it must differ between nodes
+   * @param user who uses it, for people; it must differ between nodes
    */
   Path attach(String name, String user) throws InterruptedException;
 

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 public final class Records {
   private static final int BUCKETS = 512;
 
-  /** The bytes that a bucket keeps free, so that its records can grow. */
+  /** What a bucket keeps free, so that its records can grow. */
   private static final int RESERVE_BYTES = KeyValueStore.MAX_VALUE_BYTES / 2;
 
   private record Bucket(long version, Map<String, VolumeRecord> records) {}
@@ -137,7 +137,7 @@ public final class Records {
     return prefix + Math.floorMod(name.hashCode(), BUCKETS);
   }
 
-  /** Turns a timeout of the store into a typed failure. */
+  /** Turns a silent store into a typed failure. */
   static <T> T answered(Supplier<T> call) {
     try {
       return call.get();

@@ -5,7 +5,7 @@ public record Source(Kind kind, String name) {
   /** Zeroes. */
   public static final Source EMPTY = new Source(Kind.EMPTY, "");
 
-  /** The kind of source that the name refers to. */
+  /** What the name refers to. */
   public enum Kind {
     EMPTY,
     VOLUME,

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The stored record of a volume or a snapshot.
+ * What the store keeps of a volume or a snapshot.
  *
  * @param id the name of its files; never reused
  * @param ready whether the first copy is complete
