@@ -64,7 +64,7 @@ final class SlotMessaging implements Messaging {
       throw new InterruptedIOException("interrupted");
     }
     try {
-      outgoing(to, peer).writeChunk(message.clone());
+      outgoing(to, peer).writeMessage(message.clone());
     } finally {
       peer.sending.unlock();
     }

@@ -67,6 +67,17 @@ final class SlotStream implements ByteChannel {
             });
   }
 
+  /** Writes a message. Its sender holds no channel, so a closed one is a lost connection. */
+  void writeMessage(byte[] message) throws IOException {
+    try {
+      writeChunk(message);
+    } catch (ClosedChannelException e) {
+      throw e instanceof ClosedByInterruptException
+          ? e
+          : new IOException("the connection is closed; send the message again", e);
+    }
+  }
+
   private <T> T whileOpen(Supplier<T> call) throws IOException {
     if (!isOpen()) {
       throw new ClosedChannelException();
