@@ -39,6 +39,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new ProgramBench(program))
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new JobsBench(program))
+        .addSubcommand(new FilesBench())
         .addSubcommand(new ServiceBench(program))
         .addSubcommand(new JoinBench())
         .addSubcommand(new WorkersBench(program))

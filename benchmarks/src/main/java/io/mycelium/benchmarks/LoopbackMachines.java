@@ -100,9 +100,8 @@ final class LoopbackMachines implements AutoCloseable {
     return data;
   }
 
-  /** Runs a command, which must succeed; returns its output. */
-  String run(List<String> arguments) throws IOException, InterruptedException {
-    Path errors = folder.resolve("errors");
+  /** The process of a command, not yet started. */
+  ProcessBuilder process(List<String> arguments) {
     ProcessBuilder builder = OwnProgram.process(program.apply(arguments));
     builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
     // A start-up cache that is made in the background would disturb the measurement.
@@ -112,7 +111,13 @@ final class LoopbackMachines implements AutoCloseable {
     // The user's own fleet must stay out of this.
     builder.environment().remove("MYCELIUM_URL");
     builder.environment().put("MYCELIUM_CONFIG", folder.resolve("config").toString());
-    Process process = builder.redirectError(errors.toFile()).start();
+    return builder;
+  }
+
+  /** Runs a command, which must succeed; returns its output. */
+  String run(List<String> arguments) throws IOException, InterruptedException {
+    Path errors = folder.resolve("errors");
+    Process process = process(arguments).redirectError(errors.toFile()).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (process.waitFor() != 0) {
       throw new RunFailedException(

@@ -10,6 +10,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("bench")
 final class JobsBenchEndToEnd {
   @Test
+  void files_comparesEachFleetWithItsBaselines(@TempDir Path temp) throws Exception {
+    assertThat(new BenchRun(temp).rows("files --cases one:20,worker:20,distant:20"))
+        .extracting(Row::metric)
+        .contains(
+            "one:20: job, by GNU parallel",
+            "worker:20: job, beside xargs",
+            "distant:20: job, by one node");
+  }
+
+  @Test
   void jobs_comparesAJobWithSingleTasks(@TempDir Path temp) throws Exception {
     assertThat(new BenchRun(temp).rows("jobs --items 50"))
         .extracting(Row::metric)
