@@ -100,6 +100,50 @@ final class ResultsTest {
     assertThat(temp.resolve("a/stdout")).hasContent("new");
   }
 
+  /** The answer for a group, whose first item has this output. */
+  private void group(String name, String listed, String sent) {
+    byte[] content = listed.getBytes(StandardCharsets.UTF_8);
+    Object file =
+        Map.of("name", name, "size-bytes", content.length, "digest", Digest.of(content).hex());
+    Object task =
+        resource(
+            "a", Map.of("state", "succeeded", "release", "app@1.0.1", "outputs", List.of(file)));
+    answers.put("/v1/tasks/a", task);
+    answers.put(
+        "/v1/jobs/j/results",
+        items(
+            resource(
+                "a",
+                Map.of(
+                    "number",
+                    1,
+                    "item",
+                    "a",
+                    "task",
+                    task,
+                    "contents",
+                    List.of(sent.getBytes(StandardCharsets.UTF_8))))));
+  }
+
+  @Test
+  void jobOutput_takesSmallFilesFromAGroup_unlessTheyDifferFromTheirDigests() {
+    job("1.0.1");
+    String command = "job output j --output-dir " + temp;
+    String name = "x".repeat(253);
+    group("d/" + name, "right", "wrong");
+    assertThat(said(1, command)).contains("1 not fetched: a");
+
+    group("d/" + name, "right", "right");
+    assertThat(said(0, command)).contains("outputs of 1 items", "Made by app@1.0.1.");
+    assertThat(temp.resolve("a/d").toFile().list()).containsExactly(name);
+
+    group("d/" + name, "newer", "newer");
+    assertThat(said(1, command)).contains("exists with other content");
+    assertThat(temp.resolve("a/d/" + name)).hasContent("right");
+    assertThat(said(0, command + " --overwrite")).contains("outputs of 1 items");
+    assertThat(temp.resolve("a/d/" + name)).hasContent("newer");
+  }
+
   @Test
   void namedJob_saysThatNothingRan_andRefusesTheResultsOfAnOlderVersion() throws IOException {
     job("1.0.1");

@@ -7,7 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** Writes small files so that they survive a power loss once the call has returned. */
@@ -23,6 +28,8 @@ public final class DurableFile {
           StandardOpenOption.CREATE,
           StandardOpenOption.TRUNCATE_EXISTING,
           StandardOpenOption.WRITE);
+
+  private static final int FORCED_AT_ONCE = 16;
 
   private DurableFile() {}
 
@@ -75,6 +82,34 @@ public final class DurableFile {
         channel.write(rest);
       }
       channel.force(true);
+    }
+  }
+
+  /** Forces several paths at once, which lets the file system serve them with few commits. */
+  public static void forceAll(List<Path> paths) throws IOException {
+    if (paths.size() == 1) {
+      force(paths.getFirst());
+      return;
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(FORCED_AT_ONCE)) {
+      List<Future<Path>> forced =
+          paths.stream()
+              .map(
+                  path ->
+                      threads.submit(
+                          () -> {
+                            force(path);
+                            return path;
+                          }))
+              .toList();
+      for (Future<Path> each : forced) {
+        var _ = each.get();
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
   }
 

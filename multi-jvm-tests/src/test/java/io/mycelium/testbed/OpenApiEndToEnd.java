@@ -130,6 +130,7 @@ final class OpenApiEndToEnd {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> call("getJob", "batch").at("/facts/state").asText().equals("cancelled"));
+    check("listJobResults", api.get(path("listJobResults", "batch") + "?items=1"));
     Stream.of("listJobItems", "explainJob", "retryJob", "cancelJob")
         .forEach(id -> call(id, "batch"));
     send(
@@ -178,6 +179,8 @@ final class OpenApiEndToEnd {
     call("storeFile", digest, size);
     send("uploadFilePart", "bytes", digest, size, "0");
     call("getFile", digest);
+    send("uploadFileGroup", Map.of("contents", List.of("AQID")));
+    send("findMissingFiles", Map.of("files", List.of(Map.of("digest", digest, "size-bytes", 1))));
     List<Object> inputs =
         List.of(Map.of("name", "a", "size-bytes", content.length, "digest", digest));
     send("submitTask", work("id", "reads", "operation", "monitor.sample", "files", inputs));

@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,6 @@ final class EachOptions {
   private static final int MAX_ITEMS = JobsApi.MAX_PAGES * JobsApi.MAX_PAGE_ITEMS;
   private static final int MAX_LIST_BYTES = 32 << 20;
   private static final int MAX_INPUTS_BYTES = 64 << 20;
-  private static final int UPLOADS_AT_ONCE = 4;
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
@@ -70,7 +68,7 @@ final class EachOptions {
           "The most tasks of the job at a time (default: " + JobsApi.DEFAULT_PARALLEL + ").")
   private @Nullable Integer parallel;
 
-  /** Checked items, whose files are uploaded as the stream is read. */
+  /** Checked items, whose files are uploaded when the stream is made. */
   record Items(
       byte[] commonInput, BiFunction<FileTransfers, Consumer<String>, Stream<JobItem>> stream) {}
 
@@ -130,21 +128,19 @@ final class EachOptions {
     names.forEach(name -> FileTransfers.check(found.base().resolve(name)));
     return new Items(
         input,
-        (transfers, status) ->
-            IntStream.range(0, names.size())
-                .boxed()
-                .gather(
-                    Gatherers.mapConcurrent(
-                        UPLOADS_AT_ONCE,
-                        index -> {
-                          String name = names.get(index);
-                          FileTransfers.Stored file =
-                              transfers.upload(
-                                  found.base().resolve(name),
-                                  new TransferProgress(status, name, index, names.size()));
-                          return JobItem.of(
-                              name, file.named(name.substring(name.lastIndexOf('/') + 1)));
-                        })));
+        (transfers, status) -> {
+          List<FileTransfers.Stored> stored =
+              transfers.uploadAll(
+                  names.stream().map(found.base()::resolve).toList(),
+                  index -> new TransferProgress(status, names.get(index), index, names.size()));
+          return IntStream.range(0, names.size())
+              .mapToObj(
+                  index -> {
+                    String name = names.get(index);
+                    return JobItem.of(
+                        name, stored.get(index).named(name.substring(name.lastIndexOf('/') + 1)));
+                  });
+        });
   }
 
   static Items lines(Path file, Function<String, byte[]> input) {

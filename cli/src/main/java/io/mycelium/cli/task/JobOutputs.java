@@ -1,20 +1,25 @@
 package io.mycelium.cli.task;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.runtime.exec.StdoutFile;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -23,6 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /**
  * One fetch of the outputs of a job's succeeded items, each into a folder with the item's name.
@@ -30,6 +37,7 @@ import java.util.function.Consumer;
  */
 final class JobOutputs {
   private static final String NOT_FETCHED = "not fetched";
+  private static final int ITEMS_AT_ONCE = 4;
 
   private final FleetClient client;
   private final FleetOptions fleet;
@@ -39,11 +47,20 @@ final class JobOutputs {
   /** The release of each fetched item. */
   private final List<String> releases = new ArrayList<>();
 
+  /** The indexes of the fetched items. */
+  private final BitSet fetched = new BitSet();
+
+  /** The indexes of the items whose end {@link #fetchEnded} has seen. */
+  private final BitSet seen = new BitSet();
+
   /** The names of the other items, by the reason. */
   private final Map<String, List<String>> missing = new TreeMap<>();
 
   /** The outcome in a sentence, and the exit code, which is 0 only if no item is missing. */
   record Fetched(String sentence, int exitCode) {}
+
+  /** The release that made an item's outputs, and their paths in the folder. */
+  private record Written(int index, String release, List<String> files) {}
 
   JobOutputs(FleetClient client, FleetOptions fleet, OutputFolder folder) {
     this.client = client;
@@ -81,24 +98,104 @@ final class JobOutputs {
             ExitCodes.FAILED);
   }
 
+  OutputFolder folder() {
+    return folder;
+  }
+
+  /**
+   * Fetches the items that have ended since the last call, in groups. Whatever fails here, or is
+   * left at the deadline, {@link #fetch} tries singly and reports.
+   */
+  void fetchEnded(JobFacts job, Deadline end, Consumer<String> status) {
+    // Items start in their order, except after a retry.
+    int started = job.hasEnded() ? job.items() : job.items() - job.waiting();
+    if (job.succeeded() <= releases.size()) {
+      return;
+    }
+    List<Integer> numbers =
+        IntStream.range(0, started)
+            .filter(index -> !seen.get(index))
+            .mapToObj(index -> index + 1)
+            .toList();
+    try {
+      client
+          .jobs()
+          .results(
+              job.job(),
+              numbers,
+              true,
+              results -> {
+                results.stream()
+                    .filter(result -> result.task() != null || result.state().equals("failed"))
+                    .forEach(result -> seen.set(result.number() - 1));
+                results.stream()
+                    .gather(
+                        Gatherers.mapConcurrent(
+                            ITEMS_AT_ONCE, result -> tryFetch(job, result, end, status)))
+                    .forEach(written -> written.ifPresent(this::add));
+                return !end.isOver() && job.succeeded() > releases.size();
+              });
+    } catch (RefusedException _) {
+      // The fleet is away, or its node is too old for groups.
+    }
+  }
+
+  private Optional<Written> tryFetch(
+      JobFacts job, JobResultsApi.JobResultFacts result, Deadline end, Consumer<String> status) {
+    JsonNode task = result.task();
+    if (task == null || end.isOver()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(fetchItem(result, new Task(task), progress(job, result.number(), status)));
+    } catch (RefusedException e) {
+      if (isFleetAway(e)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isFleetAway(RefusedException failure) {
+    return JobClient.isPassing(failure) && failure.code().isEmpty();
+  }
+
+  /** Shows that an item is being fetched; returns the receiver of its files' progress. */
+  private static Consumer<String> progress(JobFacts job, int number, Consumer<String> status) {
+    String item = "Fetching item " + number + " of " + job.items();
+    status.accept(item);
+    return file -> status.accept(item + ": " + file);
+  }
+
+  private void add(Written item) {
+    fetched.set(item.index());
+    releases.add(item.release());
+    files.addAll(item.files());
+  }
+
   /** Returns the number of items that can't be fetched; they do not keep the others back. */
   private int fetchAll(JobFacts job, Consumer<String> status, PrintWriter err) {
+    fetchEnded(job, Deadline.after(JobReport.NO_LIMIT), status);
+    if (releases.size() == job.items()) {
+      return 0;
+    }
     int number = 0;
     for (Iterator<JobItemFacts> items = client.jobs().items(job.job(), "").iterator();
         items.hasNext(); ) {
       JobItemFacts item = items.next();
-      String progress = "Fetching item %d of %d".formatted(++number, job.items());
-      status.accept(progress);
+      if (fetched.get(number++)) {
+        continue;
+      }
       try {
         switch (item.state()) {
-          case "succeeded" -> fetchItem(item, file -> status.accept(progress + ": " + file));
+          case "succeeded" -> add(fetchSingly(item, number, progress(job, number, status)));
           case "waiting" -> miss(item, "not started");
           case "failed" ->
               miss(item, job.state().startsWith("cancel") ? "failed or cancelled" : "failed");
           default -> miss(item, item.state());
         }
       } catch (RefusedException e) {
-        if (JobClient.isPassing(e) && e.code().isEmpty()) {
+        if (isFleetAway(e)) {
           throw e;
         }
         miss(item, NOT_FETCHED);
@@ -113,21 +210,31 @@ final class JobOutputs {
     missing.computeIfAbsent(why, _ -> new ArrayList<>()).add(item.item());
   }
 
-  private void fetchItem(JobItemFacts item, Consumer<String> status) {
+  private Written fetchSingly(JobItemFacts item, int number, Consumer<String> status) {
     Task task = client.await(new TaskId(item.task()), Duration.ZERO);
+    return fetchItem(
+        new JobResultsApi.JobResultFacts(number, item.item(), item.state(), task.json(), List.of()),
+        task,
+        status);
+  }
+
+  private Written fetchItem(JobResultsApi.JobResultFacts item, Task task, Consumer<String> status) {
     Optional<String> gone = EarlierWork.whyGone(task);
     if (gone.isPresent()) {
       throw new RefusedException("its task " + gone.get());
     }
     OutputFolder own = folder.below(item.item());
-    own.fetch(task.outputs(), client.files().of(new TaskId(item.task())), status);
-    task.outputs().forEach(file -> files.add(item.item() + "/" + file.name()));
-    if (task.result().length > 0) {
-      boolean isTaken = files.contains(item.item() + "/" + StdoutFile.NAME);
-      String name = isTaken ? StdoutFile.OTHER_NAME : StdoutFile.NAME;
-      own.write(name, task.result());
-      files.add(item.item() + "/" + name);
+    List<NamedFile> outputs = task.outputs();
+    own.fetch(outputs, item.contents(), client.files().of(task.id()), status);
+    List<String> names = new ArrayList<>(outputs.stream().map(NamedFile::name).toList());
+    byte[] result = task.result();
+    if (result.length > 0) {
+      names.add(names.contains(StdoutFile.NAME) ? StdoutFile.OTHER_NAME : StdoutFile.NAME);
+      own.write(names.getLast(), result);
     }
-    releases.add(ResultVersions.release(task));
+    return new Written(
+        item.number() - 1,
+        ResultVersions.release(task),
+        names.stream().map(name -> item.item() + "/" + name).toList());
   }
 }

@@ -17,7 +17,9 @@ import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.fleet.routes.TasksApi;
@@ -27,13 +29,16 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a job's progress, and its end with the failures and their logs. */
@@ -94,10 +99,11 @@ final class JobReport {
 
   /** Waits for the job's end, reports it, and fetches the outputs if there is a folder. */
   int follow(JobFacts first, Duration limit, @Nullable OutputFolder folder) {
-    JobFacts job = ended(first, limit, folder);
-    if (folder != null) {
+    JobOutputs outputs = folder == null ? null : new JobOutputs(client, fleet, folder);
+    JobFacts job = ended(first, limit, outputs);
+    if (outputs != null) {
       print(job, () -> details(job));
-      JobOutputs.Fetched fetched = new JobOutputs(client, fleet, folder).fetch(job, err);
+      JobOutputs.Fetched fetched = outputs.fetch(job, err);
       err.println(TerminalText.line(fetched.sentence()));
       return fetched.exitCode();
     }
@@ -108,11 +114,12 @@ final class JobReport {
     return ExitCodes.of(job.hasSucceeded());
   }
 
-  /** The job after its end. */
-  JobFacts ended(JobFacts job, Duration limit, @Nullable OutputFolder folder) {
+  /** The job after its end. Meanwhile {@code outputs} fetches the items that end. */
+  JobFacts ended(JobFacts job, Duration limit, @Nullable JobOutputs outputs) {
+    OutputFolder folder = outputs == null ? null : outputs.folder();
     return job.hasEnded()
         ? job
-        : Unfinished.job(job.job(), fleet, folder).during(err, () -> await(job, limit));
+        : Unfinished.job(job.job(), fleet, folder).during(err, () -> await(job, limit, outputs));
   }
 
   /** Refuses to continue a job that has results of a version which a new job would not run. */
@@ -132,7 +139,7 @@ final class JobReport {
     }
   }
 
-  /** The versions of the first results; each costs a request. */
+  /** The versions of the first results. */
   private ResultVersions versions(JobFacts job, String range, int most, Consumer<String> status) {
     if (job.succeeded() == 0) {
       return ResultVersions.UNKNOWN;
@@ -141,14 +148,44 @@ final class JobReport {
     jobs()
         .items(job.job(), "succeeded")
         .limit(most)
+        .map(item -> new TaskId(item.task()))
+        .gather(Gatherers.windowFixed(JobResultsApi.MAX_ITEMS))
         .forEachOrdered(
-            item -> {
+            tasks -> {
               status.accept(
                   "Checking the version of result %d of %d".formatted(releases.size() + 1, most));
-              releases.add(
-                  client.task(new TaskId(item.task())).map(ResultVersions::release).orElse(""));
+              releases.addAll(releasesOf(job, tasks));
             });
     return ResultVersions.of(releases, client, range);
+  }
+
+  private List<String> releasesOf(JobFacts job, List<TaskId> tasks) {
+    Map<TaskId, String> known = new HashMap<>();
+    try {
+      jobs()
+          .results(
+              job.job(),
+              tasks.stream()
+                  .filter(task -> JobName.ofTask(task).isPresent())
+                  .map(task -> JobName.itemOf(task) + 1)
+                  .toList(),
+              false,
+              results -> {
+                results.stream()
+                    .flatMap(result -> Optional.ofNullable(result.task()).stream())
+                    .map(Task::new)
+                    .forEach(task -> known.put(task.id(), ResultVersions.release(task)));
+                return true;
+              });
+    } catch (RefusedException _) {
+      // An older node is asked for each task.
+    }
+    return tasks.stream()
+        .map(
+            task ->
+                known.computeIfAbsent(
+                    task, _ -> client.task(task).map(ResultVersions::release).orElse("")))
+        .toList();
   }
 
   private Optional<String> sampled(JobFacts job) {
@@ -172,7 +209,7 @@ final class JobReport {
     return "To run what has not succeeded: " + command("retry", job);
   }
 
-  private JobFacts await(JobFacts first, Duration limit) {
+  private JobFacts await(JobFacts first, Duration limit, @Nullable JobOutputs outputs) {
     ProgressLines lines = new ProgressLines(err, "");
     lines.accept("Job %s goes on if you stop this command.".formatted(first.job()));
     Deadline end = Deadline.after(limit);
@@ -189,6 +226,9 @@ final class JobReport {
             ProgressBar.of((double) (job.succeeded() + job.failed()) / job.items())
                 + " "
                 + counts(job));
+        if (outputs != null && !job.hasEnded()) {
+          fetchEnded(job, outputs, end);
+        }
       } catch (RefusedException e) {
         if (!JobClient.isPassing(e)) {
           throw e;
@@ -197,6 +237,17 @@ final class JobReport {
       }
     }
     return job;
+  }
+
+  private void fetchEnded(JobFacts job, JobOutputs outputs, Deadline end) {
+    var _ =
+        ProgressLines.during(
+            err,
+            "",
+            status -> {
+              outputs.fetchEnded(job, end, status);
+              return job;
+            });
   }
 
   private String details(JobFacts job) {

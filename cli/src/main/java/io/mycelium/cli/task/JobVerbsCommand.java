@@ -82,9 +82,9 @@ public final class JobVerbsCommand extends CommandGroup {
     OutputFolder into = new OutputFolder(folder, overwrite);
     JobFacts now = report.jobs().status(name);
     into.create();
-    JobFacts job = wait ? report.ended(now, JobReport.NO_LIMIT, into) : now;
-    JobOutputs.Fetched fetched =
-        new JobOutputs(new FleetClient(verb.fleet.client()), verb.fleet, into).fetch(job, err());
+    JobOutputs outputs = new JobOutputs(new FleetClient(verb.fleet.client()), verb.fleet, into);
+    JobFacts job = wait ? report.ended(now, JobReport.NO_LIMIT, outputs) : now;
+    JobOutputs.Fetched fetched = outputs.fetch(job, err());
     verb.done(Resource.of(name, job), fetched.sentence());
     return fetched.exitCode();
   }

@@ -14,13 +14,13 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,13 +101,13 @@ public record LocalInputs(SortedMap<String, Path> files) {
 
   /** Uploads the content that the fleet lacks. */
   List<NamedFile> upload(FileTransfers transfers, Consumer<String> status) {
-    List<NamedFile> stored = new ArrayList<>();
-    files.forEach(
-        (name, file) ->
-            stored.add(
-                transfers
-                    .upload(file, new TransferProgress(status, name, stored.size(), files.size()))
-                    .named(name)));
-    return stored;
+    List<String> names = List.copyOf(files.keySet());
+    List<FileTransfers.Stored> stored =
+        transfers.uploadAll(
+            List.copyOf(files.values()),
+            index -> new TransferProgress(status, names.get(index), index, names.size()));
+    return IntStream.range(0, names.size())
+        .mapToObj(index -> stored.get(index).named(names.get(index)))
+        .toList();
   }
 }

@@ -14,9 +14,11 @@ import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -43,6 +45,17 @@ record OutputFolder(Path root, boolean overwrite) {
 
   /** Downloads the missing outputs. Writes nothing if a file is in the way of any of them. */
   void fetch(List<NamedFile> outputs, FileTransfers transfers, Consumer<String> status) {
+    fetch(outputs, List.of(), transfers, status);
+  }
+
+  /** The same; an output whose content has arrived already is not downloaded. */
+  void fetch(
+      List<NamedFile> outputs,
+      List<byte[]> arrived,
+      FileTransfers transfers,
+      Consumer<String> status) {
+    Map<String, byte[]> contents = new HashMap<>();
+    arrived.forEach(content -> contents.put(Digest.of(content).hex(), content));
     try {
       FileNames.check(outputs.stream().map(NamedFile::name).toList());
       create();
@@ -55,7 +68,16 @@ record OutputFolder(Path root, boolean overwrite) {
       }
       for (int i = 0; i < missing.size(); i++) {
         NamedFile file = missing.get(i);
-        download(file, transfers, new TransferProgress(status, file.name(), i, missing.size()));
+        byte[] content = contents.get(file.digest());
+        Path target = root.resolve(file.name());
+        if (file.name().contains("/")) {
+          createFolder(target.resolveSibling(""));
+        }
+        if (content == null) {
+          download(file, transfers, new TransferProgress(status, file.name(), i, missing.size()));
+        } else {
+          store(file, content);
+        }
       }
     } catch (IllegalArgumentException e) {
       throw new RefusedException("an output can't be stored here: " + e.getMessage(), e);
@@ -81,12 +103,27 @@ record OutputFolder(Path root, boolean overwrite) {
 
   /** Stores bytes by the same rules as a downloaded output. */
   void write(String name, byte[] content) {
-    Path target = root.resolve(name);
+    NamedFile file = new NamedFile(name, content.length, Digest.of(content).hex());
+    if (needs(file, FileTransfers.Listener.NONE)) {
+      store(file, content);
+    }
+  }
+
+  /** Leaves an equal file as it is, with its time. */
+  private void store(NamedFile file, byte[] content) {
+    Path target = root.resolve(file.name());
+    // The name of a download's draft: the output's own name may be too long for a suffix.
+    Path draft = target.resolveSibling("." + file.digest() + ".part");
     try {
-      if (needs(
-          new NamedFile(name, content.length, Digest.of(content).hex()),
-          FileTransfers.Listener.NONE)) {
-        AtomicFile.replaceShared(target, draft -> Files.write(draft, content));
+      if (Files.exists(target) && holds(target, file, FileTransfers.Listener.NONE)) {
+        return;
+      }
+      Files.deleteIfExists(draft);
+      Files.write(draft, content, StandardOpenOption.CREATE_NEW);
+      if (overwrite) {
+        AtomicFile.rename(draft, target);
+      } else {
+        Files.move(draft, target);
       }
     } catch (IOException e) {
       throw Refusals.cannotBe("written", target, e);
@@ -114,13 +151,17 @@ record OutputFolder(Path root, boolean overwrite) {
     if (overwrite) {
       return true;
     }
-    if (target.toFile().length() != file.sizeBytes()
-        || !FileTransfers.identify(target, listener).digest().equals(file.digest())) {
+    if (!holds(target, file, listener)) {
       throw new RefusedException(
           "%s exists with other content, so nothing was written; add --overwrite, or give another --output-dir"
               .formatted(target));
     }
     return false;
+  }
+
+  private static boolean holds(Path target, NamedFile file, FileTransfers.Listener listener) {
+    return target.toFile().length() == file.sizeBytes()
+        && FileTransfers.identify(target, listener).digest().equals(file.digest());
   }
 
   private static RefusedException inTheWay(Path path, String why) {
@@ -131,7 +172,7 @@ record OutputFolder(Path root, boolean overwrite) {
 
   private void download(NamedFile file, FileTransfers transfers, FileTransfers.Listener listener) {
     Path target = root.resolve(file.name());
-    createFolder(Objects.requireNonNullElse(target.getParent(), root));
+
     var _ =
         overwrite
             ? transfers.download(file.digest(), target, listener)

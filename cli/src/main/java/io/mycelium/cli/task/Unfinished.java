@@ -52,7 +52,12 @@ public final class Unfinished {
         folder == null
             ? "job status %s --wait".formatted(job)
             : "job output %s --wait%s".formatted(job, folder.asOptions());
-    return goesOn("Job " + job, resume, "job cancel " + job, fleet);
+    Unfinished notice = goesOn("Job " + job, resume, "job cancel " + job, fleet);
+    return folder == null
+        ? notice
+        : new Unfinished(
+            notice.state,
+            "The outputs in %s are incomplete.\n%s".formatted(folder.root(), notice.commands));
   }
 
   /** The same without a folder. */

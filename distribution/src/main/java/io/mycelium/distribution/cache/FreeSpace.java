@@ -12,6 +12,10 @@ public interface FreeSpace {
 
   /** Asks the file system. */
   static FreeSpace ofFileSystem() {
-    return folder -> Files.getFileStore(folder).getUsableSpace();
+    return folder -> {
+      // A FileStore reads the table of mounts, but only it can tell a failure from a full disk.
+      long bytes = folder.toFile().getUsableSpace();
+      return bytes > 0 ? bytes : Files.getFileStore(folder).getUsableSpace();
+    };
   }
 }

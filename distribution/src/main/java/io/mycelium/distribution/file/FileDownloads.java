@@ -135,7 +135,7 @@ public final class FileDownloads implements AutoCloseable {
       AtomicFile.rename(content, draft);
     }
     try {
-      folder.commit(draft, copy, chunks.toByteArray());
+      folder.commit(List.of(new FileFolder.Verified(draft, copy, chunks.toByteArray())));
     } finally {
       Files.deleteIfExists(draft);
     }

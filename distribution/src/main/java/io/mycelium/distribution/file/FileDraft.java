@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,13 @@ final class FileDraft implements AutoCloseable {
 
   /** Moves the file into the folder, unless it differs from the one that is expected. */
   StoredFile commit(@Nullable StoredFile expected, long keptAtMs) throws IOException {
+    FileFolder.Verified done = finish(expected, keptAtMs);
+    folder.commit(List.of(done));
+    return done.copy().file();
+  }
+
+  /** Ends the writing; refuses a file that differs from the one that is expected. */
+  FileFolder.Verified finish(@Nullable StoredFile expected, long keptAtMs) throws IOException {
     StoredFile file = hash.finish();
     if (file.sizeBytes() != sizeBytes || (expected != null && !expected.equals(file))) {
       throw new FileStoreException(
@@ -101,8 +109,7 @@ final class FileDraft implements AutoCloseable {
                   file.digest()));
     }
     awaitForce();
-    folder.commit(path, new FileCopy(file, keptAtMs), hash.chunks());
-    return file;
+    return new FileFolder.Verified(path, new FileCopy(file, keptAtMs), hash.chunks());
   }
 
   /** Deletes the draft unless it was committed, and releases its reserved room. */

@@ -97,7 +97,7 @@ public final class FileFolder {
     return root.resolve("drafts").resolve(UUID.randomUUID().toString());
   }
 
-  private Path path(Digest digest) {
+  Path path(Digest digest) {
     return digest.equals(EMPTY.digest())
         ? root.resolve("drafts/empty")
         : root.resolve(digest.hex().substring(0, 2)).resolve(digest.hex());
@@ -138,33 +138,54 @@ public final class FileFolder {
     }
   }
 
-  /** Takes over a verified file. It replaces an equal one, which may be damaged. */
-  void commit(Path draft, FileCopy copy, byte[] chunks) throws IOException {
-    StoredFile file = copy.file();
-    if (file.equals(EMPTY)) {
-      return;
+  /** A complete draft, with the digests of its chunks. */
+  record Verified(Path draft, FileCopy copy, byte[] chunks) {}
+
+  /** Takes over verified files. Each replaces an equal one, which may be damaged. */
+  void commit(List<Verified> drafts) throws IOException {
+    List<Verified> files =
+        drafts.stream().filter(each -> !each.copy().file().equals(EMPTY)).toList();
+    for (Verified file : files) {
+      setTimes(file.draft(), Math.min(file.copy().keptAtMs(), nowMs()));
+      var _ = file.draft().toFile().setReadOnly();
     }
-    Path path = path(file.digest());
-    Path group = path.resolveSibling("");
-    setTimes(draft, Math.min(copy.keptAtMs(), nowMs()));
-    var _ = draft.toFile().setReadOnly();
-    DurableFile.force(draft);
-    synchronized (this) {
-      if (Files.notExists(group)) {
+    DurableFile.forceAll(files.stream().map(Verified::draft).toList());
+    List<Path> groups =
+        files.stream()
+            .map(each -> path(each.copy().file().digest()).resolveSibling(""))
+            .distinct()
+            .toList();
+    create(groups);
+    for (Verified file : files) {
+      place(file);
+    }
+    DurableFile.forceAll(groups);
+  }
+
+  private synchronized void create(List<Path> groups) throws IOException {
+    List<Path> missing = groups.stream().filter(group -> !Files.exists(group)).toList();
+    try {
+      for (Path group : missing) {
         Files.createDirectory(group);
+      }
+    } finally {
+      if (!missing.isEmpty()) {
         DurableFile.force(root);
       }
-      Optional<FileCopy> before = find(file.digest());
-      AtomicFile.rename(draft, path);
-      quota.added(file.sizeBytes());
-      before.ifPresent(
-          old -> {
-            quota.removed(old.file().sizeBytes());
-            var _ = renew(file.digest(), old.keptAtMs());
-          });
-      noteVerified(file, chunks);
     }
-    DurableFile.force(group);
+  }
+
+  private synchronized void place(Verified verified) throws IOException {
+    StoredFile file = verified.copy().file();
+    Optional<FileCopy> before = find(file.digest());
+    AtomicFile.rename(verified.draft(), path(file.digest()));
+    quota.added(file.sizeBytes());
+    before.ifPresent(
+        old -> {
+          quota.removed(old.file().sizeBytes());
+          var _ = renew(file.digest(), old.keptAtMs());
+        });
+    noteVerified(file, verified.chunks());
   }
 
   private void noteVerified(StoredFile file, byte[] chunks) throws IOException {

@@ -28,8 +28,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +152,16 @@ public final class FileTransfers {
     } catch (IOException e) {
       throw unusable(file, "read", e);
     }
+  }
+
+  /**
+   * Uploads many files, several at a time and the small ones in groups.
+   *
+   * @param listeners gives the listener of the file with an index; called on several threads
+   * @return the files in the given order
+   */
+  public List<Stored> uploadAll(List<Path> files, IntFunction<Listener> listeners) {
+    return new GroupedUpload(fleet, files, listeners).run();
   }
 
   /** After a change to another node, that node names the offset at which to continue. */
@@ -333,9 +345,14 @@ public final class FileTransfers {
     }
   }
 
-  private static RefusedException unusable(Path file, String verb, IOException cause) {
+  static RefusedException unusable(Path file, String verb, IOException cause) {
     return new RefusedException(
         "%s can't be %s: %s".formatted(file, verb, RefusedException.reason(cause)), cause);
+  }
+
+  /** The SHA-256 of some bytes, in hexadecimal digits. */
+  static String digest(byte[] content) {
+    return HexFormat.of().formatHex(sha256().digest(content));
   }
 
   private static MessageDigest sha256() {

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
@@ -19,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Submits and follows jobs. Calls block, and fail as those of {@link FleetClient} do. */
@@ -106,6 +110,40 @@ public final class JobClient {
     return new FleetClient(api)
         .pages(JobsApi.LIST_ITEMS.at(job).query("state", state))
         .map(item -> item.as(JobItemFacts.class));
+  }
+
+  /**
+   * Passes on the results of many items, with few requests. Nodes before 0.3.0 refuse it.
+   *
+   * @param numbers the items, counted from 1
+   * @param withContents whether small output files are included
+   * @param goOn gets the results of each request, and says whether to send another
+   */
+  public void results(
+      String job,
+      List<Integer> numbers,
+      boolean withContents,
+      Predicate<List<JobResultsApi.JobResultFacts>> goOn) {
+    for (int done = 0; done < numbers.size(); ) {
+      String items =
+          numbers.subList(done, Math.min(numbers.size(), done + JobResultsApi.MAX_ITEMS)).stream()
+              .map(Object::toString)
+              .collect(Collectors.joining(","));
+      List<JobResultsApi.JobResultFacts> results =
+          api.json(
+                  JobResultsApi.LIST_RESULTS
+                      .at(job)
+                      .query("items", items)
+                      .query("contents", withContents))
+              .path("items")
+              .valueStream()
+              .map(each -> Records.read(each.path("facts"), JobResultsApi.JobResultFacts.class))
+              .toList();
+      if (results.isEmpty() || !goOn.test(results)) {
+        return;
+      }
+      done += results.size();
+    }
   }
 
   /** Cancels the open tasks, and starts no others. */

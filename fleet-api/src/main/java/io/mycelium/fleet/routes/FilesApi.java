@@ -2,6 +2,7 @@ package io.mycelium.fleet.routes;
 
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
@@ -9,6 +10,15 @@ import java.util.List;
 
 /** The routes for files, which are named by their SHA-256. */
 public final class FilesApi {
+  /** The largest file that travels in a group. */
+  public static final int MAX_GROUPED_BYTES = 64 << 10;
+
+  /** The most files of a group. */
+  public static final int MAX_GROUP_FILES = 256;
+
+  /** The most bytes of a group's files that surely fit into a request. */
+  public static final int MAX_GROUP_BYTES = 512 << 10;
+
   private static final Group API = new Group("files");
   private static final Detail DIGEST =
       Detail.path("digest", String.class, "The SHA-256 of the file, as sha256sum prints it");
@@ -64,6 +74,47 @@ public final class FilesApi {
               SIZE,
               Detail.path("offset", long.class, "Where the part begins"),
               Detail.IDEMPOTENT);
+
+  public static final Operation<FileList, Resource> FIND_MISSING_FILES =
+      API.order(
+              "/v1/file-groups/missing",
+              "findMissingFiles",
+              MissingFilesFacts.class,
+              "Starts the retention of files anew, and names those that are not yet safely stored")
+          .takes(Body.json(FileList.class), Protocol.MAX_PART_BYTES)
+          .with(Detail.IDEMPOTENT);
+
+  public static final Operation<FileGroup, Resource> UPLOAD_FILE_GROUP =
+      API.order(
+              "/v1/file-groups",
+              "uploadFileGroup",
+              FileGroupFacts.class,
+              "Stores small files on two nodes, and answers with their digests")
+          .takes(Body.json(FileGroup.class), Protocol.MAX_PART_BYTES)
+          .with(Detail.IDEMPOTENT);
+
+  /** The SHA-256 and the length of a file. */
+  @Field(closed = true)
+  public record FileId(
+      @Field(required = true) String digest, @Field(required = true) long sizeBytes)
+      implements ApiRecord {}
+
+  /** Files that a client is about to upload. */
+  public record FileList(@Field(required = true, max = MAX_GROUP_FILES) List<FileId> files)
+      implements ApiRecord {}
+
+  /** The digests of the files that have to be uploaded. */
+  public record MissingFilesFacts(List<String> missing) implements ApiRecord {}
+
+  /** The contents of small files. */
+  @Field(schema = "NewFileGroup")
+  public record FileGroup(
+      @Field(required = true, max = MAX_GROUP_FILES, value = "At most 64 KiB each")
+          List<byte[]> contents)
+      implements ApiRecord {}
+
+  /** The digests of the stored contents, each once. */
+  public record FileGroupFacts(List<String> digests) implements ApiRecord {}
 
   /** A file, the ids of the nodes that have it, and the end of its retention. */
   public record FileFacts(long sizeBytes, List<String> nodes, Instant keptUntil)

@@ -284,7 +284,7 @@ public final class WorkerRequests implements AutoCloseable {
         to ->
             switch (command) {
               case FileEndpoint.Command.AskCopies ask ->
-                  new FileEndpoint.Command.AskCopies(ask.digests(), false, to);
+                  new FileEndpoint.Command.AskCopies(ask.digests(), false, ask.inline(), to);
               case FileEndpoint.Command.AskChunks ask ->
                   new FileEndpoint.Command.AskChunks(ask.file(), to);
               case FileEndpoint.Command.Take _, FileEndpoint.Command.AskLast _ ->

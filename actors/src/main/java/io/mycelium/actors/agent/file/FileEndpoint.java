@@ -1,23 +1,30 @@
 package io.mycelium.actors.agent.file;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The actor that answers other nodes' requests about files. The bytes take the data plane. */
+/**
+ * The actor that answers other nodes' requests about files. Only {@link InlineFiles} travel in its
+ * messages; all other bytes take the data plane.
+ */
 public final class FileEndpoint {
   private static final Logger LOG = LoggerFactory.getLogger(FileEndpoint.class);
 
@@ -26,15 +33,30 @@ public final class FileEndpoint {
     /** The recipient of the reply. */
     ActorRef<Reply> replyTo();
 
-    /** Asks which of these files the node has; {@code renew} starts their retention anew. */
-    record AskCopies(List<Digest> digests, boolean renew, ActorRef<Reply> replyTo)
+    /**
+     * Asks which of these files the node has; {@code renew} starts their retention anew. With
+     * {@code inline}, the reply has the contents of the first group of them.
+     */
+    record AskCopies(
+        List<Digest> digests,
+        boolean renew,
+        @Added @Nullable Boolean inline,
+        ActorRef<Reply> replyTo)
         implements Command {}
 
     /** Asks for the digests of a large file's chunks. */
     record AskChunks(StoredFile file, ActorRef<Reply> replyTo) implements Command {}
 
-    /** Orders the node to download a file from its holders, and to keep it as they do. */
-    record Take(FileCopy copy, List<NodeId> holders, ActorRef<Reply> replyTo) implements Command {}
+    /**
+     * Orders the node to download a file from its holders, and to keep it as they do. Given the
+     * {@code contents} of a group, the node keeps those instead; a node before 0.3.0 ignores them.
+     */
+    record Take(
+        FileCopy copy,
+        List<NodeId> holders,
+        @Added @Nullable List<byte[]> contents,
+        ActorRef<Reply> replyTo)
+        implements Command {}
 
     /** Asks how many files the node has that no other reachable node has. */
     record AskLast(ActorRef<Reply> replyTo) implements Command {}
@@ -43,7 +65,7 @@ public final class FileEndpoint {
   /** The replies. */
   public sealed interface Reply extends WireMessage {
     /** The copies on the node's disk. To {@code Take}, none means that the download goes on. */
-    record Copies(List<FileCopy> copies) implements Reply {}
+    record Copies(List<FileCopy> copies, @Added @Nullable List<byte[]> contents) implements Reply {}
 
     /** The digests, one after the other; none if the node lacks the file. */
     record Chunks(byte[] digests) implements Reply {}
@@ -79,15 +101,37 @@ public final class FileEndpoint {
         });
   }
 
+  private static Reply copies(Command.AskCopies ask, FileFolder folder) {
+    List<FileCopy> copies = FilePeers.copies(folder, ask.digests(), ask.renew());
+    if (!Objects.requireNonNullElse(ask.inline(), false)) {
+      return new Reply.Copies(copies, null);
+    }
+    return new Reply.Copies(
+        copies,
+        InlineFiles.groups(copies.stream().map(FileCopy::file).toList()).stream()
+            .limit(1)
+            .flatMap(List::stream)
+            .flatMap(file -> InlineFiles.read(folder, file).stream())
+            .toList());
+  }
+
+  private static List<FileCopy> taken(Command.Take take, FileFetcher fetcher) {
+    List<byte[]> contents = take.contents();
+    long keptAtMs = take.copy().keptAtMs();
+    return contents == null || contents.isEmpty()
+        ? fetcher.take(take.copy(), take.holders()).stream().toList()
+        : InlineFiles.store(fetcher.folder(), contents, keptAtMs).stream()
+            .map(file -> new FileCopy(file, keptAtMs))
+            .toList();
+  }
+
   private static Reply answer(Command command, FileFetcher fetcher, FileKeeper keeper) {
     FileFolder folder = fetcher.folder();
     try {
       return switch (command) {
-        case Command.AskCopies ask ->
-            new Reply.Copies(FilePeers.copies(folder, ask.digests(), ask.renew()));
+        case Command.AskCopies ask -> copies(ask, folder);
         case Command.AskChunks ask -> new Reply.Chunks(folder.chunks(ask.file()));
-        case Command.Take take ->
-            new Reply.Copies(fetcher.take(take.copy(), take.holders()).stream().toList());
+        case Command.Take take -> new Reply.Copies(taken(take, fetcher), null);
         case Command.AskLast _ -> new Reply.Last(keeper.lastCopies());
       };
     } catch (FileStoreException e) {

@@ -114,6 +114,14 @@ public final class FileFetcher {
 
   private void download(FileCopy copy, List<NodeId> holders) {
     StoredFile file = copy.file();
+    byte[] inline =
+        holders.isEmpty()
+            ? null
+            : new FileGroups(peers).read(holders.getFirst(), List.of(file)).get(file);
+    if (inline != null) {
+      downloads.store(copy, inline);
+      return;
+    }
     ContentLayout layout = peers.layout(file, holders);
     if (!FileChunks.isSmall(file)) {
       downloads.download(

@@ -95,13 +95,15 @@ public record FilePeers(
                   asked.put(
                       node,
                       line.ask(
-                          node, replyTo -> new Command.AskCopies(batch, renew, replyTo), limit)));
+                          node,
+                          replyTo -> new Command.AskCopies(batch, renew, null, replyTo),
+                          limit)));
       asked.put(
           now.self(),
-          CompletableFuture.completedStage(new Reply.Copies(copies(folder, batch, renew))));
+          CompletableFuture.completedStage(new Reply.Copies(copies(folder, batch, renew), null)));
       asked.forEach(
           (node, reply) -> {
-            if (await(reply) instanceof Reply.Copies(List<FileCopy> copies)) {
+            if (await(reply) instanceof Reply.Copies(List<FileCopy> copies, _)) {
               copies.forEach(
                   copy ->
                       survey
@@ -181,7 +183,7 @@ public record FilePeers(
           await(
               line.ask(
                   node,
-                  replyTo -> new Command.Take(copy, List.copyOf(holders), replyTo),
+                  replyTo -> new Command.Take(copy, List.copyOf(holders), null, replyTo),
                   ANSWER_LIMIT));
       if (reply instanceof Reply.Failed failed) {
         return Optional.of(failed);
@@ -199,7 +201,7 @@ public record FilePeers(
         : Optional.empty();
   }
 
-  private static Reply await(CompletionStage<Reply> reply) {
+  static Reply await(CompletionStage<Reply> reply) {
     try {
       return reply.toCompletableFuture().get();
     } catch (ExecutionException e) {

@@ -43,6 +43,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   @Override
   public void keep(Collection<StoredFile> files) {
     List<StoredFile> sought = new ArrayList<>();
+    List<StoredFile> here = new ArrayList<>();
     long nowMs = peers.folder().nowMs();
     for (StoredFile file : new LinkedHashSet<>(files)) {
       // A small file is not worth asking every node: at worst it gets a third copy.
@@ -54,8 +55,12 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
               .isEmpty()) {
         sought.add(file);
       } else if (!file.equals(FileFolder.EMPTY)) {
-        copyPatiently(new FileCopy(file, nowMs), Set.of(peers.nodes().get().self()));
+        here.add(file);
       }
+    }
+    here.removeAll(new FileGroups(peers).copy(here, nowMs));
+    for (StoredFile file : here) {
+      copyPatiently(new FileCopy(file, nowMs), Set.of(peers.nodes().get().self()));
     }
     if (!sought.isEmpty()) {
       FilePeers.Survey survey = peers.survey(digests(sought), true, FilePeers.ANSWER_LIMIT);
@@ -70,12 +75,16 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
 
   /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
   public void keepAll(List<StoredFile> files) {
+    keep(lacking(files));
+  }
+
+  /** Starts the retention of files anew, and returns those that have too few copies or none. */
+  public List<StoredFile> lacking(List<StoredFile> files) {
     FilePeers.Survey survey = peers.survey(digests(files), true, FilePeers.ANSWER_LIMIT);
     FileNodes nodes = peers.nodes().get();
-    keep(
-        files.stream()
-            .filter(file -> survey.holders(file).isEmpty() || !nodes.suffice(survey.holders(file)))
-            .toList());
+    return files.stream()
+        .filter(file -> survey.holders(file).isEmpty() || !nodes.suffice(survey.holders(file)))
+        .toList();
   }
 
   private void copyPatiently(FileCopy copy, Set<NodeId> holders) {
@@ -149,7 +158,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     return bytes;
   }
 
-  private static List<Digest> digests(List<StoredFile> files) {
+  static List<Digest> digests(List<StoredFile> files) {
     return files.stream().map(StoredFile::digest).toList();
   }
 }

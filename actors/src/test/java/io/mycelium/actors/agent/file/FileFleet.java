@@ -64,6 +64,12 @@ final class FileFleet implements AutoCloseable {
   /** Whether the clock was set back, and no record of that exists yet. */
   volatile boolean setBack;
 
+  /** The requests between nodes so far. */
+  final AtomicLong requests = new AtomicLong();
+
+  /** Whether requests lose the fields that a node of 0.2.0 ignores. */
+  volatile boolean released;
+
   volatile long freeBytes = Long.MAX_VALUE / 2;
 
   FileFleet(ActorTestKit actors, Path root) {
@@ -193,9 +199,21 @@ final class FileFleet implements AutoCloseable {
   private CompletionStage<Reply> ask(
       NodeId id, Function<ActorRef<Reply>, Command> request, Duration limit) {
     Node node = running.get(id);
+    requests.incrementAndGet();
     return node == null
         ? CompletableFuture.failedStage(new TimeoutException())
-        : AskPattern.<Command, Reply>ask(node.endpoint, request::apply, limit, actors.scheduler());
+        : AskPattern.<Command, Reply>ask(
+            node.endpoint, to -> received(request.apply(to)), limit, actors.scheduler());
+  }
+
+  private Command received(Command sent) {
+    return switch (sent) {
+      case Command.Take take when released ->
+          new Command.Take(take.copy(), take.holders(), null, take.replyTo());
+      case Command.AskCopies ask when released ->
+          new Command.AskCopies(ask.digests(), ask.renew(), null, ask.replyTo());
+      default -> sent;
+    };
   }
 
   @Override

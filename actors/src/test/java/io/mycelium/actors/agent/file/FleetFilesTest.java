@@ -15,6 +15,7 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -119,6 +121,68 @@ final class FleetFilesTest {
     }
     assertThat(nodes.getLast().files.fetch(keep(nodes.getFirst(), new byte[0]), Progress.NONE))
         .isEmptyFile();
+  }
+
+  private List<StoredFile> keepGroup(Node node, int files, int length) {
+    List<StoredFile> group =
+        InlineFiles.store(
+            node.folder,
+            Stream.generate(() -> bytes(length)).limit(files).toList(),
+            node.folder.nowMs());
+    node.files.keep(group);
+    return group;
+  }
+
+  @Test
+  void smallFiles_travelInGroupsOfALimitedSize() {
+    Node first = fleet.start("a");
+    fleet.start("b");
+    List<StoredFile> files = new ArrayList<>(keepGroup(first, 30, 9));
+    assertThat(fleet.requests.getAndSet(0)).isEqualTo(1);
+    files.addAll(keepGroup(first, 5, InlineFiles.MAX_BYTES));
+    assertThat(fleet.requests.getAndSet(0)).isEqualTo(2);
+
+    Map<StoredFile, byte[]> read = new FileGroups(fleet.start("c").files.peers()).read(files);
+
+    assertThat(read.values())
+        .map(FleetFilesTest::nameOf)
+        .containsExactlyInAnyOrderElementsOf(files);
+    assertThat(fleet.requests).as("a survey of two nodes, and two groups").hasValue(4);
+    assertThat(files).allSatisfy(file -> assertThat(fleet.holders(file)).hasSize(2));
+  }
+
+  @Test
+  void group_forAFullNode_goesToAnother_orIsRefused() {
+    Node first = fleet.start("a");
+    Node full = fleet.start("b", "other", 4096);
+    assertFails(() -> keepGroup(first, 3, 9), Reason.NO_ROOM, "b: no room");
+    assertThat(full.directory.resolve("drafts").toFile().list()).containsExactly("empty");
+
+    Node roomy = fleet.start("c");
+    fleet.requests.set(0);
+    assertThat(keepGroup(first, 9, 9)).allMatch(roomy::has);
+    assertThat(fleet.requests).hasValue(2);
+  }
+
+  @Test
+  void group_betweenReleasedNodes_travelsFileByFile() {
+    fleet.released = true;
+    Node second = fleet.start("b");
+    List<StoredFile> files = keepGroup(fleet.start("a"), 3, 9);
+    assertThat(files).allMatch(second::has);
+    assertThat(fleet.start("c").files.fetch(files.getLast(), Progress.NONE)).hasSize(9);
+  }
+
+  @Test
+  void group_hasNoDamagedCopy_andReplacesOne() throws IOException {
+    Node node = fleet.start("a");
+    byte[] content = bytes(9);
+    StoredFile file = keep(node, content);
+    damage(node, file);
+    assertThat(new FileGroups(node.files.peers()).read(List.of(file))).isEmpty();
+    assertThat(InlineFiles.store(node.folder, List.of(content, new byte[0], content), 0))
+        .containsExactly(file, FileFolder.EMPTY);
+    assertThat(node.folder.verify(file.digest())).isTrue();
   }
 
   @Test
@@ -335,15 +399,16 @@ final class FleetFilesTest {
         ACTORS.system(),
         Command.class,
         List.of(
-            new Command.AskCopies(List.of(copy.file().digest()), true, replyTo),
+            new Command.AskCopies(List.of(copy.file().digest()), true, true, replyTo),
             new Command.AskChunks(copy.file(), replyTo),
-            new Command.Take(copy, List.of(new NodeId("ab".repeat(32))), replyTo),
+            new Command.Take(
+                copy, List.of(new NodeId("ab".repeat(32))), List.of(bytes(9)), replyTo),
             new Command.AskLast(replyTo)));
     RoundTrips.verify(
         ACTORS.system(),
         Reply.class,
         List.of(
-            new Reply.Copies(List.of(copy)),
+            new Reply.Copies(List.of(copy), List.of(bytes(9))),
             new Reply.Chunks(bytes(32)),
             new Reply.Last(1),
             new Reply.Failed(true, "full")));

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.agent.file.FileGroups;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.ItemPageCommand;
@@ -8,6 +9,7 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.Route;
@@ -45,7 +47,14 @@ final class JobType implements ResourceType {
         .spread(JobActor.TYPE, (id, shard) -> JobActor.create(new JobName(id), entity, shard));
     ports.waker().wakeShare(kind(), JobActor.TYPE);
     JobOrders jobs = ports.jobs().jobs();
+    JobResults results =
+        new JobResults(
+            jobs.jobs(), ports.fleet().queries(), new FileGroups(jobs.admission().files().peers()));
     return List.of(
+        Route.of(
+            JobResultsApi.LIST_RESULTS,
+            request ->
+                results.of(name(request), request.query("items", ""), request.flag("contents"))),
         Route.of(JobsApi.STORE_ITEMS, (request, page) -> jobs.store(page.items(), by(request))),
         Route.of(JobsApi.SUBMIT_JOB, (request, job) -> jobs.submit(job, by(request))),
         Route.of(JobsApi.CANCEL_JOB, request -> jobs.cancel(name(request), by(request))),

@@ -45,6 +45,8 @@ public final class ComponentScope {
           ReleasesApi.UPLOAD_PART,
           ReleasesApi.DISCARD_UPLOAD,
           FilesApi.STORE_FILE,
+          FilesApi.FIND_MISSING_FILES,
+          FilesApi.UPLOAD_FILE_GROUP,
           FilesApi.UPLOAD_FILE_PART,
           JobsApi.STORE_ITEMS,
           ViewsApi.COUNT_TASKS,

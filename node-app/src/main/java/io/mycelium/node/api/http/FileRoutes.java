@@ -6,8 +6,10 @@ import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -41,6 +43,8 @@ public final class FileRoutes {
             Route.of(FilesApi.GET_FILE, routes::describe),
             Route.responding(FilesApi.GET_FILE_CONTENT, routes::content),
             Route.of(FilesApi.STORE_FILE, routes::store),
+            Route.of(FilesApi.FIND_MISSING_FILES, (_, list) -> routes.missing(list.files())),
+            Route.of(FilesApi.UPLOAD_FILE_GROUP, (_, group) -> routes.storeGroup(group.contents())),
             Route.of(FilesApi.UPLOAD_FILE_PART, routes::part))
         .map(
             route ->
@@ -114,6 +118,43 @@ public final class FileRoutes {
     StoredFile file = file(request);
     boolean held = !files.peers().survey(file.digest()).holders(file).isEmpty();
     return state(file, held ? file.sizeBytes() : uploads.write(file, 0, new byte[0]));
+  }
+
+  private Resource missing(List<FilesApi.FileId> asked) {
+    requireOneGroup(asked);
+    List<StoredFile> lacking =
+        files.lacking(
+            asked.stream()
+                .map(file -> new StoredFile(Digest.ofHex(file.digest()), file.sizeBytes()))
+                .toList());
+    return Resource.of("files", new FilesApi.MissingFilesFacts(digests(lacking)));
+  }
+
+  private Resource storeGroup(List<byte[]> contents) {
+    requireOneGroup(contents);
+    for (byte[] content : contents) {
+      if (content.length > FilesApi.MAX_GROUPED_BYTES) {
+        throw new IllegalArgumentException(
+            "a file of the group has %d bytes, the limit is %d; upload it in parts"
+                .formatted(content.length, FilesApi.MAX_GROUPED_BYTES));
+      }
+    }
+    FileFolder folder = files.peers().folder();
+    List<StoredFile> stored = InlineFiles.store(folder, contents, folder.nowMs());
+    files.keep(stored);
+    return Resource.of("files", new FilesApi.FileGroupFacts(digests(stored)));
+  }
+
+  private static void requireOneGroup(List<?> group) {
+    if (group.size() > FilesApi.MAX_GROUP_FILES) {
+      throw new IllegalArgumentException(
+          "the request has %d files, the limit is %d; send several requests"
+              .formatted(group.size(), FilesApi.MAX_GROUP_FILES));
+    }
+  }
+
+  private static List<String> digests(List<StoredFile> group) {
+    return group.stream().map(file -> file.digest().hex()).toList();
   }
 
   private Resource part(ApiRequest request, byte[] part) {
