@@ -169,6 +169,33 @@ final class LauncherCacheTest {
   }
 
   @Test
+  void training_thatFailsInTheBackground_isRepeatedWhenTheMachineIsIdle() throws Exception {
+    checkout.environment().remove(MODE);
+    Path broken = Files.createFile(temp.resolve("broken"));
+    Path load = Files.writeString(temp.resolve("load"), "9999");
+    Path pausing = delay();
+    Files.deleteIfExists(temp.resolve("tools/cut"));
+    FakeCheckout.script(
+        temp.resolve("tools/cut"),
+        "[ \"$3\" = /proc/loadavg ] && exec cat '%s'; exec '%s' \"$@\""
+            .formatted(load, BareShell.find("cut")));
+    checkout.done("up");
+    // The first pause precedes the training, and the second ends on a busy machine.
+    for (int pause = 0; pause < 2; pause++) {
+      await().atMost(LIMIT).until(() -> Files.deleteIfExists(pausing));
+    }
+    await().atMost(LIMIT).until(() -> Files.exists(pausing));
+    assertThat(trainings()).hasSize(1);
+
+    Files.delete(broken);
+    Files.writeString(load, "0");
+    Files.delete(pausing);
+
+    await().atMost(LIMIT).until(() -> checkout.done("doctor").contains(FLAG));
+    assertThat(trainings()).hasSize(2);
+  }
+
+  @Test
   void launcher_inAFolderThatWasMoved_makesAStartUpCacheOfItsOwn() throws Exception {
     assertThat(checkout.done("up")).contains(FLAG);
     assertThat(checkout.done("doctor")).contains(FLAG);

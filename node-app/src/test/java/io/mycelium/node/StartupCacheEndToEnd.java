@@ -41,6 +41,7 @@ final class StartupCacheEndToEnd {
         .atMost(TRAINING_LIMIT)
         .until(() -> find("startup.aot").isPresent() || find("failed").isPresent());
     assertThat(find("failed")).as(Files.readString(find("log").orElseThrow())).isEmpty();
+    assertThat(find("log").orElseThrow()).content().contains("they have run a job");
     cache = find("startup.aot").orElseThrow();
   }
 

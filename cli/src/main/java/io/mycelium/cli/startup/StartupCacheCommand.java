@@ -1,5 +1,6 @@
 package io.mycelium.cli.startup;
 
+import io.mycelium.cli.bundle.ProgramFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -17,9 +18,9 @@ import picocli.CommandLine.Spec;
 
 /**
  * Creates the start-up cache. A node starts, answers requests, fetches, runs and serves components,
- * and stops in order, while its JVM records the loaded classes and the compiled code. The JVMs of
- * its warden and of this command do the same for wardens and commands. The launcher runs this
- * command, and tells the JVMs which file to write.
+ * runs a job, and stops in order, while its JVM records the loaded classes and the compiled code.
+ * The JVMs of its warden and of this command do the same for wardens and commands. The launcher
+ * runs this command, and tells the JVMs which file to write.
  */
 @Command(name = "startup-cache", hidden = true)
 public final class StartupCacheCommand implements Callable<Integer> {
@@ -27,6 +28,9 @@ public final class StartupCacheCommand implements Callable<Integer> {
 
   /** Large enough that the JVM compiles the code that hashes and writes content. */
   private static final int CONTENT_BYTES = 16 << 20;
+
+  /** Enough items that the JVM records profiles of the methods that run once for each. */
+  private static final int JOB_ITEMS = 400;
 
   private static final String PEER = "node-2";
 
@@ -67,6 +71,13 @@ public final class StartupCacheCommand implements Callable<Integer> {
       fleet.run("--version");
       runComponents(fleet);
       err.println("  they have exchanged components");
+      try {
+        runJob(fleet);
+        err.println("  they have run a job");
+      } catch (RunFailedException e) {
+        // A machine that can't run programs still gains from the rest.
+        err.println("  they could not run a job: " + e.getMessage());
+      }
       fleet.endNode();
     } catch (RunFailedException e) {
       err.println("mycelium: " + e.getMessage());
@@ -78,6 +89,34 @@ public final class StartupCacheCommand implements Callable<Integer> {
     }
     err.println("  %.0f MB".formatted(Files.size(cache) / MEBI));
     return 0;
+  }
+
+  /** Runs a program over small files, as the first job of most users does. */
+  private static void runJob(TemporaryFleet fleet) throws IOException {
+    Path program = Files.createDirectory(fleet.file("copy"));
+    Files.writeString(
+        program.resolve(ProgramFolder.FILE),
+        "component: copy\noperations:\n  main: {command: [sh, main.sh]}\n");
+    Files.writeString(
+        program.resolve("main.sh"),
+        "echo \"$MYCELIUM_INPUTS\"/* >\"$MYCELIUM_OUTPUTS/name\"; echo done; echo done >&2\n");
+    Path inputs = Files.createDirectory(fleet.file("inputs"));
+    for (int item = 0; item < JOB_ITEMS; item++) {
+      Files.writeString(inputs.resolve(item + ".txt"), (item + "\n").repeat(1_000));
+    }
+    fleet.run("publish", program.toString());
+    fleet.run(
+        "run",
+        "copy",
+        "main",
+        "--each",
+        inputs + "/*",
+        "--option",
+        "node=" + TemporaryFleet.NODE,
+        "--timeout",
+        "600",
+        "--output-dir",
+        fleet.file("outputs").toString());
   }
 
   /** Runs two releases, so that the first node both downloads from its peer and uploads to it. */
