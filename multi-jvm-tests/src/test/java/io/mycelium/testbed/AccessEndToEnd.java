@@ -185,6 +185,7 @@ final class AccessEndToEnd {
             Stream.of("", "?task=plain", "?task=foreign")
                 .map(query -> api.get("/v1/files/" + theirs + "/content" + query).status()))
         .containsOnly(403);
+    assertThat(api.get("/v1/jobs/theirs/results?items=1&contents=true").status()).isEqualTo(403);
   }
 
   @Test

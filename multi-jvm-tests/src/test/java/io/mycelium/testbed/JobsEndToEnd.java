@@ -11,6 +11,8 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.routes.FilesApi;
+import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -102,18 +105,51 @@ final class JobsEndToEnd {
   void stoppedCommand_saysWhatGoesOn_andTheTimeLimitEndsAnItem() throws Exception {
     Path said = work.resolve("stopped.txt");
     Process run =
-        verbs.start(said, words("run nap main --each-line - --job piped --time-limit 8s"));
+        verbs.start(
+            said,
+            words(
+                "run nap main --each-line - --job piped --time-limit 8s --output-dir WORK/piped"));
     try (OutputStream lines = run.getOutputStream()) {
       lines.write("0\n600\n".getBytes(UTF_8));
     }
     Waiting.awaitTrue("the wait", LIMIT, () -> contentOf(said.toFile(), UTF_8).contains("running"));
+    Waiting.awaitTrue(
+        "the output of the first item",
+        LIMIT,
+        () -> Files.exists(work.resolve("piped/line-1/copy")));
     run.destroy();
     run.waitFor();
 
-    assertThat(said).content().contains("job status piped --wait", "job cancel piped");
+    assertThat(said)
+        .content()
+        .contains("are incomplete", "job output piped --wait", "job cancel piped");
     assertThat(refused("job output piped --wait --output-dir WORK/piped"))
         .contains("1 failed: line-2", "Made by nap@", "only 1 of 2 items");
     assertThat(done("job status piped")).contains("time limit");
+  }
+
+  @Test
+  void results_ofManyItems_comeInAnswersOfALimitedSize() throws IOException {
+    Path in = Files.createDirectory(work.resolve("sizes"));
+    List<Integer> numbers = IntStream.rangeClosed(1, 20).boxed().toList();
+    for (int number : numbers) {
+      Files.writeString(
+          in.resolve("f" + number), "x".repeat(FilesApi.MAX_GROUPED_BYTES + 2 - number));
+    }
+    done("run nap main --each WORK/sizes/* --job sizes --output-dir WORK/copies");
+    numbers.forEach(
+        n ->
+            assertThat(work.resolve("copies/f" + n + "/copy"))
+                .hasSameBinaryContentAs(in.resolve("f" + n)));
+
+    List<List<JobResultsApi.JobResultFacts>> answers = new ArrayList<>();
+    client().jobs().results("sizes", numbers, true, answers::add);
+    assertThat(answers).hasSize(2);
+    assertThat(answers.stream().flatMap(List::stream).flatMap(each -> each.contents().stream()))
+        .as("all but the one large file")
+        .hasSize(19);
+    assertThatThrownBy(() -> client().jobs().results("sizes", List.of(21), true, answers::add))
+        .hasMessageContaining("items has '21'; give numbers from 1 to 20");
   }
 
   @Test

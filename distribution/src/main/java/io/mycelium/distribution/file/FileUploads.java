@@ -8,6 +8,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class FileUploads {
 
   private static final class Upload {
     private final ReentrantLock lock = new ReentrantLock();
+    private final Condition advanced = lock.newCondition();
     private @Nullable FileDraft draft;
   }
 
@@ -48,7 +50,7 @@ public final class FileUploads {
           "a part of %d bytes at %d ends behind the file's size of %d; correct the offset or the size"
               .formatted(part.length, offset, file.sizeBytes()));
     }
-    Path path = uploads.resolve(file.digest() + "-" + file.sizeBytes());
+    Path path = path(file);
     Upload upload = open.computeIfAbsent(path, _ -> new Upload());
     upload.lock.lock();
     try {
@@ -60,8 +62,37 @@ public final class FileUploads {
     } catch (IOException e) {
       throw FileStoreException.io("store the upload of file " + file.digest(), e);
     } finally {
+      upload.advanced.signalAll();
       upload.lock.unlock();
     }
+  }
+
+  /** Waits until an open upload has reached an offset or has ended, for at most this long. */
+  public void awaitOffset(StoredFile file, long offset, Duration limit) {
+    Path path = path(file);
+    Upload upload = open.get(path);
+    if (upload == null) {
+      return;
+    }
+    upload.lock.lock();
+    try {
+      long leftNanos = limit.toNanos();
+      while (leftNanos > 0
+          && upload.equals(open.get(path))
+          && upload.draft != null
+          && upload.draft.writtenBytes() < offset) {
+        leftNanos = upload.advanced.awaitNanos(leftNanos);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw FileStoreException.io("wait for a part of file " + file.digest(), e);
+    } finally {
+      upload.lock.unlock();
+    }
+  }
+
+  private Path path(StoredFile file) {
+    return uploads.resolve(file.digest() + "-" + file.sizeBytes());
   }
 
   private long write(Upload upload, Path path, StoredFile file, long offset, byte[] part)

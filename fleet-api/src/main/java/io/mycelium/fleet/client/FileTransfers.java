@@ -3,18 +3,13 @@ package io.mycelium.fleet.client;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.NamedFile;
-import io.mycelium.fleet.api.Protocol;
-import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
-import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.FilesApi;
-import io.mycelium.fleet.routes.FilesApi.FileUploadFacts;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
@@ -147,7 +142,7 @@ public final class FileTransfers {
     Stored stored = identify(file, listener);
     AtomicLong reached = new AtomicLong();
     try (FileChannel in = FileChannel.open(file)) {
-      repeat(reached, () -> send(in, stored, reached, listener));
+      repeat(reached, new PartUpload(fleet, in, stored, reached, listener)::send);
       return stored;
     } catch (IOException e) {
       throw unusable(file, "read", e);
@@ -162,37 +157,6 @@ public final class FileTransfers {
    */
   public List<Stored> uploadAll(List<Path> files, IntFunction<Listener> listeners) {
     return new GroupedUpload(fleet, files, listeners).run();
-  }
-
-  /** After a change to another node, that node names the offset at which to continue. */
-  private void send(FileChannel in, Stored file, AtomicLong reached, Listener listener)
-      throws IOException {
-    long size = file.sizeBytes();
-    Call<?, Resource> store = FilesApi.STORE_FILE.at(file.digest(), size);
-    FileUploadFacts state = fleet.send(store).as(FileUploadFacts.class);
-    while (!state.done()) {
-      long offset = state.receivedBytes();
-      reached.accumulateAndGet(offset, Math::max);
-      listener.progress(offset < size ? Step.UPLOADING : Step.COPYING, offset, size);
-      Call<?, Resource> next =
-          offset < size
-              ? FilesApi.UPLOAD_FILE_PART
-                  .at(file.digest(), size, offset)
-                  .body(part(in, offset, size))
-              : store;
-      state = fleet.send(next).as(FileUploadFacts.class);
-    }
-  }
-
-  private static byte[] part(FileChannel in, long offset, long size) throws IOException {
-    ByteBuffer part = ByteBuffer.allocate((int) Math.min(Protocol.MAX_PART_BYTES, size - offset));
-    while (part.hasRemaining()) {
-      if (in.read(part, offset + part.position()) < 0) {
-        throw new IOException(
-            "it became shorter during the upload; upload it when nothing writes to it");
-      }
-    }
-    return part.array();
   }
 
   /** The file with this digest, if the fleet has it. */

@@ -73,6 +73,10 @@ public final class FilesApi {
               DIGEST,
               SIZE,
               Detail.path("offset", long.class, "Where the part begins"),
+              Detail.query(
+                  "ahead",
+                  boolean.class,
+                  "Earlier parts are on their way, so this one waits up to 5 s for them"),
               Detail.IDEMPOTENT);
 
   public static final Operation<FileList, Resource> FIND_MISSING_FILES =

@@ -29,11 +29,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -372,6 +374,24 @@ final class FleetFilesTest {
 
     assertThat(fleet.start("b").files.fetch(file, Progress.NONE)).hasBinaryContent(content);
     assertThat(node.directory.resolve("uploads")).isEmptyDirectory();
+  }
+
+  @Test
+  void upload_ofAPartThatIsAhead_waitsForTheEarlierOne() throws Exception {
+    FileUploads uploads = fleet.start("a").uploads;
+    StoredFile file = nameOf(new byte[] {1, 2});
+    assertThat(uploads.write(file, 0, new byte[0])).isZero();
+    FutureTask<Long> last =
+        new FutureTask<>(
+            () -> {
+              uploads.awaitOffset(file, 1, Duration.ofHours(1));
+              return uploads.write(file, 1, new byte[] {2});
+            });
+    Thread waiting = Thread.ofPlatform().start(last);
+    Awaitility.await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
+
+    assertThat(uploads.write(file, 0, new byte[] {1})).isEqualTo(1);
+    assertThat(last.get()).isEqualTo(2);
   }
 
   @Test

@@ -25,6 +25,8 @@ public final class FileRoutes {
   /** How long a request waits for the second copy, before the client has to repeat it. */
   private static final Duration COPY_WAIT = Duration.ofSeconds(2);
 
+  private static final Duration EARLIER_PARTS_WAIT = Duration.ofSeconds(5);
+
   private final FleetFiles files;
   private final FileUploads uploads;
   private final Duration retention;
@@ -159,8 +161,11 @@ public final class FileRoutes {
 
   private Resource part(ApiRequest request, byte[] part) {
     StoredFile file = file(request);
-    return state(
-        file, uploads.write(file, RemoteRoutes.number("offset", request.path("offset")), part));
+    long offset = RemoteRoutes.number("offset", request.path("offset"));
+    if (request.flag("ahead")) {
+      uploads.awaitOffset(file, offset, EARLIER_PARTS_WAIT);
+    }
+    return state(file, uploads.write(file, offset, part));
   }
 
   private Resource state(StoredFile file, long receivedBytes) {
