@@ -24,6 +24,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(20);
 
   private static final Duration MAX_CHECK_INTERVAL = Duration.ofMillis(200);
+
+  /** Measuring a program that ends before this age would cost about as much as running it. */
+  private static final Duration UNMEASURED = Duration.ofMillis(100);
+
   private static final int SIGNALS = 128;
   private static final int MAX_SIGNAL = 64;
   private static final int MAX_QUOTED_LENGTH = 300;
@@ -191,17 +195,22 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (running.isEmpty()) {
         return false;
       }
+      boolean isMeasured = nanos.getAsLong() - begun >= UNMEASURED.toNanos();
       Long killAt = killAtNanos;
       if (killAt != null) {
         if (nanos.getAsLong() - killAt >= 0) {
           return false;
         }
         terminated = terminated || child.terminate();
-      } else if (child.hasSucceeded() && leftovers.onlyHelpersAreLeft(nanos.getAsLong())) {
+      } else if (isMeasured
+          && child.hasSucceeded()
+          && leftovers.onlyHelpersAreLeft(nanos.getAsLong())) {
         return true;
       }
       output.check();
-      measured.check(running);
+      if (isMeasured) {
+        measured.check(running);
+      }
     }
   }
 

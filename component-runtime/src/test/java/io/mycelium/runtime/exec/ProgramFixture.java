@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** A node's program tier in a folder, with real processes. */
 final class ProgramFixture implements AutoCloseable {
@@ -53,6 +54,7 @@ final class ProgramFixture implements AutoCloseable {
   boolean isCheck;
   boolean network;
   long memoryBytes = MEMORY_BYTES;
+  volatile LongSupplier nanos = System::nanoTime;
 
   private final NodeId node;
   private final ProgramTier tier;
@@ -97,7 +99,7 @@ final class ProgramFixture implements AutoCloseable {
     this.tier =
         new ProgramTier(
             new ProgramTier.Settings(
-                node.value(), settings, limits, sandbox, confinement, System::nanoTime));
+                node.value(), settings, limits, sandbox, confinement, () -> nanos.getAsLong()));
   }
 
   ProgramFixture(Path root, ProgramSettings.Mode mode) {
@@ -135,7 +137,11 @@ final class ProgramFixture implements AutoCloseable {
             node,
             "program",
             List.of(files),
-            new SlotStorage(root.resolve("fleet/scratch"), 1, root.resolve("fleet/data"), 4 << 20),
+            new SlotStorage(
+                root.resolve("fleet/scratch-" + generation),
+                1,
+                root.resolve("fleet/data"),
+                4 << 20),
             new NodeFacilities(
                 (_, _) -> {},
                 null,

@@ -2,10 +2,15 @@ package io.mycelium.runtime.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.confinement.Confinement;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +79,27 @@ final class ProgramTierTest extends ProgramContract {
       assertThatThrownBy(() -> strict.script(""))
           .hasMessageContainingAll("is required", "install bubblewrap");
     }
+  }
+
+  @Test
+  void attempt_isMeasuredOnlyAfterItsFirst100Ms() throws Exception {
+    Semaphore readings = new Semaphore(0);
+    node.nanos =
+        () -> {
+          readings.release();
+          return 0;
+        };
+    LoadedSlot slot = node.script("exec sleep 600");
+    var _ = node.start(slot, "");
+    // The start reads the clock three times, and each round of the wait at least once.
+    assertThat(readings.tryAcquire(7, 30, TimeUnit.SECONDS)).isTrue();
+    assertThat(slot.memoryBytes()).isZero();
+
+    node.nanos = Duration.ofMillis(100)::toNanos;
+    await()
+        .atMost(ProgramFixture.SOON)
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> slot.memoryBytes() > 0);
   }
 
   @Test
