@@ -55,7 +55,7 @@ public final class AttemptFolders {
   /** The place of an input file, whose folders exist; the name has passed {@link FileNames}. */
   public Path input(String name) throws IOException {
     Path file = inputs().resolve(name);
-    Files.createDirectories(file.resolveSibling(""));
+    var _ = ensure(file.resolveSibling(""));
     return file;
   }
 
@@ -94,6 +94,10 @@ public final class AttemptFolders {
     }
     FileNames.check(files.keySet());
     for (Map.Entry<String, Path> file : files.entrySet()) {
+      // The search follows no link, so the path of a regular file is already real.
+      if (Files.isRegularFile(file.getValue(), LinkOption.NOFOLLOW_LINKS)) {
+        continue;
+      }
       Path real = Files.exists(file.getValue()) ? file.getValue().toRealPath() : root;
       if (!real.startsWith(folder) || !Files.isRegularFile(real)) {
         throw new IllegalArgumentException(
@@ -105,12 +109,19 @@ public final class AttemptFolders {
     return files;
   }
 
+  /** Creates a missing folder; {@code createDirectories} alone would mostly throw internally. */
+  private static Path ensure(Path folder) throws IOException {
+    return Files.isDirectory(folder) || folder.toFile().mkdirs()
+        ? folder
+        : Files.createDirectories(folder);
+  }
+
   private Path created(String name) {
     if (root == null) {
       throw new IllegalStateException("this attempt has no folder for files");
     }
     try {
-      return Files.createDirectories(root.resolve(name));
+      return ensure(root.resolve(name));
     } catch (IOException e) {
       throw new UncheckedIOException("can't create the attempt's folder: " + e.getMessage(), e);
     }

@@ -98,7 +98,7 @@ final class AttemptCommand {
 
   private static Map<String, @Nullable Object> fields(byte[] input) {
     try {
-      return Json.object(input);
+      return input.length == 0 ? Map.of() : Json.object(input);
     } catch (IllegalArgumentException notAnObject) {
       return Map.of();
     }

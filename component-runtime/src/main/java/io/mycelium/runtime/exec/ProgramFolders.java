@@ -26,13 +26,17 @@ record ProgramFolders(
   /** Creates the missing folders. Only the node's user can enter the last two. */
   static ProgramFolders create(Path component, Path state, AttemptFolders attempt)
       throws IOException {
+    Path root = attempt.root();
+    if (!Files.isDirectory(state)) {
+      Files.createDirectories(state);
+    }
     return new ProgramFolders(
         component,
         attempt.inputs().toAbsolutePath(),
         attempt.outputs().toAbsolutePath(),
-        Files.createDirectories(state.toAbsolutePath()),
-        createPrivate(attempt.root().resolve("secrets")),
-        createPrivate(attempt.root().resolve("tmp")));
+        state.toAbsolutePath(),
+        createPrivate(root.resolve("secrets")),
+        createPrivate(root.resolve("tmp")));
   }
 
   private static Path createPrivate(Path folder) throws IOException {

@@ -51,12 +51,13 @@ public record StdoutFile(Path attemptFolder) {
   /** The result of a program that has succeeded; a large one is added to the outputs instead. */
   byte[] result() throws AttemptException, IOException {
     Path outputs = new AttemptFolders(attemptFolder).outputs();
+    long bytes = sizeBytes();
     // INVARIANT: beside an empty result, among() finds no file of the program's own.
     boolean isAmbiguous =
-        sizeBytes() == 0
+        bytes == 0
             && (isLarge(outputs.resolve(NAME).toFile().length())
                 || Files.exists(outputs.resolve(OTHER_NAME), NOFOLLOW_LINKS));
-    if (!isLarge() && !isAmbiguous) {
+    if (!isLarge(bytes) && !isAmbiguous) {
       return Files.readAllBytes(path());
     }
     if (addToOutputs().isEmpty()) {
