@@ -13,6 +13,12 @@ import java.util.function.LongFunction;
  * @param held its control group, if it has one
  */
 public record LimitedProcess(Process process, Confinement.Held held) {
+  /** The descriptor of the first of the {@linkplain Inherited#opened opened files}. */
+  public static final int FIRST_DESCRIPTOR = 3;
+
+  /** The most opened files, since a shell names no descriptor above 9. */
+  public static final int MAX_OPENED = 7;
+
   /** Allows for code and cached pages of files. */
   private static final long BESIDE_BYTES = 64L << 20;
 
@@ -23,7 +29,7 @@ public record LimitedProcess(Process process, Confinement.Held held) {
    */
   private static final String SCRIPT =
       "read -r go && { { ulimit -n \"$0\"; echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null;"
-          + " exec <\"$1\"; shift; exec \"$@\"; }";
+          + " exec <\"$1\"; shift;";
 
   /**
    * The limits and the input that each process inherits.
@@ -31,8 +37,9 @@ public record LimitedProcess(Process process, Confinement.Held held) {
    * @param files its {@code RLIMIT_NOFILE}
    * @param input the file that is its standard input
    * @param capabilities whether it keeps the node's ambient capabilities
+   * @param opened files that it can read from consecutive descriptors
    */
-  public record Inherited(int files, Path input, boolean capabilities) {}
+  public record Inherited(int files, Path input, boolean capabilities, List<Path> opened) {}
 
   /**
    * Starts the builder's command.
@@ -56,9 +63,10 @@ public record LimitedProcess(Process process, Confinement.Held held) {
             List.of(
                 "/bin/sh",
                 "-c",
-                SCRIPT,
+                script(inherited.opened().size()),
                 Integer.toString(inherited.files()),
                 inherited.input().toAbsolutePath().toString()));
+    inherited.opened().forEach(file -> command.add(file.toAbsolutePath().toString()));
     command.addAll(builder.command());
     builder.command(command);
     Process process =
@@ -75,6 +83,14 @@ public record LimitedProcess(Process process, Confinement.Held held) {
         process.destroyForcibly();
       }
     }
+  }
+
+  private static String script(int opened) {
+    StringBuilder script = new StringBuilder(SCRIPT);
+    for (int i = 0; i < opened; i++) {
+      script.append(" exec ").append(FIRST_DESCRIPTOR + i).append("<\"$1\"; shift;");
+    }
+    return script.append(" exec \"$@\"; }").toString();
   }
 
   /** Lets a paused process run its command. */

@@ -77,7 +77,8 @@ final class AttemptProcess {
     long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
     String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
-    ProcessBuilder builder = builder(slot, attempt, folders);
+    ProcessBuilder builder = new ProcessBuilder().directory(slot.files().toFile());
+    Sandbox.Command command = command(slot, attempt, folders, builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
     Path input =
         attempt.input().length == 0
@@ -92,8 +93,8 @@ final class AttemptProcess {
     AtomicReference<String> stdout = new AtomicReference<>("");
     LimitedProcess limited =
         LimitedProcess.paused(
-            builder,
-            new LimitedProcess.Inherited(limits.files(), input, false),
+            builder.command(command.words()),
+            new LimitedProcess.Inherited(limits.files(), input, false, command.opened()),
             pid -> {
               // The program has not begun, so it has not redirected its standard output.
               stdout.set(Leftover.target(pid, "1"));
@@ -111,8 +112,12 @@ final class AttemptProcess {
         Objects.requireNonNull(stdout.get()));
   }
 
-  private static ProcessBuilder builder(
-      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
+  /** Builds the command, and replaces the content of {@code environment} with its variables. */
+  private static Sandbox.Command command(
+      ProgramSlot.Parts slot,
+      TaskInvocation attempt,
+      ProgramFolders folders,
+      Map<String, String> environment)
       throws AttemptException, IOException {
     Program.Operation operation = slot.program().operations().get(attempt.operation());
     if (operation == null) {
@@ -135,20 +140,18 @@ final class AttemptProcess {
     }
     List<String> command = AttemptCommand.of(slot.program(), operation, attempt, variables);
     command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(slot.files().toFile());
-    builder.environment().clear();
-    builder.environment().putAll(variables);
+    environment.clear();
+    environment.putAll(variables);
     if (sandbox == null) {
-      builder.environment().putAll(declared);
-      return builder;
+      environment.putAll(declared);
+      return new Sandbox.Command(command, List.of());
     }
-    return builder.command(
-        sandbox.around(
-            command,
-            declared,
-            folders,
-            slot.program().network() || attempt.port() != 0,
-            linger(slot, attempt)));
+    boolean network = slot.program().network() || attempt.port() != 0;
+    return sandbox.around(
+        command,
+        declared,
+        folders,
+        new Sandbox.Options(slot.names(), network, linger(slot, attempt)));
   }
 
   private static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {

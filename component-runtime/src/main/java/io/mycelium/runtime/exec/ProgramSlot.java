@@ -38,6 +38,7 @@ final class ProgramSlot implements LoadedSlot {
       Path files,
       long memoryBytes,
       Sandbox.@Nullable Working sandbox,
+      SandboxNames names,
       QuotaWatch state,
       ProgramQueue queue,
       Executor threads) {
@@ -50,6 +51,7 @@ final class ProgramSlot implements LoadedSlot {
           files,
           memoryBytes,
           node.sandbox().working(),
+          names,
           state,
           queue,
           threads);

@@ -92,6 +92,7 @@ public final class ProgramTier implements Tier {
                 files,
                 memoryBytes,
                 remedy.isEmpty() ? settings.sandbox().working() : null,
+                new SandboxNames(Path.of("/"), storage.scratch()),
                 state,
                 queue,
                 threads),

@@ -1,8 +1,10 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.runtime.FailureText;
-import io.mycelium.runtime.confinement.AmbientCapabilities;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.ProcFile;
+import io.mycelium.runtime.confinement.ProcessLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -50,6 +52,9 @@ public final class Sandbox {
       "{alternatives,ld.so.cache,ld-musl-*,os-release,group,localtime,mime.types,fonts,java,java-*,"
           + "crypto-policies,R,ImageMagick-*}";
 
+  /** Leaves descriptors for {@code hosts} and {@code passwd}. */
+  private static final int MAX_COPIES = LimitedProcess.MAX_OPENED - 2;
+
   private static final List<String> NETWORK_SETTINGS =
       List.of(
           "/etc/resolv.conf",
@@ -70,8 +75,18 @@ public final class Sandbox {
   private final String searchPath;
   private volatile @Nullable Working working;
 
+  /** A command line, and the files that it expects {@linkplain LimitedProcess.Inherited opened}. */
+  record Command(List<String> words, List<Path> opened) {}
+
+  /**
+   * What differs between the sandboxes of attempts, besides their folders.
+   *
+   * @param linger how long other processes may outlast the command
+   */
+  record Options(SandboxNames names, boolean network, AttemptProcess.Linger linger) {}
+
   /** The command line that all attempts share, and the paths that it shows. */
-  record Working(List<String> start, List<Path> visible, Path hidden) {
+  record Working(Command start, List<Path> visible, Path hidden) {
     /** Whether a program sees this file of the node, and the file that it links to. */
     boolean shows(Path file) throws IOException {
       return Stream.of(file.normalize(), file.toRealPath())
@@ -83,27 +98,23 @@ public final class Sandbox {
      * The command in the sandbox.
      *
      * @param variables set only inside, because one like {@code LD_PRELOAD} would affect bubblewrap
-     * @param linger how long other processes may outlast the command
      */
-    List<String> around(
-        List<String> command,
-        Map<String, String> variables,
-        ProgramFolders node,
-        boolean network,
-        AttemptProcess.Linger linger)
+    Command around(
+        List<String> command, Map<String, String> variables, ProgramFolders node, Options options)
         throws IOException {
       ProgramFolders inside = ProgramFolders.SANDBOXED;
-      List<String> words = new ArrayList<>(start);
+      List<String> words = new ArrayList<>(start.words());
+      List<Path> opened = new ArrayList<>(start.opened());
       // First, so that it covers no visible path below it.
       words.addAll(1, mount("--bind", node.temporary(), inside.temporary()));
-      if (network) {
+      if (options.network()) {
         words.add("--share-net");
         NETWORK_SETTINGS.forEach(each -> words.addAll(List.of("--ro-bind-try", each, each)));
       } else {
-        words.addAll(replaced("hosts", SandboxNames.hosts(), node));
+        words.addAll(replaced("hosts", options.names().hosts(), opened));
       }
       words.addAll(
-          replaced("passwd", SandboxNames.passwd(variables.getOrDefault("HOME", "/")), node));
+          replaced("passwd", options.names().passwd(variables.getOrDefault("HOME", "/")), opened));
       words.addAll(mount("--ro-bind", node.component(), inside.component()));
       words.addAll(mount("--ro-bind", node.inputs(), inside.inputs()));
       words.addAll(mount("--ro-bind", node.secrets(), inside.secrets()));
@@ -114,19 +125,15 @@ public final class Sandbox {
       words.addAll(List.of("--remount-ro", "/dev", "--remount-ro", "/"));
       variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
       words.addAll(List.of("--chdir", inside.component().toString(), "--"));
-      words.addAll(List.of("/bin/sh", "-c", init(linger), "sh"));
+      words.addAll(List.of("/bin/sh", "-c", init(options.linger()), "sh"));
       words.addAll(command);
-      return words;
+      return new Command(words, opened);
     }
 
-    /** Shows this text as a file of {@code /etc}, unless the machine's own is a visible path. */
-    private List<String> replaced(String name, String text, ProgramFolders node)
-        throws IOException {
+    /** Shows this file in {@code /etc}, unless the machine's own is a visible path. */
+    private List<String> replaced(String name, Path file, List<Path> opened) {
       Path inside = Path.of("/etc", name);
-      return visible.stream().anyMatch(inside::startsWith)
-          ? List.of()
-          : mount(
-              "--ro-bind", Files.writeString(node.temporary().resolveSibling(name), text), inside);
+      return visible.stream().anyMatch(inside::startsWith) ? List.of() : copy(file, inside, opened);
     }
   }
 
@@ -198,14 +205,25 @@ public final class Sandbox {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/etc"), SETTINGS)) {
       files.forEach(wanted::add);
     }
+    List<Path> copied =
+        wanted.stream()
+            .filter(each -> Files.isRegularFile(each) && Files.isReadable(each))
+            .toList();
     wanted.add(JAVA_HOME);
     wanted.addAll(settings.visiblePaths());
     List<Path> visible = new ArrayList<>();
+    List<Path> opened = new ArrayList<>();
     for (Path each : wanted) {
       if (Files.exists(each) && visible.stream().noneMatch(each::startsWith)) {
-        // A link costs less than a mount.
-        boolean linked = visible.stream().anyMatch(each.toRealPath()::startsWith);
-        words.addAll(mount(linked ? "--symlink" : "--ro-bind", each.toRealPath(), each));
+        // A link or a small copy costs less than a mount.
+        Path real = each.toRealPath();
+        if (visible.stream().anyMatch(real::startsWith)) {
+          words.addAll(mount("--symlink", real, each));
+        } else if (copied.contains(each) && opened.size() < MAX_COPIES) {
+          words.addAll(copy(real, each, opened));
+        } else {
+          words.addAll(mount("--ro-bind", real, each));
+        }
         visible.add(each);
       }
     }
@@ -216,7 +234,8 @@ public final class Sandbox {
         words.addAll(List.of("--tmpfs", inside, "--remount-ro", inside));
       }
     }
-    return new Working(List.copyOf(words), List.copyOf(visible), fleet);
+    return new Working(
+        new Command(List.copyOf(words), List.copyOf(opened)), List.copyOf(visible), fleet);
   }
 
   /**
@@ -251,15 +270,30 @@ public final class Sandbox {
     return List.of(how, from.toString(), to.toString());
   }
 
+  /** Adds a file to those opened. Bubblewrap copies it into the root, and closes it. */
+  private static List<String> copy(Path from, Path to, List<Path> opened) {
+    int descriptor = LimitedProcess.FIRST_DESCRIPTOR + opened.size();
+    opened.add(from);
+    return List.of("--file", Integer.toString(descriptor), to.toString());
+  }
+
   /** Why bubblewrap has failed; empty if it works. */
   private static Optional<String> probe(Working candidate)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(candidate.start());
+    List<String> command = new ArrayList<>(candidate.start().words());
     // A virtual thread's carrier may end, and the probe would be killed with it.
     command.remove("--die-with-parent");
     command.addAll(List.of("--", "/bin/sh", "-c", ":"));
     Process process =
-        AmbientCapabilities.clear(new ProcessBuilder(command)).redirectErrorStream(true).start();
+        LimitedProcess.start(
+                new ProcessBuilder(command).redirectErrorStream(true),
+                new LimitedProcess.Inherited(
+                    ProcessLimits.MIN_FILES,
+                    Path.of("/dev/null"),
+                    false,
+                    candidate.start().opened()),
+                pid -> Confinement.none("").hold("", pid, new Confinement.Limits(0, 0)))
+            .process();
     try {
       if (!process.waitFor(PROBE_LIMIT)) {
         return Optional.of("no answer within %d s".formatted(PROBE_LIMIT.toSeconds()));

@@ -220,7 +220,7 @@ public final class Programs implements AutoCloseable {
     LimitedProcess limited =
         LimitedProcess.start(
             builder,
-            new LimitedProcess.Inherited(limits.files(), Path.of("/dev/null"), true),
+            new LimitedProcess.Inherited(limits.files(), Path.of("/dev/null"), true, List.of()),
             pid -> hold(slot.component, next, pid, spec.memoryBytes()));
     Program program =
         new Program(

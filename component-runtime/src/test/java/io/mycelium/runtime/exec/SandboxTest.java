@@ -49,6 +49,19 @@ final class SandboxTest extends ProgramContract {
   }
 
   @Test
+  void filesOfEtc_areReadOnlyCopies_whoseDescriptorsAreClosed() throws IOException {
+    String script =
+        """
+        for f in /etc/group /etc/hosts /etc/passwd; do
+          grep " $f " /proc/self/mountinfo; test -w $f && echo $f
+        done
+        for n in 3 4 5 6 7 8 9; do test -f /proc/1/fd/$n -o -e /proc/$$/fd/$n && echo $n; done
+        cat /etc/group
+        """;
+    assertThat(node.run(script).text()).isEqualTo(Files.readString(Path.of("/etc/group")));
+  }
+
+  @Test
   void program_hasTheNetworkOnlyIfItDeclaresIt() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"))) {
       String script =
