@@ -2,6 +2,7 @@ package io.mycelium.runtime;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Lane;
 
 /**
  * One attempt to run.
@@ -16,6 +17,7 @@ import io.mycelium.api.TaskId;
  * @param port the port that it may listen on; 0 for none
  * @param isCheck whether it is a health check of the attempt that has this port
  * @param standing whether a service or resident owns its task, so that nobody waits for a result
+ * @param lane whose turn it takes if it has to wait on the node
  */
 public record TaskInvocation(
     TaskId task,
@@ -27,7 +29,8 @@ public record TaskInvocation(
     int priority,
     int port,
     boolean isCheck,
-    boolean standing) {
+    boolean standing,
+    Lane lane) {
   /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** The task's progress; throttled. */
@@ -53,6 +56,23 @@ public record TaskInvocation(
     if (attempt < 1) {
       throw new IllegalArgumentException("attempt of task %s is %d".formatted(task, attempt));
     }
+  }
+
+  /** An attempt of an unknown submitter. */
+  public TaskInvocation(
+      TaskId task,
+      long attempt,
+      String operation,
+      byte[] input,
+      Listener listener,
+      AttemptFolders folders,
+      int priority,
+      int port,
+      boolean isCheck,
+      boolean standing) {
+    this(
+        task, attempt, operation, input, listener, folders, priority, port, isCheck, standing,
+        Lane.NONE);
   }
 
   /** An attempt without a port. */
@@ -87,6 +107,7 @@ public record TaskInvocation(
   /** A copy with a port. */
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
-        task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing);
+        task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
+        lane);
   }
 }

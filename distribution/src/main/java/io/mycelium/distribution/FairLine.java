@@ -4,20 +4,26 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue by priority, and then by age. After {@value #MAX_PASSES} turns in a row have passed the
- * oldest item, that item is next, so none waits forever. Not thread-safe.
+ * A queue by priority. Within one, submitters take turns, as do the jobs of each, and the items of
+ * a {@link Lane} go by age. After {@value #MAX_PASSES} turns in a row have passed the priority of
+ * the oldest item, that priority is next, so none waits forever. Not thread-safe.
  */
 public final class FairLine<T> {
   static final int MAX_PASSES = 4;
@@ -25,15 +31,13 @@ public final class FairLine<T> {
   /** Bounds the search for an item that fits. */
   private static final int MAX_SKIPPED = 64;
 
-  private record Place<T>(T item, int priority, long sinceMs, long arrival) {}
+  private record Place<T>(T item, int priority, Lane lane, long sinceMs, long arrival) {}
 
   private final Comparator<Place<T>> oldestFirst =
       Comparator.<Place<T>>comparingLong(Place::sinceMs).thenComparingLong(Place::arrival);
   private final Map<T, Place<T>> places = new HashMap<>();
   private final NavigableSet<Place<T>> byAge = new TreeSet<>(oldestFirst);
-  private final NavigableSet<Place<T>> byPriority =
-      new TreeSet<>(
-          Comparator.<Place<T>>comparingInt(Place::priority).reversed().thenComparing(oldestFirst));
+  private final NavigableMap<Integer, Turns<Place<T>>> byPriority = new TreeMap<>();
   private long arrivals;
   private int passes;
 
@@ -43,29 +47,55 @@ public final class FairLine<T> {
   private @Nullable T blocker;
 
   /** Adds an item; one that is in the line keeps its place. Arrival orders equal times. */
-  public void add(T item, int priority, long sinceMs) {
-    Place<T> place = new Place<>(item, priority, sinceMs, arrivals++);
+  public void add(T item, int priority, Lane lane, long sinceMs) {
+    Place<T> place = new Place<>(item, priority, lane, sinceMs, arrivals++);
     if (places.putIfAbsent(item, place) == null) {
       byAge.add(place);
-      byPriority.add(place);
+      byPriority.computeIfAbsent(priority, _ -> bySubmitter()).add(place);
     }
+  }
+
+  private Turns<Place<T>> bySubmitter() {
+    return new Rotation<>(place -> place.lane().submitter(), this::byJob);
+  }
+
+  private Turns<Place<T>> byJob() {
+    return new Rotation<>(
+        place -> place.lane().job(), () -> new Turns.Sorted<>(new TreeSet<>(oldestFirst)));
   }
 
   /** Removes an item that has had its turn, if it is in the line. */
   public void take(T item) {
-    if (places.containsKey(item)) {
+    Place<T> place = places.remove(item);
+    if (place != null) {
       passes =
-          byAge.first().item().equals(item) || (oldestSkipped && passes >= MAX_PASSES)
+          byAge.first().priority() == place.priority() || (oldestSkipped && passes >= MAX_PASSES)
               ? 0
               : passes + 1;
-      remove(item);
+      leave(place, true);
     }
   }
 
   /** Removes an item without a turn; false if it was not in the line. */
   public boolean remove(T item) {
     Place<T> place = places.remove(item);
-    return place != null && byAge.remove(place) && byPriority.remove(place);
+    if (place != null) {
+      leave(place, false);
+    }
+    return place != null;
+  }
+
+  private void leave(Place<T> place, boolean hadTurn) {
+    byAge.remove(place);
+    Turns<Place<T>> level = level(place.priority());
+    level.remove(place, hadTurn);
+    if (level.isEmpty()) {
+      byPriority.remove(place.priority());
+    }
+  }
+
+  private Turns<Place<T>> level(int priority) {
+    return Objects.requireNonNull(byPriority.get(priority));
   }
 
   /** The number of items. */
@@ -83,8 +113,10 @@ public final class FairLine<T> {
     if (count <= 0 || places.isEmpty()) {
       return Stream.empty();
     }
-    return byPriority.first().priority() == byPriority.last().priority()
-        ? byAge.stream().limit(count).map(Place::item)
+    return byPriority.size() == 1
+        ? StreamSupport.stream(level(byPriority.firstKey()).spliterator(), false)
+            .limit(count)
+            .map(Place::item)
         : next(count, 0, _ -> 0).stream();
   }
 
@@ -103,16 +135,18 @@ public final class FairLine<T> {
     Set<T> seen = new HashSet<>();
     oldestSkipped = false;
     Place<T> oldest = byAge.first();
-    Place<T> highest = byPriority.first();
+    Integer highest = byPriority.lastKey();
+    Map<Integer, Iterator<Place<T>>> unseen = new HashMap<>();
     int passed = passes;
     long left = room;
     while (oldest != null && highest != null && turns.size() < count) {
-      T item = (passed < MAX_PASSES ? highest : oldest).item();
+      int priority = passed < MAX_PASSES ? highest : oldest.priority();
+      T item = unseen.computeIfAbsent(priority, each -> level(each).iterator()).next().item();
       long needed = weight.applyAsLong(item);
       if (needed <= left) {
         left -= needed;
         turns.add(item);
-        passed = item.equals(oldest.item()) ? 0 : passed + 1;
+        passed = priority == oldest.priority() ? 0 : passed + 1;
       } else if (left > 0 && seen.size() - turns.size() < MAX_SKIPPED && skippable.test(item)) {
         oldestSkipped |= item.equals(byAge.first().item());
       } else {
@@ -120,16 +154,18 @@ public final class FairLine<T> {
         break;
       }
       seen.add(item);
-      oldest = skip(seen, oldest, byAge);
-      highest = skip(seen, highest, byPriority);
+      oldest = skip(seen, oldest);
+      while (highest != null && unseen.containsKey(highest) && !unseen.get(highest).hasNext()) {
+        highest = byPriority.lowerKey(highest);
+      }
     }
     return turns;
   }
 
-  private @Nullable Place<T> skip(Set<T> taken, Place<T> from, NavigableSet<Place<T>> order) {
+  private @Nullable Place<T> skip(Set<T> taken, Place<T> from) {
     Place<T> place = from;
     while (place != null && taken.contains(place.item())) {
-      place = order.higher(place);
+      place = byAge.higher(place);
     }
     return place;
   }

@@ -2,6 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Lane;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -25,6 +26,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param offlineMs how long a worker without a link runs and restarts it
    * @param erasable whether it may leave no content but what its task records
    * @param standing whether a service or resident owns its task; an older node sends none
+   * @param lane whose turn it takes among the attempts that wait on the node
    */
   record Start(
       Lease lease,
@@ -38,12 +40,14 @@ public sealed interface RunnerCommand extends WireMessage {
       int priority,
       long offlineMs,
       boolean erasable,
-      boolean standing)
+      boolean standing,
+      Lane lane)
       implements RunnerCommand {
-    /** Copies the lists, and supplies the files that a node of an earlier build omits. */
+    /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Start {
       beside = List.copyOf(beside);
       files = List.copyOf(Objects.requireNonNullElse(files, List.of()));
+      lane = Objects.requireNonNullElse(lane, Lane.NONE);
     }
 
     /** An attempt that no worker runs by itself. */
@@ -69,7 +73,8 @@ public sealed interface RunnerCommand extends WireMessage {
           priority,
           0,
           false,
-          false);
+          false,
+          Lane.NONE);
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -79,7 +84,8 @@ public sealed interface RunnerCommand extends WireMessage {
         String operation,
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
-      this(lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false);
+      this(
+          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE);
     }
 
     /** The run of a resident that a worker without a link starts by itself. */
@@ -90,7 +96,7 @@ public sealed interface RunnerCommand extends WireMessage {
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
       return new Start(
-          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true);
+          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.actors.queue;
 
 import io.mycelium.distribution.FairLine;
+import io.mycelium.distribution.Lane;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -51,9 +52,10 @@ public final class CpuLedger implements Extension {
   }
 
   /** Claims processors for a new holder; {@code granted} runs once they are reserved. */
-  public synchronized void claim(Object holder, int milliCpus, int priority, Runnable granted) {
+  public synchronized void claim(
+      Object holder, int milliCpus, int priority, Lane lane, Runnable granted) {
     claims.put(holder, new Claim(milliCpus, granted));
-    line.add(holder, priority, 0);
+    line.add(holder, priority, lane, 0);
     reserved.waits(holder);
     grant();
     changed.run();

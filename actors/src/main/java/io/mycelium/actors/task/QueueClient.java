@@ -67,7 +67,7 @@ final class QueueClient {
     if (submission instanceof Submission.New(var events)
         && TaskDecisions.fold(state, events) instanceof TaskState.Waiting waiting) {
       return queue
-          .refusal(task, inputBytes(waiting), waiting.isDeferred())
+          .refusal(task, waiting.order().lane(), inputBytes(waiting), waiting.isDeferred())
           .map(this::refused)
           .orElse(submission);
     }
@@ -95,7 +95,13 @@ final class QueueClient {
     List<TaskQueue.Demand> full = nodes.stream().map(node -> demand(waiting, node)).toList();
     queue.waits(
         task,
-        new TaskQueue.Waiter(inputBytes(waiting), waiting.order().options(), sinceMs, full, wake));
+        new TaskQueue.Waiter(
+            inputBytes(waiting),
+            waiting.order().options(),
+            waiting.order().lane(),
+            sinceMs,
+            full,
+            wake));
   }
 
   /** A node for an attempt that waits on its own; other tasks count that room as taken. */

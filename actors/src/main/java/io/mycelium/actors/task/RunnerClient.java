@@ -54,7 +54,8 @@ final class RunnerClient {
             work.options().priority(),
             work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0,
             content.isErasable(),
-            TaskCauses.isOfOwner(running.order().cause())));
+            TaskCauses.isOfOwner(running.order().cause()),
+            running.order().lane()));
   }
 
   /** The runner has reported on the current attempt. */

@@ -6,6 +6,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FairLine;
+import io.mycelium.distribution.Lane;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,9 +42,8 @@ public final class TaskQueue {
   private final Set<TaskId> orderSensitive = new HashSet<>();
   private final SharedWaits sharedWaits = new SharedWaits();
   private final PromisedRoom promised = new PromisedRoom();
+  private final WaitingItems items = new WaitingItems();
   private long inputBytes;
-  private int items;
-  private long itemBytes;
 
   /** An instance, or without a component the processors of the node. */
   record PoolId(NodeId node, @Nullable ComponentId component) {}
@@ -60,7 +60,12 @@ public final class TaskQueue {
    * @param wake called, under the lock, when it is the task's turn at one of them
    */
   record Waiter(
-      int inputBytes, Scheduling options, long sinceMs, List<Demand> full, Runnable wake) {}
+      int inputBytes,
+      Scheduling options,
+      Lane lane,
+      long sinceMs,
+      List<Demand> full,
+      Runnable wake) {}
 
   private static final class Pool {
     final FairLine<TaskId> line = new FairLine<>();
@@ -80,13 +85,12 @@ public final class TaskQueue {
   }
 
   /** Why one more task may not wait; empty if it may. */
-  synchronized Optional<String> refusal(TaskId task, int moreInputBytes, boolean deferred) {
-    // Jobs refill the queue, so they must leave room within the half for deferred tasks too.
-    if (isItem(task) && items > 0) {
-      Optional<String> exceeded =
-          limits.exceededBy(4 * (items + 1), 4 * (itemBytes + moreInputBytes));
+  synchronized Optional<String> refusal(
+      TaskId task, Lane lane, int moreInputBytes, boolean deferred) {
+    if (isItem(task)) {
+      Optional<String> exceeded = items.refusal(lane, moreInputBytes, limits);
       if (exceeded.isPresent()) {
-        return Optional.of(exceeded.get() + ", and a quarter of that for the items of jobs");
+        return exceeded;
       }
     }
     if (deferred) {
@@ -121,7 +125,7 @@ public final class TaskQueue {
     }
     for (Demand demand : waiter.full()) {
       pool(demand).offeredMilliCpus = demand.offeredMilliCpus();
-      pool(demand).line.add(task, waiter.options().priority(), waiter.sinceMs());
+      pool(demand).line.add(task, waiter.options().priority(), waiter.lane(), waiter.sinceMs());
       if (demand.milliCpus() > 0) {
         pool(demand).cpus.waits(task);
       }
@@ -188,7 +192,7 @@ public final class TaskQueue {
         .toList();
   }
 
-  private static boolean isItem(TaskId task) {
+  static boolean isItem(TaskId task) {
     return task.value().startsWith(ITEM_PREFIX);
   }
 
@@ -196,8 +200,7 @@ public final class TaskQueue {
     long bytes = (long) change * waiter.inputBytes();
     inputBytes += bytes;
     if (isItem(task)) {
-      items += change;
-      itemBytes += bytes;
+      items.count(waiter.lane(), change, bytes);
     }
   }
 

@@ -10,6 +10,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.Lane;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +71,12 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
     Scheduling options() {
       return body.work().options();
+    }
+
+    Lane lane() {
+      String id = task.value();
+      return new Lane(
+          cause.principal(), TaskQueue.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
     }
 
     private Order retried(Cause by) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.task.TaskQueue.Demand;
 import io.mycelium.actors.task.TaskQueue.PoolId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Lane;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,8 @@ final class QueueCountsTest {
 
   private void waits(TaskId task, int inputBytes, String options) {
     Scheduling scheduling = Tasks.with(options).work().options();
-    queue.waits(task, new TaskQueue.Waiter(inputBytes, scheduling, 0, List.of(), () -> {}));
+    queue.waits(
+        task, new TaskQueue.Waiter(inputBytes, scheduling, Lane.NONE, 0, List.of(), () -> {}));
   }
 
   private long tasksOn(int node) {
@@ -39,21 +41,21 @@ final class QueueCountsTest {
     waits(A, 150, "priority=0");
     waits(A, 150, "priority=0");
 
-    assertThat(queue.refusal(B, 250, false)).isEmpty();
-    assertThat(queue.refusal(B, 251, false)).isPresent();
-    assertThat(queue.refusal(B, 50, true)).isEmpty();
-    assertThat(queue.refusal(B, 51, true)).isPresent();
+    assertThat(queue.refusal(B, Lane.NONE, 250, false)).isEmpty();
+    assertThat(queue.refusal(B, Lane.NONE, 251, false)).isPresent();
+    assertThat(queue.refusal(B, Lane.NONE, 50, true)).isEmpty();
+    assertThat(queue.refusal(B, Lane.NONE, 51, true)).isPresent();
   }
 
   @Test
   void items_getAQuarterOfTheInput_butTheFirstMayBeLarger() {
     TaskId first = new TaskId(TaskQueue.ITEM_PREFIX + "a.1");
     TaskId second = new TaskId(TaskQueue.ITEM_PREFIX + "a.2");
-    assertThat(queue.refusal(first, 300, false)).isEmpty();
+    assertThat(queue.refusal(first, Lane.NONE, 300, false)).isEmpty();
 
     waits(first, 60, "priority=0");
-    assertThat(queue.refusal(second, 40, false)).isEmpty();
-    assertThat(queue.refusal(second, 41, false)).isPresent();
+    assertThat(queue.refusal(second, Lane.NONE, 40, false)).isEmpty();
+    assertThat(queue.refusal(second, Lane.NONE, 41, false)).isPresent();
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Lane;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -115,7 +116,8 @@ class TaskMessagesTest {
                 1,
                 30_000,
                 true,
-                true),
+                true,
+                new Lane("ada", "job.books")),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

@@ -6,6 +6,7 @@ import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.capability.NodeOffer;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.node.NodeKind;
@@ -26,6 +27,7 @@ class TaskQueueTest {
   private final List<String> woken = new ArrayList<>();
   private FleetView view = Tasks.fleetOf(1);
   private TaskQueue queue = Tasks.queue(2);
+  private Cause cause = CAUSE;
 
   private QueueClient client(String id) {
     var ports =
@@ -49,7 +51,7 @@ class TaskQueueTest {
     TaskState absent = new TaskState.Absent();
     Submission submission =
         client.admitted(
-            absent, TaskDecisions.submit(absent, new TaskId(id), body, CAUSE, client.view()));
+            absent, TaskDecisions.submit(absent, new TaskId(id), body, cause, client.view()));
     if (submission instanceof Submission.New(var events)) {
       states.put(id, TaskDecisions.fold(absent, events));
       place(id);
@@ -206,5 +208,36 @@ class TaskQueueTest {
     assertThat(submit("deferred", Tasks.with("after=x"))).isInstanceOf(Submission.New.class);
     client("job.a.1").leave();
     assertThat(submit("job.a.2")).isInstanceOf(Submission.New.class);
+  }
+
+  @Test
+  void submitter_whoseJobsFillTheirPartOfTheQueue_leavesAnotherRoomAndEverySecondTurn() {
+    queue = new TaskQueue(new QueueLimits(120, 9_999), () -> 1.0 / RunnerCommand.MAX_RUNNING);
+    for (int job = 0; job < 50; job++) {
+      submit("job.a%d.1".formatted(job));
+    }
+    assertThat(submit("job.more.1")).isInstanceOf(Submission.Refused.class);
+
+    cause = Cause.of("bob", "job");
+    for (int item = 1; item <= 10; item++) {
+      assertThat(submit("job.b." + item)).isInstanceOf(Submission.New.class);
+    }
+    client("job.a0.1").leave();
+    for (int turn = 0; turn < 3; turn++) {
+      assertThat(place(woken.get(turn))).isInstanceOf(TaskState.Placed.class);
+      client(woken.get(turn)).leave();
+    }
+
+    assertThat(woken).containsExactly("job.a1.1", "job.b.1", "job.a2.1", "job.b.2");
+  }
+
+  @Test
+  void job_thatFillsItsQuarter_leavesRoomToTheSubmittersNextJob() {
+    view = Tasks.fleetOf(0);
+    queue = Tasks.queue(16);
+    List.of(1, 2, 3, 4).forEach(item -> submit("job.a." + item));
+
+    assertThat(submit("job.a.5")).isInstanceOf(Submission.Refused.class);
+    assertThat(submit("job.b.1")).isInstanceOf(Submission.New.class);
   }
 }

@@ -64,6 +64,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
             this,
             slot.memoryBytes(),
             invocation.priority(),
+            invocation.lane(),
             why -> {
               waited = true;
               invocation.listener().progress(0, why);

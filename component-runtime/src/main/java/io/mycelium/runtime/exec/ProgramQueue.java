@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
 import io.mycelium.distribution.FairLine;
+import io.mycelium.distribution.Lane;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -41,9 +42,10 @@ final class ProgramQueue {
    *
    * @param waits is told the reason, before the attempt runs, if it has to wait
    */
-  synchronized void add(Runnable attempt, long memoryBytes, int priority, Consumer<String> waits) {
+  synchronized void add(
+      Runnable attempt, long memoryBytes, int priority, Lane lane, Consumer<String> waits) {
     waiting.put(attempt, memoryBytes);
-    line.add(attempt, priority, 0);
+    line.add(attempt, priority, lane, 0);
     startWhatFits();
     if (waiting.containsKey(attempt)) {
       waits.accept(

@@ -11,6 +11,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.Lane;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.node.link.CallbackRef;
 import io.mycelium.runtime.memory.SlotKey;
@@ -58,7 +59,8 @@ class StandingOrdersTest {
             0,
             offlineMs,
             false,
-            true),
+            true,
+            Lane.NONE),
         false);
   }
 

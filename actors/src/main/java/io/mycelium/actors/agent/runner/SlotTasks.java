@@ -4,6 +4,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ public interface SlotTasks {
    * @param priority its priority if it has to wait on the node
    * @param erasable whether its task can be erased
    * @param standing whether a service or resident owns its task
+   * @param lane whose turn it takes if it has to wait on the node
    */
   record Call(
       LeaseHolder holder,
@@ -37,7 +39,21 @@ public interface SlotTasks {
       @Nullable Path folder,
       int priority,
       boolean erasable,
-      boolean standing) {
+      boolean standing,
+      Lane lane) {
+    /** An attempt of an unknown submitter. */
+    public Call(
+        LeaseHolder holder,
+        String operation,
+        byte[] input,
+        List<TaskFile> files,
+        @Nullable Path folder,
+        int priority,
+        boolean erasable,
+        boolean standing) {
+      this(holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE);
+    }
+
     /** An attempt without files. */
     public Call(TaskId task, long attempt, String operation, byte[] input) {
       this(new LeaseHolder(task, attempt), operation, input, List.of(), null, 0, false, false);
@@ -45,7 +61,7 @@ public interface SlotTasks {
 
     /** This call with its private folder. */
     public Call in(Path root) {
-      return new Call(holder, operation, input, files, root, priority, erasable, standing);
+      return new Call(holder, operation, input, files, root, priority, erasable, standing, lane);
     }
   }
 

@@ -7,15 +7,16 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.FairLine;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -117,7 +118,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private final Set<LeaseHolder> claiming = new HashSet<>();
 
   /** The live attempts that wait because the slot is full; their leases bound their number. */
-  private final SequencedMap<LeaseHolder, RunnerCommand.Start> deferred = new LinkedHashMap<>();
+  private final Map<LeaseHolder, RunnerCommand.Start> deferred = new HashMap<>();
+
+  private final FairLine<LeaseHolder> turns = new FairLine<>();
 
   private TaskRunner(
       ActorContext<Message> context,
@@ -232,7 +235,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       claiming.add(holder);
       attempt.queued(true);
       cpus.claim(
-          attempt, start.milliCpus(), start.priority(), () -> self.tell(new Reserved(start)));
+          attempt,
+          start.milliCpus(),
+          start.priority(),
+          start.lane(),
+          () -> self.tell(new Reserved(start)));
     }
   }
 
@@ -246,11 +253,18 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private void runOrDefer(RunnerCommand.Start start, RunnerAttempt attempt) {
     if (live.size() - deferred.size() - claiming.size() > MAX_RUNNING) {
       deferred.put(start.lease().holder(), start);
+      turns.add(start.lease().holder(), start.priority(), start.lane(), 0);
       attempt.progressed(0, "not started: the slot runs %d attempts".formatted(MAX_RUNNING));
       attempt.report();
     } else {
       run(start);
     }
+  }
+
+  private void runDeferred(LeaseHolder holder) {
+    turns.take(holder);
+    Objects.requireNonNull(live.get(holder)).progressed(0, "");
+    run(Objects.requireNonNull(deferred.remove(holder)));
   }
 
   private void run(RunnerCommand.Start start) {
@@ -268,7 +282,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
                     null,
                     start.priority(),
                     start.erasable(),
-                    start.standing()),
+                    start.standing(),
+                    start.lane()),
                 new Relay(getContext().getSelf(), holder)));
   }
 
@@ -352,10 +367,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
         if (ended.size() > MAX_OUTCOMES) {
           ended.remove(ended.keySet().iterator().next());
         }
-        if (!claiming.remove(holder) && deferred.remove(holder) == null && !deferred.isEmpty()) {
-          RunnerCommand.Start next = deferred.pollFirstEntry().getValue();
-          Objects.requireNonNull(live.get(next.lease().holder())).progressed(0, "");
-          run(next);
+        turns.remove(holder);
+        if (!claiming.remove(holder) && deferred.remove(holder) == null) {
+          turns.next(1).findFirst().ifPresent(this::runDeferred);
         }
       }
     }

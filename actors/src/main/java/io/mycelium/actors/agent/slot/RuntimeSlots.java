@@ -365,7 +365,8 @@ public final class RuntimeSlots implements Slots {
                 call.priority(),
                 0,
                 false,
-                call.standing());
+                call.standing(),
+                call.lane());
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null

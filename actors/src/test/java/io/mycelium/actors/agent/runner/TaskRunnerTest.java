@@ -11,6 +11,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureCode;
 import java.time.Duration;
 import java.util.List;
@@ -175,7 +176,19 @@ class TaskRunnerTest {
     Lease lease = lease(1, GENERATION, INCARNATION);
     runner.tell(
         new RunnerCommand.Start(
-            lease, List.of(), "op", new byte[0], holder.ref(), 0, List.of(), 0, 0, 0, true, false));
+            lease,
+            List.of(),
+            "op",
+            new byte[0],
+            holder.ref(),
+            0,
+            List.of(),
+            0,
+            0,
+            0,
+            true,
+            false,
+            Lane.NONE));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
     slot.listener(1).failed("no account of Ada");
@@ -227,6 +240,48 @@ class TaskRunnerTest {
   }
 
   @Test
+  void submitters_takeTurnsAtAFullSlot() {
+    long last = TaskRunner.MAX_RUNNING + 3L;
+    Lease one = lease(1, GENERATION, INCARNATION);
+    for (long i = 1; i <= last; i++) {
+      Lease lease =
+          new Lease(
+              new TaskId("t-" + i),
+              i,
+              one.node(),
+              one.component(),
+              one.version(),
+              GENERATION,
+              INCARNATION,
+              1);
+      Lane lane = new Lane(i == last ? "bob" : "ada", "");
+      runner.tell(
+          new RunnerCommand.Start(
+              lease,
+              List.of(),
+              "op",
+              new byte[0],
+              holder.ref(),
+              0,
+              List.of(),
+              0,
+              0,
+              0,
+              false,
+              false,
+              lane));
+    }
+    holder.receiveSeveralMessages(3);
+
+    slot.listener(1).succeeded(new byte[0]);
+    slot.listener(2).succeeded(new byte[0]);
+    runner.tell(new RunnerCommand.Watch(TASK, 9, holder.ref()));
+    holder.receiveSeveralMessages(3);
+
+    assertThat(slot.listeners).containsKeys(last - 2, last).doesNotContainKey(last - 1);
+  }
+
+  @Test
   void runner_thatIsStopped_stopsItsAttempts() {
     start(1);
     KIT.stop(self.get());
@@ -237,7 +292,7 @@ class TaskRunnerTest {
   void attempt_waitsForItsCpus_andGivesThemBackHoweverItEnds() {
     CpuLedger cpus = CpuLedger.of(KIT.system());
     cpus.offer(2_000, () -> {});
-    cpus.claim("another slot", 1_500, 0, () -> {});
+    cpus.claim("another slot", 1_500, 0, Lane.NONE, () -> {});
     startReserving(1);
     runner.tell(new RunnerCommand.Cancel(TASK, 1));
     holder.expectMessageClass(RunnerReport.Cancelled.class);
@@ -271,7 +326,7 @@ class TaskRunnerTest {
   void giveBack_endsAnAttemptThatWaitsForCpus_andLeavesOneThatRuns() {
     CpuLedger cpus = CpuLedger.of(KIT.system());
     cpus.offer(2_000, () -> {});
-    cpus.claim("another slot", 1_500, 0, () -> {});
+    cpus.claim("another slot", 1_500, 0, Lane.NONE, () -> {});
     startReserving(1);
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref(), true));
     holder.expectMessageClass(RunnerReport.Progress.class);
