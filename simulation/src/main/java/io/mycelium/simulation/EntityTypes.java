@@ -41,6 +41,7 @@ import io.mycelium.actors.schedule.SchedulePorts;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.task.Processors;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -176,6 +177,7 @@ final class EntityTypes {
         new JobPorts(
             process,
             name -> (job, item) -> launches.item(name.task(item), job),
+            task -> Processors.places(task, process.view.current()),
             clock,
             Duration.ofSeconds(5));
     add(

@@ -6,7 +6,9 @@ import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.ReconcilingEntity;
 import io.mycelium.actors.task.TaskReply;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -90,11 +92,13 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
     return switch (command) {
       case JobCommand.Submit(var plan, var by, var replyTo) ->
           answer(
+              state,
               JobDecisions.submit(state, new JobEvent.Submitted(plan, by, ports.clock().instant())),
               replyTo);
       case JobCommand.Cancel(var by, var replyTo) ->
-          answer(JobDecisions.cancel(state, by), replyTo);
-      case JobCommand.Retry(var by, var replyTo) -> answer(JobDecisions.retry(state, by), replyTo);
+          answer(state, JobDecisions.cancel(state, by), replyTo);
+      case JobCommand.Retry(var by, var replyTo) ->
+          answer(state, JobDecisions.retry(state, by), replyTo);
       case JobCommand.Describe(var replyTo) -> {
         watched = true;
         yield Decision.reply(replyTo::tell, described(state));
@@ -103,16 +107,16 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
         tasks.answered(state, reply);
         yield Decision.none();
       }
-      case JobCommand.Wake() -> collect(state);
+      case JobCommand.Wake() -> store(collect(state));
       case JobCommand.Tick() -> tick(state);
       case JobCommand.Stop() -> stop(state);
     };
   }
 
   private Decision<JobEvent, JobState> answer(
-      JobDecisions.Verdict verdict, ActorRef<JobReply> replyTo) {
+      JobState state, JobDecisions.Verdict verdict, ActorRef<JobReply> replyTo) {
     return verdict.refusal().isEmpty()
-        ? Decision.<JobEvent, JobState>persistAll(verdict.events())
+        ? Decision.<JobEvent, JobState>persistAll(resized(state, verdict.events()))
             .thenRun(tasks::repeat)
             .thenReply(replyTo::tell, this::described)
         : Decision.reply(
@@ -125,14 +129,27 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
     }
     watched = false;
     tasks.repeat(state);
-    return collect(state);
+    return store(resized(state, collect(state)));
   }
 
-  private Decision<JobEvent, JobState> collect(JobState state) {
+  private List<JobEvent> collect(JobState state) {
     waking.set(false);
     tasks.advance(state);
-    return Decision.<JobEvent, JobState>persistAll(JobDecisions.collect(state, tasks.known()))
-        .thenRun(tasks::advance);
+    return JobDecisions.collect(state, tasks.known());
+  }
+
+  /** The events, and then the change of width that is due. */
+  private List<JobEvent> resized(JobState state, List<JobEvent> events) {
+    JobState next = state;
+    for (JobEvent event : events) {
+      next = next.after(event);
+    }
+    return Stream.concat(events.stream(), JobDecisions.resize(next, ports.places()).stream())
+        .toList();
+  }
+
+  private Decision<JobEvent, JobState> store(List<JobEvent> events) {
+    return Decision.<JobEvent, JobState>persistAll(events).thenRun(tasks::advance);
   }
 
   private void wake() {

@@ -1,11 +1,20 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Processors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /** The rules of {@link JobActor}, as pure functions. */
 final class JobDecisions {
+  /** As many programs as 100 nodes run by default. */
+  private static final int MAX_WIDTH = 6_400;
+
+  /** The most failures that fit into one event; further ones wait for the next. */
+  private static final int MAX_FAILURES = 1_000;
+
   private JobDecisions() {}
 
   /** The events of a request, or why it is refused; {@code refusal} follows the job's name. */
@@ -60,11 +69,24 @@ final class JobDecisions {
         case FAILED -> failed.add(new JobEvent.Failure(item, launch.reason()));
         case OPEN, DELAYED -> {}
       }
+      if (failed.size() == MAX_FAILURES) {
+        break;
+      }
     }
     if (succeeded.isEmpty() && failed.isEmpty()) {
       return List.of();
     }
     JobEvent ended = new JobEvent.ItemsEnded(succeeded, failed);
     return state.after(ended).isOpen() ? List.of(ended) : List.of(ended, new JobEvent.Ended());
+  }
+
+  /** Fits a running job that names no number to the tasks that the fleet can run at once. */
+  static List<JobEvent> resize(JobState state, ToLongFunction<NetworkTask> places) {
+    if (!state.isOpen() || state.cancelledBy() != null || !state.plan().followsFleet()) {
+      return List.of();
+    }
+    long wanted = Processors.ITEMS_EACH * places.applyAsLong(state.plan().template());
+    int width = Math.clamp(Math.min(wanted, state.plan().items()), JobPlan.MIN_WIDTH, MAX_WIDTH);
+    return width == state.parallel() ? List.of() : List.of(new JobEvent.Resized(width));
   }
 }

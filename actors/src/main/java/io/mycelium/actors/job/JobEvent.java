@@ -13,13 +13,17 @@ public sealed interface JobEvent {
   record Submitted(JobPlan plan, Submitter by, Instant time) implements JobEvent, Extensible {
     @Override
     public boolean usesAddedFields() {
-      return plan.webhook() != null;
+      return plan.usesAdditions();
     }
   }
 
   /** Open items have ended, and the next ones take their places. */
   @EventType(name = "job.items-ended")
   record ItemsEnded(List<Integer> succeeded, List<Failure> failed) implements JobEvent {}
+
+  /** A job that follows the fleet has this many open items from now on; none is stopped for it. */
+  @EventType(name = "job.resized")
+  record Resized(int width) implements JobEvent {}
 
   /** No further item starts, and the open ones are cancelled. */
   @EventType(name = "job.cancel-requested")

@@ -37,13 +37,13 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
         && (failedBits[item / Byte.SIZE] & (1 << (item % Byte.SIZE))) != 0;
   }
 
-  /** Opens items until the plan allows no more. */
-  JobItems filled(JobPlan plan) {
+  /** Opens items until {@code width} are open, or none is left. */
+  JobItems filled(JobPlan plan, int width) {
     BitSet failed = failed();
     List<Integer> opened = new ArrayList<>(open);
     int total = plan.items();
     int from = next;
-    while (opened.size() < plan.parallel()) {
+    while (opened.size() < width) {
       int again = failed.nextSetBit(from);
       int item = again >= 0 ? again : Math.max(from, reached);
       if (item >= total) {

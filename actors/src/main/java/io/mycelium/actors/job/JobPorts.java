@@ -1,19 +1,26 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.task.NetworkTask;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /**
  * The ports of jobs to their node.
  *
  * @param launchers makes the launcher of one entity
+ * @param places how many tasks of a kind the fleet's processors run at once; never blocks
  * @param tick how often an open job repeats its requests
  */
 public record JobPorts(
-    Entities entities, Function<JobName, Launcher> launchers, InstantSource clock, Duration tick) {
+    Entities entities,
+    Function<JobName, Launcher> launchers,
+    ToLongFunction<NetworkTask> places,
+    InstantSource clock,
+    Duration tick) {
   /** Admits and submits the tasks of one job. */
   @FunctionalInterface
   public interface Launcher {

@@ -1,5 +1,6 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Folding;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param retriedBy the latest retry; null before the first
  * @param cancelledBy null unless the job was cancelled since its submission or latest retry
  * @param failures the first failures since then
+ * @param width the number of the latest {@link JobEvent.Resized}; null before the first
  */
 @EventType(name = "job.state", version = 2, baseVersion = 1)
 public record JobState(
@@ -24,10 +26,12 @@ public record JobState(
     @Nullable Submitter retriedBy,
     @Nullable Submitter cancelledBy,
     JobItems items,
-    List<JobEvent.Failure> failures)
+    List<JobEvent.Failure> failures,
+    @Added @Nullable Integer width)
     implements Folding<JobEvent, JobState>, Extensible {
   /** Before the first event. */
-  public static final JobState EMPTY = new JobState(null, null, null, JobItems.NONE, List.of());
+  public static final JobState EMPTY =
+      new JobState(null, null, null, JobItems.NONE, List.of(), null);
 
   private static final int MAX_FAILURES = 10;
 
@@ -56,22 +60,40 @@ public record JobState(
   public JobState after(JobEvent event) {
     return switch (event) {
       case JobEvent.Submitted first ->
-          new JobState(first, null, null, items.filled(first.plan()), failures);
-      case JobEvent.ItemsEnded ended -> {
-        JobItems rest = items.without(ended);
-        yield new JobState(
-            submitted,
-            retriedBy,
-            cancelledBy,
-            cancelledBy == null ? rest.filled(plan()) : rest,
-            Stream.concat(failures.stream(), ended.failed().stream()).limit(MAX_FAILURES).toList());
-      }
+          new JobState(first, null, null, items, failures, width).filled();
+      case JobEvent.ItemsEnded ended ->
+          new JobState(
+                  submitted,
+                  retriedBy,
+                  cancelledBy,
+                  items.without(ended),
+                  Stream.concat(failures.stream(), ended.failed().stream())
+                      .limit(MAX_FAILURES)
+                      .toList(),
+                  width)
+              .filled();
+      case JobEvent.Resized(int next) ->
+          new JobState(submitted, retriedBy, cancelledBy, items, failures, next).filled();
       case JobEvent.CancelRequested(var by) ->
-          new JobState(submitted, retriedBy, by, items, failures);
+          new JobState(submitted, retriedBy, by, items, failures, width);
       case JobEvent.Ended() -> this;
       case JobEvent.Retried(var by) ->
-          new JobState(submitted, by, null, items.rewound().filled(plan()), List.of());
+          new JobState(submitted, by, null, items.rewound(), List.of(), width).filled();
     };
+  }
+
+  private JobState filled() {
+    return cancelledBy == null
+        ? new JobState(
+            submitted, retriedBy, null, items.filled(plan(), parallel()), failures, width)
+        : this;
+  }
+
+  /** The number of items that a job that exists keeps open. */
+  public int parallel() {
+    return plan().followsFleet()
+        ? Objects.requireNonNullElse(width, JobPlan.MIN_WIDTH)
+        : plan().parallel();
   }
 
   @Override

@@ -7,7 +7,7 @@ public record Launch(Status status, String reason) {
   /** The work is submitted. */
   public static final Launch OPEN = new Launch(Status.OPEN, "");
 
-  /** The longest reason, so that the failures of all open items fit into one event. */
+  /** The longest reason, so that a thousand failures fit into one event. */
   private static final int MAX_REASON_LENGTH = 240;
 
   /** How far the work is. */

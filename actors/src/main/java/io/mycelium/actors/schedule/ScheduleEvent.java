@@ -14,7 +14,7 @@ public sealed interface ScheduleEvent {
       implements ScheduleEvent, Extensible {
     @Override
     public boolean usesAddedFields() {
-      return rule.plan().webhook() != null;
+      return rule.plan().usesAdditions();
     }
   }
 

@@ -210,6 +210,9 @@ public sealed interface Placement {
         .max(
             Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
                 .thenComparingLong(is -> -missingCpus(is.node().node(), work.options(), view))
+                // A job repays a download, and would otherwise leave nodes idle to its end.
+                .thenComparingLong(
+                    is -> TaskQueue.isItem(task) ? -Processors.depth(is, work, view) : 0)
                 .thenComparingLong(
                     is ->
                         score(is)

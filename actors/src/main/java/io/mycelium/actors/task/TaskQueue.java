@@ -158,7 +158,9 @@ public final class TaskQueue {
   synchronized FleetView.Usage usage(TaskId task, Demand demand) {
     int own = onNode.getOrDefault(demand.pool().node(), 0);
     // One task is too small a sample, so only the further ones are scaled to the fleet.
-    long tasks = own == 0 ? 0 : 1 + Math.round((own - 1) / share.getAsDouble());
+    // The items of a job are in every queue alike.
+    int unscaled = isItem(task) ? 0 : Math.min(own, 1);
+    long tasks = unscaled + Math.round((own - unscaled) / share.getAsDouble());
     Pool pool = pools.get(demand.pool());
     if (pool == null) {
       return new FleetView.Usage(tasks, false, true);

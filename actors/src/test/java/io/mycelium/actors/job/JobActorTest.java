@@ -37,6 +37,7 @@ final class JobActorTest {
 
   private final RecordingEntities entities = new RecordingEntities();
   private final List<Integer> launched = new CopyOnWriteArrayList<>();
+  private volatile long places;
   private volatile CompletableFuture<Launch> answer =
       CompletableFuture.completedFuture(Launch.OPEN);
   private final EventSourcedBehaviorTestKit<JobCommand, Envelope, Audited<JobState>> kit =
@@ -51,6 +52,7 @@ final class JobActorTest {
                         launched.add(item);
                         return answer;
                       },
+                  _ -> places,
                   InstantSource.system(),
                   Duration.ofDays(1)),
               ACTORS.<ClusterSharding.ShardCommand>createTestProbe().ref()));
@@ -97,6 +99,23 @@ final class JobActorTest {
     kit.restart();
 
     assertThat(launched).containsExactly(0, 1, 2, 1, 2);
+  }
+
+  @Test
+  void width_withoutANumber_followsTheFleet_andIsRecovered() {
+    places = 10;
+    kit.<JobReply>runCommand(to -> new JobCommand.Submit(Jobs.plan(100, 0), Jobs.ADA, to));
+    assertThat(launched).hasSize(20);
+
+    places = 15;
+    assertThat(after(new JobCommand.Tick()).parallel()).isEqualTo(30);
+    assertThat(launched).hasSize(30);
+
+    places = 0;
+    JobState narrowed = after(new JobCommand.Tick());
+    assertThat(narrowed.parallel()).isEqualTo(16);
+    assertThat(narrowed.items().open()).hasSize(30);
+    assertThat(kit.restart().state().state()).isEqualTo(narrowed);
   }
 
   @Test
@@ -154,6 +173,7 @@ final class JobActorTest {
             ended,
             new JobEvent.CancelRequested(Jobs.ADA),
             new JobEvent.Ended(),
+            new JobEvent.Resized(400),
             new JobEvent.Retried(Jobs.ADA)));
     Golden.verify(JobActor.STATES, state);
     Golden.verify(ItemPageActor.EVENTS, PAGE);

@@ -104,4 +104,27 @@ final class JobDecisionsTest {
                 .refusal())
         .contains("another name");
   }
+
+  @Test
+  void resize_leavesFixedSmallAndCancelledJobs() {
+    JobState cancelled = Jobs.submitted(99, 0).after(new JobEvent.CancelRequested(Jobs.ADA));
+
+    assertThat(List.of(JobState.EMPTY, Jobs.submitted(99, 16), Jobs.submitted(9, 0), cancelled))
+        .allMatch(job -> JobDecisions.resize(job, _ -> 50).isEmpty());
+  }
+
+  @Test
+  void widestJob_hasTheNewVersion_andRecordsItsFailuresInParts() {
+    JobState job = Jobs.submitted(100_000, 0);
+    job = after(job, JobDecisions.resize(job, _ -> 1_000_000));
+    Launch failed = Launch.failed("no");
+    Map<Integer, Launch> ends =
+        job.items().open().stream().collect(Collectors.toMap(item -> item, _ -> failed));
+    Payload stored = JobActor.STATES.encode(job);
+
+    assertThat(ends).hasSize(6_400);
+    assertThat(stored.version()).isEqualTo(2);
+    assertThat(JobActor.STATES.decode(stored)).isEqualTo(job);
+    assertThat(after(job, JobDecisions.collect(job, ends)).failed()).isEqualTo(1_000);
+  }
 }

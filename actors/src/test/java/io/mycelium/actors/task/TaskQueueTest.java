@@ -240,4 +240,23 @@ class TaskQueueTest {
     assertThat(submit("job.a.5")).isInstanceOf(Submission.Refused.class);
     assertThat(submit("job.b.1")).isInstanceOf(Submission.New.class);
   }
+
+  @Test
+  void itemsOfAJob_reachEveryProcessor_alsoWhereTheBundleIsMissing() {
+    view = Tasks.fleetOf(3);
+    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 0.5);
+    Map.of(1, 1_000, 2, 2_000, 3, 9_000)
+        .forEach(
+            (number, cpus) ->
+                view.capabilities().putOffer(node(number), new NodeOffer(List.of(), cpus, 0)));
+    assertThat(Processors.places(Tasks.search(), view)).isEqualTo(12);
+    assertThat(Processors.places(Tasks.with("cpus=2"), view)).isEqualTo(5);
+    assertThat(Processors.places(Tasks.with("where=disk=ssd"), view)).isZero();
+
+    for (int item = 1; item <= 12; item++) {
+      submit("job.a." + item);
+    }
+
+    assertThat(burst(12)).isEqualTo(Map.of(node(1), 1L, node(2), 2L, node(3), 9L));
+  }
 }

@@ -32,6 +32,8 @@ final class JobSentences {
               + (failed.size() > MAX_FAILURES
                   ? " Nor did %d more.".formatted(failed.size() - MAX_FAILURES)
                   : "");
+      case JobEvent.Resized(int width) ->
+          "Job %s went on with %d items at a time.".formatted(name, width);
       case JobEvent.CancelRequested _ -> "%s cancelled job %s.".formatted(who, name);
       case JobEvent.Ended() -> "Job %s ended: %s.".formatted(name, recorded.before().tally());
       case JobEvent.Retried _ ->
@@ -72,6 +74,9 @@ final class JobSentences {
             plan.template().loads().getFirst().component(),
             plan.pages().isEmpty()
                 ? ""
-                : " for %d items, %d at a time".formatted(plan.items(), plan.parallel()));
+                : " for %d items%s"
+                    .formatted(
+                        plan.items(),
+                        plan.followsFleet() ? "" : ", %d at a time".formatted(plan.parallel())));
   }
 }

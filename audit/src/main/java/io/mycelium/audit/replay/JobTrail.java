@@ -23,7 +23,10 @@ final class JobTrail extends Trail {
         add(
             new JobName(name),
             steps,
-            event -> !(event instanceof JobEvent.ItemsEnded ended) || !ended.failed().isEmpty());
+            event ->
+                event instanceof JobEvent.ItemsEnded ended
+                    ? !ended.failed().isEmpty()
+                    : !(event instanceof JobEvent.Resized));
     if (state.submitted() == null) {
       throw missing(name, steps.time());
     }
@@ -34,7 +37,10 @@ final class JobTrail extends Trail {
   @Override
   void addOrigin(TaskId task, Steps steps) {
     Predicate<JobEvent> shown =
-        event -> !(event instanceof JobEvent.ItemsEnded || event instanceof JobEvent.Ended);
+        event ->
+            !(event instanceof JobEvent.ItemsEnded
+                || event instanceof JobEvent.Resized
+                || event instanceof JobEvent.Ended);
     JobName.ofTask(task).ifPresent(job -> add(job, steps, shown));
   }
 

@@ -64,7 +64,7 @@ public final class Records {
     for (Member member : members(record.getClass())) {
       try {
         Object value = member.component().getAccessor().invoke(record);
-        if (value != null) {
+        if (value != null && !isUnset(member, value)) {
           fields.put(member.name(), plain(value));
         }
       } catch (ReflectiveOperationException e) {
@@ -72,6 +72,15 @@ public final class Records {
       }
     }
     return fields;
+  }
+
+  /** A missing number is read as 0, so a 0 that the field does not allow is written as missing. */
+  private static boolean isUnset(Member member, Object value) {
+    return value.equals(0)
+        && member.component().getType().isPrimitive()
+        && member.field().min() > 0
+        && !member.field().required()
+        && member.field().orElse().isEmpty();
   }
 
   private static Object plain(Object value) {

@@ -144,8 +144,7 @@ public record FleetFile(
       @Field("Without it, the schedule stays paused or active") @Nullable Boolean paused,
       @Field("Stored input files of every task") List<NamedFile> files,
       @Field("The digests of stored pages of items, which make each run a job") List<String> pages,
-      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL)
-          int parallel,
+      @Field(value = JobsApi.PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL) int parallel,
       @Field(name = "notify", value = NotifyApi.OF_RUNS) @Nullable String webhook)
       implements ApiRecord, TaskFields {
     /**

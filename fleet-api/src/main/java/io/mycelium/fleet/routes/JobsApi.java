@@ -26,11 +26,18 @@ public final class JobsApi {
   /** The most input files of all items of a job. */
   public static final int MAX_FILES = 200_000;
 
-  /** The most open items of a job. */
+  /** The most open items that a job may name. */
   public static final int MAX_PARALLEL = 1_000;
 
-  /** The open items of a job that names no number. */
+  /** The fewest open items of a job that names no number, and all of them on version 0.2.0. */
   public static final int DEFAULT_PARALLEL = 16;
+
+  /** Names no number of open items, so that it follows the fleet's processors. */
+  public static final int FOLLOW_FLEET = 0;
+
+  static final String PARALLEL =
+      "The most items that are open at a time; by default two for each processor, and at least "
+          + DEFAULT_PARALLEL;
 
   /** The size limit of a request, which keeps a page within the limit of an event. */
   public static final int MAX_BYTES = 768 << 10;
@@ -180,12 +187,7 @@ public final class JobsApi {
   public record JobBody(
       @Field(required = true, max = 100) String name,
       @Field(required = true) @Nullable TaskTemplate task,
-      @Field(
-              orElse = "" + DEFAULT_PARALLEL,
-              min = 1,
-              max = MAX_PARALLEL,
-              value = "The most items that are open at a time")
-          int parallel,
+      @Field(min = 1, max = MAX_PARALLEL, value = PARALLEL) int parallel,
       @Field(max = MAX_PAGE_ITEMS, value = "The items of a small job") List<JobItem> items,
       @Field(max = MAX_PAGES, value = "Instead of items: the digests of stored pages")
           List<String> pages,

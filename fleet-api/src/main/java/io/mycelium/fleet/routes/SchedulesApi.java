@@ -65,8 +65,7 @@ public final class SchedulesApi {
       @Field(orElse = "\"once\"", oneOf = "skip once") String missed,
       @Field(orElse = "false", value = "Replaces another rule of this name") boolean replace,
       @Field(required = true) @Nullable TaskTemplate task,
-      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL)
-          int parallel,
+      @Field(value = JobsApi.PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL) int parallel,
       @Field(max = JobsApi.MAX_PAGE_ITEMS, value = "Makes each run a job of these items")
           List<JobItem> items,
       @Field(max = JobsApi.MAX_PAGES, value = "Instead of items: the digests of stored pages")
@@ -103,7 +102,7 @@ public final class SchedulesApi {
           "once",
           false,
           task,
-          JobsApi.DEFAULT_PARALLEL,
+          JobsApi.FOLLOW_FLEET,
           List.of(),
           List.of());
     }

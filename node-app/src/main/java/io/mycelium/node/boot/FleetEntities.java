@@ -31,6 +31,7 @@ import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -285,6 +286,11 @@ final class FleetEntities implements Regions {
         Entity.of(key, behavior).withMessageExtractor(new NodeKeyedShards<>()),
         FleetShards.home(system, ports.sclerotia()),
         stop);
+  }
+
+  @Override
+  public FleetView view() {
+    return ports.views().current();
   }
 
   @Override

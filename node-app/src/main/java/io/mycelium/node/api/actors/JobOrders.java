@@ -42,10 +42,11 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
     if (job.items().isEmpty() && job.pages().isEmpty()) {
       throw new IllegalArgumentException("the job has no items; give 'items' or 'pages'");
     }
-    JobPlan asked = plans.plan(job, by);
-    Optional<JobReply.Description> known = jobs.find(name);
-    if (known.isPresent()) {
-      JobPlan again = repeated(asked, known.get().state().plan());
+    JobPlan given = plans.plan(job, by);
+    JobPlan stored = jobs.find(name).map(known -> known.state().plan()).orElse(null);
+    JobPlan asked = DefaultWidth.applied(given, stored, plans.gate());
+    if (stored != null) {
+      JobPlan again = repeated(asked, stored);
       return order(name, replyTo -> new JobCommand.Submit(again, by, replyTo));
     }
     plans.requireWebhook(asked);

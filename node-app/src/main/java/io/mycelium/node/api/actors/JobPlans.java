@@ -82,7 +82,8 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate, We
     if (Set.copyOf(job.pages()).size() < job.pages().size()) {
       throw new IllegalArgumentException("'pages' repeats a digest; give each page once");
     }
-    int parallel = JobsApi.checkedParallel(job.parallel());
+    int parallel =
+        job.parallel() == JobsApi.FOLLOW_FLEET ? 0 : JobsApi.checkedParallel(job.parallel());
     NetworkTask template = TaskBodies.of(task.submission(job.name()));
     requireVersion();
     List<Digest> digests =

@@ -189,7 +189,7 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             job.failed(),
             running,
             plan.items() - succeeded - job.failed() - running,
-            plan.parallel(),
+            job.parallel(),
             Objects.requireNonNull(job.submitted()).time(),
             job.submitter().name(),
             job.isOpen() ? described.delay() : "",

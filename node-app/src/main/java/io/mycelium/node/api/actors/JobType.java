@@ -8,6 +8,7 @@ import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.task.Processors;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi;
@@ -35,7 +36,12 @@ final class JobType implements ResourceType {
   @Override
   public List<Route> start(KindPorts ports) {
     JobPorts entity =
-        new JobPorts(ports.context().entities(), ports.jobs()::launcher, ports.clock(), TICK);
+        new JobPorts(
+            ports.context().entities(),
+            ports.jobs()::launcher,
+            task -> Processors.places(task, ports.regions().view()),
+            ports.clock(),
+            TICK);
     ports
         .regions()
         .spread(

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.EntityType;
+import io.mycelium.actors.task.FleetView;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -14,6 +15,9 @@ public interface Regions {
       EntityTypeKey<C> key,
       C stop,
       BiFunction<String, ActorRef<ClusterSharding.ShardCommand>, Behavior<C>> entity);
+
+  /** The fleet as these entities see it. */
+  FleetView view();
 
   /** The same for a declared type. */
   default <C> void spread(

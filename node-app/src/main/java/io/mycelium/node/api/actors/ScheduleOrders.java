@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.schedule.CronLine;
@@ -34,8 +35,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules) {
   static final int MAX_SCHEDULES = 1_000;
 
-  /** The rule of a request. Only items that the request itself has are stored. */
-  ScheduleRule rule(ScheduleBody body, Submitter by) {
+  /**
+   * The rule of a request. Only items that the request itself has are stored.
+   *
+   * @param repeats whether the request may be the one that has set the present rule
+   */
+  ScheduleRule rule(ScheduleBody body, Submitter by, boolean repeats) {
     ScheduleName name = new ScheduleName(body.name());
     CronLine line = CronLine.parse(body.cron(), body.timeZone());
     // The plan's own check of the value would advise another form of the time.
@@ -45,21 +50,28 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
         && !at.asText().isEmpty()) {
       throw takesNoTime();
     }
+    JobPlan stored =
+        repeats
+            ? schedules.find(name).map(known -> known.state().rule().plan()).orElse(null)
+            : null;
     ScheduleRule rule =
         new ScheduleRule(
             line.text(),
             line.timeZone(),
             choice("overlap", body.overlap(), ScheduleRule.Overlap.values()),
             choice("missed", body.missed(), ScheduleRule.Missed.values()),
-            plans.plan(
-                new JobBody(
-                    name.value(),
-                    body.task(),
-                    body.parallel(),
-                    body.items(),
-                    body.pages(),
-                    body.webhook()),
-                by));
+            DefaultWidth.applied(
+                plans.plan(
+                    new JobBody(
+                        name.value(),
+                        body.task(),
+                        body.parallel(),
+                        body.items(),
+                        body.pages(),
+                        body.webhook()),
+                    by),
+                stored,
+                plans.gate()));
     Scheduling options = rule.plan().template().work().options();
     if (!options.equals(options.immediate())) {
       throw takesNoTime();
@@ -81,7 +93,7 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
   /** Adds or replaces a schedule. */
   Resource add(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
-    ScheduleRule rule = rule(body, by);
+    ScheduleRule rule = rule(body, by, !body.replace());
     requireVersion(rule);
     plans.requireWebhook(rule.plan());
     KindRefusals.requireRoom(

@@ -95,7 +95,7 @@ record ScheduleSection(
         Optional.ofNullable(entry.paused())
             .or(() -> find(name).map(ScheduleEntry::paused))
             .orElse(false);
-    return entry(orders.rule(body(name, entry), by), paused);
+    return entry(orders.rule(body(name, entry), by, true), paused);
   }
 
   @Override
@@ -103,7 +103,7 @@ record ScheduleSection(
     ScheduleName schedule = new ScheduleName(name);
     ScheduleBody body = body(name, entry);
     EntryFields.requireAtMost(ScheduleOrders.MAX_SCHEDULES, all, "schedules");
-    ScheduleRule rule = orders.rule(body, by);
+    ScheduleRule rule = orders.rule(body, by, false);
     orders.check(schedule, rule, by);
     if (entry.webhook() != null && !addedWebhooks.contains(entry.webhook())) {
       orders.plans().requireWebhook(rule.plan());
