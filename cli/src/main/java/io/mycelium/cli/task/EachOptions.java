@@ -65,7 +65,9 @@ final class EachOptions {
       names = "--parallel",
       paramLabel = "N",
       description =
-          "The most tasks of the job at a time (default: " + JobsApi.DEFAULT_PARALLEL + ").")
+          "The most tasks of the job at a time (default: two for each of the fleet's processors, and at least "
+              + JobsApi.DEFAULT_PARALLEL
+              + ").")
   private @Nullable Integer parallel;
 
   /** Checked items, whose files are uploaded when the stream is made. */
@@ -89,10 +91,10 @@ final class EachOptions {
   }
 
   int parallel() {
-    return Refusals.ofIllegal(
-        () ->
-            JobsApi.checkedParallel(
-                Objects.requireNonNullElse(parallel, JobsApi.DEFAULT_PARALLEL)));
+    Integer given = parallel;
+    return given == null
+        ? JobsApi.FOLLOW_FLEET
+        : Refusals.ofIllegal(() -> JobsApi.checkedParallel(given));
   }
 
   /** Finds and checks all items, before anything is uploaded. */
