@@ -201,6 +201,11 @@ public final class Sandbox {
     List<String> words = new ArrayList<>(List.of(bwrap.toString(), "--unshare-all", "--as-pid-1"));
     words.addAll(List.of("--die-with-parent", "--new-session", "--cap-drop", "ALL"));
     words.addAll(List.of("--proc", "/proc", "--dev", "/dev"));
+    // Root may change the kernel's settings without any capability, and bubblewrap leaves them
+    // open.
+    if (ProcFile.value(ProcFile.read(Path.of("/proc/self/status")), "Uid:").equals("0")) {
+      words.addAll(List.of("--ro-bind-try", "/proc/sys", "/proc/sys"));
+    }
     List<Path> wanted = new ArrayList<>(SYSTEM.stream().map(Path::of).toList());
     try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/etc"), SETTINGS)) {
       files.forEach(wanted::add);

@@ -49,6 +49,15 @@ final class SandboxTest extends ProgramContract {
   }
 
   @Test
+  void settingsOfTheKernel_areReadOnly_alsoForRoot() throws IOException {
+    assertThat(
+            node.run(
+                    "f=/proc/sys/kernel/core_pattern; test -r $f && echo r; test -w $f && echo w; :")
+                .text())
+        .isEqualTo("r\n");
+  }
+
+  @Test
   void filesOfEtc_areReadOnlyCopies_whoseDescriptorsAreClosed() throws IOException {
     String script =
         """
