@@ -5,6 +5,7 @@ import static io.mycelium.cli.ScriptedNode.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.exec.KilledMarker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +157,16 @@ final class ResultsTest {
     assertThat(temp.resolve("out")).isEmptyDirectory();
     assertThat(said(0, runJob() + " --versions 1.0.0"))
         .contains("nothing ran", "Made by app@1.0.0");
+  }
+
+  @Test
+  void result_whoseProcessesWereKilled_comesWithAWarning() {
+    job("1.0.1");
+    group(KilledMarker.NAME, "", "");
+    assertThat(said(0, "job output j --output-dir " + temp))
+        .contains("May be incomplete, 1 item: a", "'wait'");
+    answers.put("/v1/tasks", Objects.requireNonNull(answers.get("/v1/tasks/a")));
+    assertThat(said(0, "run app main --id a")).contains("may be incomplete", "'wait'");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Task;
+import io.mycelium.runtime.exec.KilledMarker;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ final class FileOptions {
       ApiClient client, FleetOptions fleet, Task task, ResultVersions made, boolean hasFiles) {
     PrintWriter err = spec.commandLine().getErr();
     made.sentence().filter(_ -> folder != null || made.isOutdated()).ifPresent(err::println);
+    incomplete(task).ifPresent(err::println);
     if (folder != null) {
       err.println(
           TerminalText.line(fetch(client, fleet, task, new OutputFolder(folder, overwrite), err)));
@@ -80,6 +82,14 @@ final class FileOptions {
       err.println(notFetched(task, fleet));
     }
     err.flush();
+  }
+
+  /** The warning for a task whose outputs have the {@link KilledMarker}. */
+  static Optional<String> incomplete(Task task) {
+    return task.outputs().stream()
+        .filter(file -> file.name().equals(KilledMarker.NAME))
+        .findFirst()
+        .map(_ -> "The result may be incomplete: " + KilledMarker.WARNING + ".");
   }
 
   /** The line that says how to fetch a task's output files. */

@@ -15,6 +15,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -80,6 +81,7 @@ final class JobOutputs {
         (why, names) ->
             notices.add(
                 "Missing, %d %s: %s".formatted(names.size(), why, OtherFiles.listed(names))));
+    killed().ifPresent(notices::add);
     OtherFiles.notice(folder.root(), files).ifPresent(notices::add);
     ResultVersions.of(releases, client, "*").sentence().ifPresent(notices::add);
     notices.forEach(notice -> err.println(TerminalText.line(notice)));
@@ -96,6 +98,25 @@ final class JobOutputs {
             "Fetched the outputs of only %d of %d items into %s"
                 .formatted(releases.size(), job.items(), folder.root()),
             ExitCodes.FAILED);
+  }
+
+  private Optional<String> killed() {
+    String marker = "/" + KilledMarker.NAME;
+    List<String> items =
+        files.stream()
+            .filter(file -> file.endsWith(marker))
+            .map(file -> file.substring(0, file.length() - marker.length()))
+            .sorted()
+            .toList();
+    return items.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "May be incomplete, %d %s: %s (%s)"
+                .formatted(
+                    items.size(),
+                    items.size() == 1 ? "item" : "items",
+                    OtherFiles.listed(items),
+                    KilledMarker.WARNING));
   }
 
   OutputFolder folder() {

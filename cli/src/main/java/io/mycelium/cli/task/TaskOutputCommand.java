@@ -95,6 +95,7 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     if (stdout && !(task.hasSucceeded() && wanted == lastAttempt(task))) {
       return printStdout(client, task, wanted);
     }
+    FileOptions.incomplete(task).ifPresent(this::note);
     ResultVersions made = ResultVersions.of(task, new FleetClient(client), "*");
     made.sentence()
         .filter(_ -> made.isOutdated() || !(result || stdout || output.isForPrograms()))

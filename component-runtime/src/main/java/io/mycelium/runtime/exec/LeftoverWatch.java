@@ -69,6 +69,11 @@ final class LeftoverWatch {
     return true;
   }
 
+  /** Whether the last look saw a process that might yet have added to the result. */
+  boolean sawUnknownProcess() {
+    return last != null && !last.areKnownHelpers();
+  }
+
   private boolean onlyLoopsRemain(Leftovers before, Leftovers now, long nowNanos) {
     if (quiet == null || !now.continues(quiet)) {
       quiet = now;

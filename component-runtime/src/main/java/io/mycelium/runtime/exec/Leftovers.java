@@ -82,8 +82,15 @@ record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
     return !slept.isEmpty()
         && !sleeps.isEmpty()
         && Collections.disjoint(slept, sleeps)
+        && now.stream().noneMatch(each -> waitsBeside(each, before, now))
         && cpuMs(now) - cpuMs(before) <= time.toMillis() / IDLE_SHARE
         && now.stream().allMatch(each -> each.outputs().isEmpty());
+  }
+
+  /** A lasting process without a child, such as {@code sort}, may collect what the loop prints. */
+  private static boolean waitsBeside(Leftover process, List<Leftover> before, List<Leftover> now) {
+    return before.stream().anyMatch(each -> each.pid() == process.pid())
+        && now.stream().noneMatch(each -> each.parent() == process.pid());
   }
 
   private static Set<Long> sleeps(List<Leftover> family) {
@@ -130,8 +137,7 @@ record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
 
   /** A server mostly has the standard output, and often a script around it, without using them. */
   private static Optional<String> unfinished(List<Leftover> family) {
-    if (family.stream().anyMatch(Leftover::listens)
-        || family.stream().allMatch(Leftover::follows)) {
+    if (isHelper(family)) {
       return Optional.empty();
     }
     return family.stream()
@@ -146,6 +152,16 @@ record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
                         each ->
                             "'%s' still waited for '%s'"
                                 .formatted(each.name(), family.getLast().name())));
+  }
+
+  /** Whether all are known to add nothing to a result. */
+  boolean areKnownHelpers() {
+    return families().values().stream().allMatch(Leftovers::isHelper);
+  }
+
+  private static boolean isHelper(List<Leftover> family) {
+    return family.stream().anyMatch(Leftover::listens)
+        || family.stream().allMatch(Leftover::follows);
   }
 
   /** The processes, grouped by their oldest ancestor among them. */

@@ -142,6 +142,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     AttemptOutput output = null;
     boolean drained;
     boolean onlyHelpers;
+    boolean mayBeIncomplete;
     try {
       output =
           new AttemptOutput(
@@ -157,6 +158,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
               slot.node().programs().stopGrace(),
               invocation.listener());
       onlyHelpers = awaitExit(child, output, measured, leftovers);
+      mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {
       left = child.end();
@@ -171,6 +173,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     if (onlyHelpers) {
       invocation.listener().log(AttemptProcess.KILLED);
+    }
+    if (mayBeIncomplete) {
+      KilledMarker.addTo(folders.outputs());
     }
     // A sandbox that was killed with its helpers does not have the program's status.
     int status = onlyHelpers ? 0 : child.process().waitFor();

@@ -182,6 +182,19 @@ abstract class ProgramContract {
   }
 
   @Test
+  @Tag("programs")
+  void exit_awaitsALoopThatFeedsAPipe_andMarksTheKillOfAnUnknownProcess() throws IOException {
+    ProgramFixture.Attempt piped =
+        node.run("(for i in $(seq 15); do echo $i; sleep 0.4; done | wc -l) &");
+    ProgramFixture.Attempt unknown = node.run("mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &");
+
+    assertThat(piped.text()).isEqualTo("15\n");
+    assertThat(piped.folders().outputs()).isEmptyDirectory();
+    assertThat(unknown.text()).isEmpty();
+    assertThat(unknown.folders().outputs().resolve(KilledMarker.NAME)).isEmptyFile();
+  }
+
+  @Test
   void exit_letsOtherProcessesFinishTheirOutput() throws IOException {
     ProgramFixture.Attempt attempt =
         node.run(
@@ -231,6 +244,7 @@ abstract class ProgramContract {
     ProgramFixture.Attempt holds = node.run("mkfifo $TMPDIR/p; tail -f <>$TMPDIR/p &");
 
     assertThat(follows.text()).isEqualTo("42\n");
+    assertThat(follows.folders().outputs()).isEmptyDirectory();
     assertThat(follows.progress()).singleElement().asString().contains("'tail'", "killed");
     assertThat(holds.text()).contains("[program-failed]", "'tail'");
   }
@@ -249,6 +263,7 @@ abstract class ProgramContract {
 
     assertThat(heartbeat.text()).isEqualTo("done\n");
     assertThat(heartbeat.log()).contains(AttemptProcess.KILLED);
+    assertThat(heartbeat.folders().outputs().resolve(KilledMarker.NAME)).isEmptyFile();
     assertThat(writer.text()).isEmpty();
     assertThat(writer.folders().outputs().resolve("15")).hasContent("15");
     assertThat(node.living()).isEmpty();
