@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -127,6 +126,16 @@ public final class FairLine<T> {
 
   /** The same, but skips the items that do not fit and are {@code skippable}. */
   public List<T> next(int count, long room, ToLongFunction<T> weight, Predicate<T> skippable) {
+    return search(count, room, weight, skippable, MAX_SKIPPED);
+  }
+
+  /** The same, but skips every item that does not fit, however long the line is. */
+  public List<T> nextThatFit(int count, long room, ToLongFunction<T> weight) {
+    return search(count, room, weight, _ -> true, Integer.MAX_VALUE);
+  }
+
+  private List<T> search(
+      int count, long room, ToLongFunction<T> weight, Predicate<T> skippable, int maxSkipped) {
     blocker = null;
     if (count <= 0 || places.isEmpty()) {
       return new ArrayList<>();
@@ -136,19 +145,25 @@ public final class FairLine<T> {
     oldestSkipped = false;
     Place<T> oldest = byAge.first();
     Integer highest = byPriority.lastKey();
-    Map<Integer, Iterator<Place<T>>> unseen = new HashMap<>();
+    Map<Integer, Turns.Cursor<Place<T>>> unseen = new HashMap<>();
     int passed = passes;
     long left = room;
     while (oldest != null && highest != null && turns.size() < count) {
       int priority = passed < MAX_PASSES ? highest : oldest.priority();
-      T item = unseen.computeIfAbsent(priority, each -> level(each).iterator()).next().item();
+      Turns.Cursor<Place<T>> cursor =
+          unseen.computeIfAbsent(priority, each -> level(each).iterator());
+      T item = cursor.next().item();
       long needed = weight.applyAsLong(item);
       if (needed <= left) {
         left -= needed;
         turns.add(item);
         passed = priority == oldest.priority() ? 0 : passed + 1;
-      } else if (left > 0 && seen.size() - turns.size() < MAX_SKIPPED && skippable.test(item)) {
+      } else if (left > 0 && seen.size() - turns.size() < maxSkipped && skippable.test(item)) {
         oldestSkipped |= item.equals(byAge.first().item());
+        // The other half of the search is left for other submitters.
+        if (seen.size() - turns.size() < maxSkipped / 2) {
+          cursor.keepTurn();
+        }
       } else {
         blocker = item;
         break;

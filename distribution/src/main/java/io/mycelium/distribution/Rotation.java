@@ -1,10 +1,10 @@
 package io.mycelium.distribution;
 
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,10 +43,13 @@ final class Rotation<T> implements Turns<T> {
   }
 
   @Override
-  public Iterator<T> iterator() {
+  public Cursor<T> iterator() {
     Iterator<Turns<T>> firstRound = groups.values().iterator();
-    Queue<Iterator<T>> laterRounds = new ArrayDeque<>();
-    return new Iterator<>() {
+    Deque<Cursor<T>> laterRounds = new ArrayDeque<>();
+    return new Cursor<>() {
+      private boolean lastHasMore;
+      private boolean keepsTurn;
+
       @Override
       public boolean hasNext() {
         return firstRound.hasNext() || !laterRounds.isEmpty();
@@ -54,13 +57,26 @@ final class Rotation<T> implements Turns<T> {
 
       @Override
       public T next() {
-        Iterator<T> group =
-            firstRound.hasNext() ? firstRound.next().iterator() : laterRounds.remove();
+        Cursor<T> group = keepsTurn ? laterRounds.removeLast() : nextGroup();
         T item = group.next();
-        if (group.hasNext()) {
+        keepsTurn = false;
+        lastHasMore = group.hasNext();
+        if (lastHasMore) {
           laterRounds.add(group);
         }
         return item;
+      }
+
+      private Cursor<T> nextGroup() {
+        return firstRound.hasNext() ? firstRound.next().iterator() : laterRounds.remove();
+      }
+
+      @Override
+      public void keepTurn() {
+        keepsTurn = lastHasMore;
+        if (keepsTurn) {
+          laterRounds.getLast().keepTurn();
+        }
       }
     };
   }

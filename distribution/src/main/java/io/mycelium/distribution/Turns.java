@@ -12,6 +12,15 @@ interface Turns<T> extends Iterable<T> {
 
   boolean isEmpty();
 
+  @Override
+  Cursor<T> iterator();
+
+  /** An iterator over turns. */
+  interface Cursor<T> extends Iterator<T> {
+    /** The last item was skipped, so its turn goes to the next item of its group. */
+    void keepTurn();
+  }
+
   /** Turns in a fixed order. */
   record Sorted<T>(NavigableSet<T> items) implements Turns<T> {
     @Override
@@ -30,8 +39,22 @@ interface Turns<T> extends Iterable<T> {
     }
 
     @Override
-    public Iterator<T> iterator() {
-      return items.iterator();
+    public Cursor<T> iterator() {
+      Iterator<T> rest = items.iterator();
+      return new Cursor<>() {
+        @Override
+        public boolean hasNext() {
+          return rest.hasNext();
+        }
+
+        @Override
+        public T next() {
+          return rest.next();
+        }
+
+        @Override
+        public void keepTurn() {}
+      };
     }
   }
 }

@@ -89,6 +89,13 @@ class FairLineTest {
   }
 
   @Test
+  void skippedItem_doesNotUseTheTurnOfItsSubmitter() {
+    List.of("large", "a").forEach(item -> line.add(item, 0, Lane.NONE, 0));
+    List.of("x", "y").forEach(item -> line.add(item, 0, new Lane("bob", ""), 1));
+    assertThat(line.next(9, 2, String::length, _ -> true)).containsExactly("a", "x");
+  }
+
+  @Test
   void turnsOfALowPriority_areSharedToo() {
     List.of("a", "b").forEach(item -> line.add(item, -1, Lane.NONE, 0));
     line.add("x", -1, new Lane("bob", ""), 1);

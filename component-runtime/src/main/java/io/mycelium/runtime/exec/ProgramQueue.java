@@ -78,15 +78,14 @@ final class ProgramQueue {
   }
 
   private void startWhatFits() {
-    for (Runnable next : line.next(running < maxRunning ? line.size() : 0, 0, _ -> 0)) {
-      long memoryBytes = waiting.getOrDefault(next, 0L);
-      if (running < maxRunning && memoryBytes <= settings.totalMemoryBytes() - reservedBytes) {
-        threads.execute(next);
-        running++;
-        reservedBytes += memoryBytes;
-        waiting.remove(next);
-        line.take(next);
-      }
+    long room = settings.totalMemoryBytes() - reservedBytes;
+    for (Runnable next :
+        line.nextThatFit(maxRunning - running, room, each -> waiting.getOrDefault(each, 0L))) {
+      threads.execute(next);
+      running++;
+      reservedBytes += waiting.getOrDefault(next, 0L);
+      waiting.remove(next);
+      line.take(next);
     }
   }
 }
