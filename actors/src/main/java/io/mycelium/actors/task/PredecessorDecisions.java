@@ -4,6 +4,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.exec.KilledMarker;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,6 +69,7 @@ public final class PredecessorDecisions {
     Set<TaskFile> present = Set.copyOf(work.files());
     List<TaskFile> added =
         predecessor.outputs().stream()
+            .filter(file -> !file.name().equals(KilledMarker.NAME))
             .map(file -> TaskFile.of(folder + file.name(), file.content()))
             .filter(file -> !present.contains(file))
             .toList();

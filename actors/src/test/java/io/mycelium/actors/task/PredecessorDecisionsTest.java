@@ -4,9 +4,12 @@ import static io.mycelium.actors.task.Tasks.BOOK;
 import static io.mycelium.actors.task.Tasks.TASK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.runtime.exec.KilledMarker;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +51,22 @@ final class PredecessorDecisionsTest {
 
     assertThat(waiting.order().body().work().files()).containsExactly(BOOK);
     assertThat(waiting.isDeferred()).isFalse();
+  }
+
+  @Test
+  void markerOfKilledProcesses_isNoInput() {
+    TaskReply.Description marked =
+        predecessor()
+            .report(
+                new RunnerReport.Succeeded(
+                    TASK,
+                    1,
+                    new byte[0],
+                    new AttemptFiles(
+                        List.of(TaskFile.of(KilledMarker.NAME, FileFolder.EMPTY), BOOK),
+                        Tasks.LOG)))
+            .described();
+    assertThat(PredecessorDecisions.inputs(AFTER_ONE.work(), marked)).containsExactly(BOOK);
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * killed. A heartbeat can't be told from slow work, so whoever takes the result is warned.
  */
 public final class KilledMarker {
-  /** Hidden, so that the globs of a later task pass over it. */
+  /** The name of the file, which is no input of later tasks. */
   public static final String NAME = ".mycelium-killed";
 
   /** The reason and the remedy, for a warning. */
@@ -23,6 +23,7 @@ public final class KilledMarker {
   static void addTo(Path outputs) throws IOException {
     Path marker = outputs.resolve(NAME);
     if (!Files.exists(marker, LinkOption.NOFOLLOW_LINKS)) {
+      var _ = outputs.toFile().setWritable(true);
       Files.createFile(marker);
     }
   }

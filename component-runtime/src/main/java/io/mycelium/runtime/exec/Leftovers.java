@@ -87,9 +87,11 @@ record Leftovers(Map<Long, Leftover> all, long writtenBytes) {
         && now.stream().allMatch(each -> each.outputs().isEmpty());
   }
 
-  /** A lasting process without a child, such as {@code sort}, may collect what the loop prints. */
+  /** A lasting process without a child, such as {@code sort}, may yet print the loop's result. */
   private static boolean waitsBeside(Leftover process, List<Leftover> before, List<Leftover> now) {
-    return before.stream().anyMatch(each -> each.pid() == process.pid())
+    return process.hasStdout()
+        && !isHelper(List.of(process))
+        && before.stream().anyMatch(each -> each.pid() == process.pid())
         && now.stream().noneMatch(each -> each.parent() == process.pid());
   }
 

@@ -255,6 +255,7 @@ abstract class ProgramContract {
       throws IOException {
     ProgramFixture.Attempt heartbeat =
         node.run("while :; do echo alive >&2; sleep 0.4; done & echo done");
+    ProgramFixture.Attempt logged = node.run("(while :; do date; sleep 0.4; done | cat >&2) &");
     ProgramFixture.Attempt writer =
         node.run(
             """
@@ -264,6 +265,7 @@ abstract class ProgramContract {
     assertThat(heartbeat.text()).isEqualTo("done\n");
     assertThat(heartbeat.log()).contains(AttemptProcess.KILLED);
     assertThat(heartbeat.folders().outputs().resolve(KilledMarker.NAME)).isEmptyFile();
+    assertThat(logged.text()).isEmpty();
     assertThat(writer.text()).isEmpty();
     assertThat(writer.folders().outputs().resolve("15")).hasContent("15");
     assertThat(node.living()).isEmpty();
