@@ -228,6 +228,8 @@ final class JobReport {
                 + counts(job));
         if (outputs != null && !job.hasEnded()) {
           fetchEnded(job, outputs, end);
+          // The job may have ended in time, during a long download.
+          job = end.isOver() ? jobs().status(job.job()) : job;
         }
       } catch (RefusedException e) {
         if (!JobClient.isPassing(e)) {

@@ -3,6 +3,8 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
+import io.mycelium.fleet.api.Outcome;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what a request without a number of open items means. */
@@ -22,8 +24,13 @@ final class DefaultWidth {
       return asked;
     }
     boolean fixed =
-        (stored != null && stored.parallel() == JobPlan.MIN_WIDTH)
-            || gate.refusal("a job that follows the fleet", SINCE).isPresent();
+        (stored != null && stored.parallel() == JobPlan.MIN_WIDTH) || hasOlderNode(gate);
     return fixed ? asked.withParallel(JobPlan.MIN_WIDTH) : asked;
+  }
+
+  private static boolean hasOlderNode(VersionGate gate) {
+    Optional<Outcome.Refused> refusal = gate.refusal("a job that follows the fleet", SINCE);
+    refusal.filter(is -> is.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
+    return refusal.isPresent();
   }
 }

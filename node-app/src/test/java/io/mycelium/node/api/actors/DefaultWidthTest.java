@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.audit.views.VersionGate;
@@ -38,6 +39,13 @@ final class DefaultWidthTest {
     assertThat(applied(UNSET, UNSET.withParallel(16), "0.3.0")).isEqualTo(16);
     assertThat(applied(UNSET, UNSET, "0.2.0")).isZero();
     assertThat(applied(UNSET, UNSET.withParallel(3), "0.3.0")).isZero();
+  }
+
+  @Test
+  void fleet_thatCannotListItsNodes_refusesRatherThanFixingTheNumber() {
+    VersionGate blind = new VersionGate(List::of, () -> NodeNames.NONE);
+    assertThatThrownBy(() -> DefaultWidth.applied(UNSET, null, blind))
+        .hasMessageContaining("try again");
   }
 
   @Test
