@@ -52,7 +52,8 @@ public record LocalFiles(
             nodes,
             names,
             (node, request, limit) ->
-                context.peers().ask(FileEndpoint.keyOf(node), node, request, limit));
+                context.peers().ask(FileEndpoint.keyOf(node), node, request, limit),
+            !context.settings().dataPlane().fromZones().isEmpty());
     FileDownloads downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
     return new LocalFiles(
         context,

@@ -35,7 +35,10 @@ public record FileGroups(FilePeers peers) {
               own.stream().filter(file -> !kept.contains(file)),
               file ->
                   nodes.takers(file.digest(), Set.of(nodes.self())).stream()
-                      .filter(node -> !failed.contains(node)))
+                      .filter(node -> !failed.contains(node))
+                      .limit(1)
+                      // A node in another zone may have a budget for this link.
+                      .filter(nodes::isInOwnZone))
           .forEach(
               (node, files) -> {
                 for (List<StoredFile> group : InlineFiles.groups(files)) {
@@ -78,6 +81,9 @@ public record FileGroups(FilePeers peers) {
 
   /** The same from one holder. */
   Map<StoredFile, byte[]> read(NodeId holder, List<StoredFile> files) {
+    if (peers.metered()) {
+      return Map.of();
+    }
     Map<StoredFile, byte[]> contents = new HashMap<>();
     for (List<StoredFile> group : InlineFiles.groups(files)) {
       Reply reply =

@@ -34,6 +34,13 @@ public record FileNodes(NodeId self, Map<NodeId, Node> reachable, int members) {
     return reachable.keySet().stream().filter(node -> !node.equals(self)).toList();
   }
 
+  /** Whether a reachable node is in the zone of this one. */
+  boolean isInOwnZone(NodeId node) {
+    Node own = reachable.get(self);
+    Node other = reachable.get(node);
+    return own != null && other != null && own.zone().equals(other.zone());
+  }
+
   /** Whether these nodes are as many as the fleet allows. */
   boolean suffice(Set<NodeId> holders) {
     return holders.size() >= Math.min(COPIES, members);

@@ -36,9 +36,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param folder the files of this node
  * @param nodes the nodes that run now
  * @param names the names of all nodes that are not removed, running or not
+ * @param metered whether this node has budgets for downloads, which only the data plane counts
  */
 public record FilePeers(
-    FileFolder folder, Supplier<FileNodes> nodes, Supplier<Map<NodeId, String>> names, Line line) {
+    FileFolder folder,
+    Supplier<FileNodes> nodes,
+    Supplier<Map<NodeId, String>> names,
+    Line line,
+    boolean metered) {
   /** The most digests in one request. */
   static final int MAX_DIGESTS = 2_000;
 

@@ -70,6 +70,9 @@ final class FileFleet implements AutoCloseable {
   /** Whether requests lose the fields that a node of 0.2.0 ignores. */
   volatile boolean released;
 
+  /** Whether each further node has a zone of its own, and budgets. */
+  volatile boolean metered;
+
   volatile long freeBytes = Long.MAX_VALUE / 2;
 
   FileFleet(ActorTestKit actors, Path root) {
@@ -94,14 +97,15 @@ final class FileFleet implements AutoCloseable {
     private Node(String name, String host, long maxBytes) {
       id = new NodeId(Digest.of(name.getBytes(StandardCharsets.UTF_8)).hex());
       directory = root.resolve(name);
-      card = new FileNodes.Node("zone", host, false, starts.incrementAndGet());
+      card = new FileNodes.Node(metered ? name : "zone", host, false, starts.incrementAndGet());
       FileLimits limits = new FileLimits(maxBytes, 0, RETENTION, Duration.ZERO);
       folder =
           new FileFolder(
               directory, limits, _ -> freeBytes, () -> Instant.ofEpochMilli(nowMs.get()));
       uploads = new FileUploads(folder);
       downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
-      FilePeers peers = new FilePeers(folder, () -> view(id), () -> names, FileFleet.this::ask);
+      FilePeers peers =
+          new FilePeers(folder, () -> view(id), () -> names, FileFleet.this::ask, metered);
       files = new FleetFiles(peers, new FileFetcher(peers, downloads, this::sources));
       keeper =
           new FileKeeper(

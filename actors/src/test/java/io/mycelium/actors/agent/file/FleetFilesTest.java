@@ -176,6 +176,16 @@ final class FleetFilesTest {
   }
 
   @Test
+  void smallFiles_onMeteredLinks_takeTheDataPlane() {
+    fleet.metered = true;
+    Node second = fleet.start("b");
+    List<StoredFile> files = keepGroup(fleet.start("a"), 3, 9);
+    assertThat(files).allMatch(second::has);
+    assertThat(fleet.requests).as("an order for each file").hasValueGreaterThanOrEqualTo(3);
+    assertThat(new FileGroups(fleet.start("c").files.peers()).read(files)).isEmpty();
+  }
+
+  @Test
   void group_hasNoDamagedCopy_andReplacesOne() throws IOException {
     Node node = fleet.start("a");
     byte[] content = bytes(9);
