@@ -2,7 +2,6 @@ package io.mycelium.runtime;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.Lane;
 
 /**
  * One attempt to run.
@@ -17,7 +16,8 @@ import io.mycelium.distribution.Lane;
  * @param port the port that it may listen on; 0 for none
  * @param isCheck whether it is a health check of the attempt that has this port
  * @param standing whether a service or resident owns its task, so that nobody waits for a result
- * @param lane whose turn it takes if it has to wait on the node
+ * @param submitter whose turn it takes if it has to wait on the node; empty if that is unknown
+ * @param job the job within that submitter's turn; empty for none
  */
 public record TaskInvocation(
     TaskId task,
@@ -30,7 +30,8 @@ public record TaskInvocation(
     int port,
     boolean isCheck,
     boolean standing,
-    Lane lane) {
+    String submitter,
+    String job) {
   /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** The task's progress; throttled. */
@@ -71,8 +72,8 @@ public record TaskInvocation(
       boolean isCheck,
       boolean standing) {
     this(
-        task, attempt, operation, input, listener, folders, priority, port, isCheck, standing,
-        Lane.NONE);
+        task, attempt, operation, input, listener, folders, priority, port, isCheck, standing, "",
+        "");
   }
 
   /** An attempt without a port. */
@@ -108,6 +109,6 @@ public record TaskInvocation(
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
-        lane);
+        submitter, job);
   }
 }

@@ -2,6 +2,7 @@ package io.mycelium.runtime.exec;
 
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
@@ -64,7 +65,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
             this,
             slot.memoryBytes(),
             invocation.priority(),
-            invocation.lane(),
+            new Lane(invocation.submitter(), invocation.job()),
             why -> {
               waited = true;
               invocation.listener().progress(0, why);

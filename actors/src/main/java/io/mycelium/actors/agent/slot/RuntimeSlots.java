@@ -366,7 +366,8 @@ public final class RuntimeSlots implements Slots {
                 0,
                 false,
                 call.standing(),
-                call.lane());
+                call.lane().submitter(),
+                call.lane().job());
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null
