@@ -4,13 +4,10 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.mycelium.distribution.NativeFunction;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * Shares and locates file extents through Linux system calls. Java has no API for this: its file
  * copy may or may not share storage, and does not report which.
  */
-@SuppressWarnings("restricted") // two calls of the system that Java has no method for
 final class LinuxExtents implements Extents {
   private static final Logger LOG = LoggerFactory.getLogger(LinuxExtents.class);
 
@@ -36,7 +32,6 @@ final class LinuxExtents implements Extents {
 
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
-  private static final int FIRST_VARIADIC = 2;
 
   // From linux/fs.h: struct file_clone_range is four numbers of 8 bytes.
   private static final long FICLONERANGE = 0x4020940DL;
@@ -61,25 +56,25 @@ final class LinuxExtents implements Extents {
   /** The flag of a compressed extent, of which only the position of the whole is known. */
   private static final int ENCODED = 0x8;
 
-  private final MethodHandle open = function("open", ADDRESS, JAVA_INT);
-  private final MethodHandle control = function("ioctl", JAVA_INT, JAVA_LONG, ADDRESS);
-  private final MethodHandle close = function("close", JAVA_INT);
+  private final NativeFunction open = NativeFunction.of("open", ADDRESS, JAVA_INT);
+  private final NativeFunction control = NativeFunction.of("ioctl", JAVA_INT, JAVA_LONG, ADDRESS);
+  private final NativeFunction close = NativeFunction.of("close", JAVA_INT);
 
   /** A native file descriptor. If the file can't be opened, every call on it fails. */
   private final class Opened implements AutoCloseable {
     private final int number;
 
     Opened(Arena arena, Path file, int flags) {
-      number = call(open, arena.allocateFrom(file.toString()), flags);
+      number = open.call(arena.allocateFrom(file.toString()), flags);
     }
 
     boolean control(long request, MemorySegment argument) {
-      return call(control, number, request, argument) == 0;
+      return control.call(number, request, argument) == 0;
     }
 
     @Override
     public void close() {
-      int _ = call(close, number);
+      int _ = close.call(number);
     }
   }
 
@@ -160,25 +155,5 @@ final class LinuxExtents implements Extents {
           (flags & ENCODED) == 0 ? new Extent("disk", place, bytes) : new Extent(place, 0, bytes));
     }
     return end;
-  }
-
-  private static MethodHandle function(String name, MemoryLayout... arguments) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(
-        linker.defaultLookup().findOrThrow(name),
-        FunctionDescriptor.of(JAVA_INT, arguments),
-        arguments.length < FIRST_VARIADIC
-            ? new Linker.Option[0]
-            : new Linker.Option[] {Linker.Option.firstVariadicArg(FIRST_VARIADIC)});
-  }
-
-  private static int call(MethodHandle function, Object... arguments) {
-    try {
-      return (int) function.invokeWithArguments(arguments);
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable e) {
-      throw new IllegalStateException("a native call failed", e);
-    }
   }
 }

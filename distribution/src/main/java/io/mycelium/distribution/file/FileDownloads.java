@@ -71,23 +71,13 @@ public final class FileDownloads implements AutoCloseable {
     return Optional.ofNullable(incoming).map(Incoming::cache);
   }
 
-  /** Stores the bytes of a small file. */
-  public void store(FileCopy copy, byte[] bytes) {
-    try (FileDraft draft = new FileDraft(folder, folder.newDraft(), copy.file().sizeBytes())) {
-      draft.append(bytes, bytes.length);
-      var _ = draft.commit(copy.file(), copy.keptAtMs());
-    } catch (IOException e) {
-      throw FileStoreException.io("store file " + copy.file().digest(), e);
-    }
-  }
-
   /**
    * Downloads a large file; one caller at a time for each file. The layout comes from a peer and is
    * untrusted, so the whole file is hashed at the end.
    */
   public void download(FileCopy copy, ContentLayout layout, PeerFinder peers, Progress progress) {
     StoredFile file = copy.file();
-    try (FileQuota.Room room = folder.reserve(file.sizeBytes(), 0)) {
+    try (FileQuota.Room room = folder.reserve(1, file.sizeBytes(), 0)) {
       var _ =
           incoming()
               .client()
@@ -135,7 +125,7 @@ public final class FileDownloads implements AutoCloseable {
       AtomicFile.rename(content, draft);
     }
     try {
-      folder.commit(List.of(new FileFolder.Verified(draft, copy, chunks.toByteArray())));
+      folder.commit(new FileFolder.Verified(draft, copy, chunks.toByteArray()));
     } finally {
       Files.deleteIfExists(draft);
     }

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class FileDraft implements AutoCloseable {
     this.sizeBytes = sizeBytes;
     this.hash = new FileHash(sizeBytes, true);
     boolean resumed = Files.exists(path);
-    this.room = folder.reserve(sizeBytes, resumed ? Files.size(path) : 0);
+    this.room = folder.reserve(1, sizeBytes, resumed ? Files.size(path) : 0);
     try {
       if (resumed) {
         FileHash.read(path, hash::update);
@@ -90,13 +89,7 @@ final class FileDraft implements AutoCloseable {
 
   /** Moves the file into the folder, unless it differs from the one that is expected. */
   StoredFile commit(@Nullable StoredFile expected, long keptAtMs) throws IOException {
-    FileFolder.Verified done = finish(expected, keptAtMs);
-    folder.commit(List.of(done));
-    return done.copy().file();
-  }
 
-  /** Ends the writing; refuses a file that differs from the one that is expected. */
-  FileFolder.Verified finish(@Nullable StoredFile expected, long keptAtMs) throws IOException {
     StoredFile file = hash.finish();
     if (file.sizeBytes() != sizeBytes || (expected != null && !expected.equals(file))) {
       throw new FileStoreException(
@@ -109,7 +102,8 @@ final class FileDraft implements AutoCloseable {
                   file.digest()));
     }
     awaitForce();
-    return new FileFolder.Verified(path, new FileCopy(file, keptAtMs), hash.chunks());
+    folder.commit(new FileFolder.Verified(path, new FileCopy(file, keptAtMs), hash.chunks()));
+    return file;
   }
 
   /** Deletes the draft unless it was committed, and releases its reserved room. */

@@ -20,13 +20,17 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -51,6 +55,9 @@ public final class FileFolder {
   /** Every node has the empty file, and none stores it. */
   public static final StoredFile EMPTY = new StoredFile(Digest.of(new byte[0]), 0);
 
+  /** How much of small files one caller holds in memory, to force them together. */
+  private static final int MAX_HELD_BYTES = 2 << 20;
+
   private static final Logger LOG = LoggerFactory.getLogger(FileFolder.class);
   private static final Pattern NAME = Pattern.compile("[0-9a-f]{64}");
 
@@ -58,6 +65,9 @@ public final class FileFolder {
   private final InstantSource clock;
   private final FileQuota quota;
   private final FreshlyVerified fresh;
+  private final boolean forcesGroups;
+  private final String draftPrefix = "drafts/" + UUID.randomUUID() + "-";
+  private final AtomicLong draftCount = new AtomicLong();
   private volatile Consumer<BooleanSupplier> makeRoom = _ -> {};
 
   /** Opens the folder, and deletes the drafts that a crash has left. */
@@ -74,6 +84,7 @@ public final class FileFolder {
     } catch (IOException e) {
       throw FileStoreException.io("open " + root, e);
     }
+    this.forcesGroups = GroupForce.isSafe(root);
     for (int group = 0; group < GROUPS; group++) {
       list(group).forEach(copy -> quota.added(copy.file().sizeBytes()));
     }
@@ -94,7 +105,11 @@ public final class FileFolder {
   }
 
   Path newDraft() {
-    return root.resolve("drafts").resolve(UUID.randomUUID().toString());
+    return root.resolve(draftPrefix + draftCount.incrementAndGet());
+  }
+
+  GroupForce forceOf(int files) {
+    return forcesGroups ? GroupForce.open(root, files) : GroupForce.EACH;
   }
 
   Path path(Digest digest) {
@@ -107,49 +122,90 @@ public final class FileFolder {
     return Path.of(path(digest) + ".chunks");
   }
 
-  FileQuota.Room reserve(long sizeBytes, long writtenBytes) {
-    BooleanSupplier fits = () -> quota.refusal(sizeBytes, writtenBytes).isEmpty();
-    if (!fits.getAsBoolean()) {
-      makeRoom.accept(fits);
+  FileQuota.Room reserve(int files, long sizeBytes, long writtenBytes) {
+    try {
+      return quota.reserve(files, sizeBytes, writtenBytes);
+    } catch (FileStoreException _) {
+      makeRoom.accept(() -> quota.refusal(files, sizeBytes, writtenBytes).isEmpty());
+      return quota.reserve(files, sizeBytes, writtenBytes);
     }
-    return quota.reserve(sizeBytes, writtenBytes);
   }
 
   /** See {@link FileStore#add}. */
   public StoredFile add(Path file) {
-    try {
-      BasicFileAttributes found =
-          Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      if (!found.isRegularFile() || found.size() > StoredFile.MAX_BYTES) {
-        throw new FileStoreException(
-            Reason.INVALID,
-            found.isRegularFile()
-                ? "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
-                    .formatted(file.getFileName(), found.size(), StoredFile.MAX_BYTES)
-                : "%s is not a regular file; write a copy instead of a link"
-                    .formatted(file.getFileName()));
+    return addAll(List.of(file), _ -> {}).getFirst();
+  }
+
+  /** See {@link FileStore#addAll}. {@code added} gets each file before the next one needs room. */
+  public List<StoredFile> addAll(List<Path> files, Consumer<StoredFile> added) {
+    List<StoredFile> stored = new ArrayList<>();
+    Map<StoredFile, byte[]> small = new HashMap<>();
+    long heldBytes = 0;
+    for (Path file : files) {
+      try {
+        long sizeBytes = regularSize(file);
+        Optional<byte[]> content = InlineFiles.read(file, sizeBytes);
+        if (content.isPresent()) {
+          stored.add(InlineFiles.identify(content.get()));
+          small.put(stored.getLast(), content.get());
+          heldBytes += FileQuota.blocks(sizeBytes);
+        } else {
+          stored.add(copy(file, sizeBytes));
+        }
+        added.accept(stored.getLast());
+        if (heldBytes >= MAX_HELD_BYTES || stored.size() == files.size()) {
+          InlineFiles.write(this, small, _ -> nowMs());
+          small.clear();
+          heldBytes = 0;
+        }
+      } catch (IOException e) {
+        throw FileStoreException.io("store " + file.getFileName(), e);
       }
-      try (FileDraft draft = new FileDraft(this, newDraft(), found.size())) {
-        FileHash.read(file, draft::append);
-        return draft.commit(null, nowMs());
-      }
-    } catch (IOException e) {
-      throw FileStoreException.io("store " + file.getFileName(), e);
+    }
+    return stored;
+  }
+
+  private static long regularSize(Path file) throws IOException {
+    BasicFileAttributes found =
+        Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (!found.isRegularFile() || found.size() > StoredFile.MAX_BYTES) {
+      throw new FileStoreException(
+          Reason.INVALID,
+          found.isRegularFile()
+              ? "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
+                  .formatted(file.getFileName(), found.size(), StoredFile.MAX_BYTES)
+              : "%s is not a regular file; write a copy instead of a link"
+                  .formatted(file.getFileName()));
+    }
+    return found.size();
+  }
+
+  private StoredFile copy(Path file, long sizeBytes) throws IOException {
+    try (FileDraft draft = new FileDraft(this, newDraft(), sizeBytes)) {
+      FileHash.read(file, draft::append);
+      return draft.commit(null, nowMs());
     }
   }
 
   /** A complete draft, with the digests of its chunks. */
   record Verified(Path draft, FileCopy copy, byte[] chunks) {}
 
-  /** Takes over verified files. Each replaces an equal one, which may be damaged. */
-  void commit(List<Verified> drafts) throws IOException {
-    List<Verified> files =
-        drafts.stream().filter(each -> !each.copy().file().equals(EMPTY)).toList();
+  /** Takes over a verified file. It replaces an equal one, which may be damaged. */
+  void commit(Verified file) throws IOException {
+    if (!file.copy().file().equals(EMPTY)) {
+      var _ = file.draft().toFile().setReadOnly();
+      commit(List.of(file), GroupForce.EACH);
+    }
+  }
+
+  /**
+   * The same for read-only drafts that are not empty. No file has its name before it is durable.
+   */
+  void commit(List<Verified> files, GroupForce disk) throws IOException {
     for (Verified file : files) {
       setTimes(file.draft(), Math.min(file.copy().keptAtMs(), nowMs()));
-      var _ = file.draft().toFile().setReadOnly();
     }
-    DurableFile.forceAll(files.stream().map(Verified::draft).toList());
+    disk.force(files.stream().map(Verified::draft).toList());
     List<Path> groups =
         files.stream()
             .map(each -> path(each.copy().file().digest()).resolveSibling(""))
@@ -159,7 +215,7 @@ public final class FileFolder {
     for (Verified file : files) {
       place(file);
     }
-    DurableFile.forceAll(groups);
+    disk.force(groups);
   }
 
   private synchronized void create(List<Path> groups) throws IOException {
@@ -217,11 +273,17 @@ public final class FileFolder {
                         found.lastModifiedTime().toMillis()));
   }
 
+  /** Whether this node has a copy of this size, unverified. */
+  public boolean has(StoredFile file) {
+    return find(file.digest()).filter(copy -> copy.file().equals(file)).isPresent();
+  }
+
   private Optional<BasicFileAttributes> attributes(Digest digest) {
     try {
-      return Optional.of(Files.readAttributes(path(digest), BasicFileAttributes.class));
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
+      return Optional.ofNullable(
+          root.getFileSystem()
+              .provider()
+              .readAttributesIfExists(path(digest), BasicFileAttributes.class));
     } catch (IOException e) {
       throw FileStoreException.io("inspect file " + digest, e);
     }

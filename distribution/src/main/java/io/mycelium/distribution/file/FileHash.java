@@ -45,7 +45,9 @@ final class FileHash {
         Channels.newInputStream(FileChannel.open(file, LinkOption.NOFOLLOW_LINKS))) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         sink.accept(buffer, read);
-        Thread.yield();
+        if (read == BUFFER_BYTES) {
+          Thread.yield();
+        }
       }
     }
   }

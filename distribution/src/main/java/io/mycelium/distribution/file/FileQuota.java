@@ -47,7 +47,7 @@ final class FileQuota {
     }
   }
 
-  private static long blocks(long sizeBytes) {
+  static long blocks(long sizeBytes) {
     return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
   }
 
@@ -63,21 +63,22 @@ final class FileQuota {
     storedBytes -= blocks(sizeBytes);
   }
 
-  /** Why a file of this size does not fit, of which so much is written; empty if it does. */
-  synchronized Optional<String> refusal(long sizeBytes, long writtenBytes) {
+  /** Why files of this total size do not fit, of which so much is written; empty if they do. */
+  synchronized Optional<String> refusal(int files, long sizeBytes, long writtenBytes) {
+    String what = files == 1 ? "a file" : "a group of files";
     long used = storedBytes + reserved.stream().mapToLong(room -> blocks(room.bytes)).sum();
     if (used + blocks(sizeBytes) > limits.maxBytes()) {
       return Optional.of(
-          "no room for a file of %d bytes: the node's files take %d of %d bytes; raise mycelium.files.max-bytes or shorten mycelium.files.retention"
-              .formatted(sizeBytes, used, limits.maxBytes()));
+          "no room for %s of %d bytes: the node's files take %d of %d bytes; raise mycelium.files.max-bytes or shorten mycelium.files.retention"
+              .formatted(what, sizeBytes, used, limits.maxBytes()));
     }
     long free =
         usableBytes() - reserved.stream().mapToLong(room -> room.bytes - room.writtenBytes).sum();
     return sizeBytes - writtenBytes <= free - limits.keepFreeBytes()
         ? Optional.empty()
         : Optional.of(
-            "no room for a file of %d bytes: the node's disk has %d bytes free, and mycelium.files.keep-free is %d; free space on it"
-                .formatted(sizeBytes, Math.max(0, free), limits.keepFreeBytes()));
+            "no room for %s of %d bytes: the node's disk has %d bytes free, and mycelium.files.keep-free is %d; free space on it"
+                .formatted(what, sizeBytes, Math.max(0, free), limits.keepFreeBytes()));
   }
 
   private long usableBytes() {
@@ -88,8 +89,8 @@ final class FileQuota {
     }
   }
 
-  synchronized Room reserve(long sizeBytes, long writtenBytes) {
-    Optional<String> refusal = refusal(sizeBytes, writtenBytes);
+  synchronized Room reserve(int files, long sizeBytes, long writtenBytes) {
+    Optional<String> refusal = refusal(files, sizeBytes, writtenBytes);
     if (refusal.isPresent()) {
       throw new FileStoreException(Reason.NO_ROOM, refusal.get());
     }

@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.download.Progress;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,6 +17,17 @@ public interface FileStore {
    * caller keeps the original. A symbolic link is refused.
    */
   StoredFile add(Path file);
+
+  /** Like {@link #add} for each file, in the same order; small files are forced together. */
+  default List<StoredFile> addAll(List<Path> files) {
+    return files.stream().map(this::add).toList();
+  }
+
+  /**
+   * Downloads the small files that this node lacks in groups, so that {@link #fetch} finds them
+   * here. It never fails, and leaves a file that it can't get to {@code fetch}.
+   */
+  default void prefetch(Collection<StoredFile> files) {}
 
   /**
    * Returns when each file is on the disks of two nodes, or of one if the fleet has no other, and

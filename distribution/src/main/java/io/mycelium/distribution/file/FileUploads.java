@@ -99,7 +99,7 @@ public final class FileUploads {
       throws IOException {
     boolean goesOn = false;
     try {
-      if (folder.find(file.digest()).filter(copy -> copy.file().equals(file)).isPresent()) {
+      if (folder.has(file)) {
         return file.sizeBytes();
       }
       FileDraft draft = upload.draft;

@@ -1,18 +1,27 @@
 package io.mycelium.distribution.file;
 
 import io.mycelium.distribution.Digest;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** Reads and stores the files that are small enough to travel inside of messages, in groups. */
 public final class InlineFiles {
@@ -21,6 +30,11 @@ public final class InlineFiles {
 
   private static final int MAX_GROUP_BYTES = 256 << 10;
   private static final int MAX_GROUP_FILES = 256;
+
+  private static final Set<StandardOpenOption> NEW =
+      Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+  private static final FileAttribute<?> READ_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("r--r--r--"));
 
   private InlineFiles() {}
 
@@ -57,49 +71,81 @@ public final class InlineFiles {
     if (!fits(file) || !Files.exists(path)) {
       return Optional.empty();
     }
-    try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
-      return Optional.of(in.readNBytes((int) file.sizeBytes() + 1))
-          .filter(content -> identify(content).equals(file));
+    try {
+      return read(path, file.sizeBytes()).filter(content -> identify(content).equals(file));
     } catch (IOException _) {
       // Callers then use the transfer of a single file, which reports the failure.
       return Optional.empty();
     }
   }
 
-  /** Stores or renews these contents, forces them to disk together, and returns each file once. */
-  public static List<StoredFile> store(FileFolder folder, List<byte[]> contents, long keptAtMs) {
-    Set<StoredFile> files = new LinkedHashSet<>();
-    List<FileDraft> drafts = new ArrayList<>();
-    try (Closeable _ = () -> close(drafts)) {
-      List<FileFolder.Verified> written = new ArrayList<>();
-      for (byte[] content : contents) {
-        StoredFile file = identify(content);
-        if (files.add(file)
-            && (read(folder, file).isEmpty() || folder.renew(file.digest(), keptAtMs).isEmpty())) {
-          drafts.add(new FileDraft(folder, folder.newDraft(), content.length));
-          drafts.getLast().append(content, content.length);
-          written.add(drafts.getLast().finish(file, keptAtMs));
-        }
-      }
-      folder.commit(written);
-      return List.copyOf(files);
-    } catch (IOException e) {
-      throw FileStoreException.io("store a group of %d files".formatted(contents.size()), e);
+  /** The content of a file that fits and has this size. Follows no symbolic link. */
+  static Optional<byte[]> read(Path file, long sizeBytes) throws IOException {
+    if (sizeBytes > MAX_BYTES) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.of(in.readNBytes((int) sizeBytes + 1))
+          .filter(bytes -> bytes.length == sizeBytes);
     }
   }
 
-  /** Closes all drafts, also after a failure, since each holds room. */
-  private static void close(List<FileDraft> drafts) throws IOException {
-    IOException failure = null;
-    for (FileDraft draft : drafts) {
-      try {
-        draft.close();
-      } catch (IOException e) {
-        failure = e;
-      }
+  /** Stores or renews these contents, forces them to disk together, and returns each file once. */
+  public static List<StoredFile> store(FileFolder folder, List<byte[]> contents, long keptAtMs) {
+    Map<StoredFile, byte[]> files = new LinkedHashMap<>();
+    contents.forEach(content -> files.put(identify(content), content));
+    store(folder, files, _ -> keptAtMs);
+    return List.copyOf(files.keySet());
+  }
+
+  /** The same for contents that the caller has verified, each of at most one chunk. */
+  public static void store(
+      FileFolder folder, Map<StoredFile, byte[]> contents, ToLongFunction<StoredFile> keptAtMs) {
+    Map<StoredFile, byte[]> missing = new HashMap<>(contents);
+    missing
+        .keySet()
+        .removeIf(
+            file ->
+                read(folder, file).isPresent()
+                    && folder.renew(file.digest(), keptAtMs.applyAsLong(file)).isPresent());
+    try {
+      write(folder, missing, keptAtMs);
+    } catch (IOException e) {
+      throw FileStoreException.io("store small files", e);
     }
-    if (failure != null) {
-      throw failure;
+  }
+
+  /** Writes verified contents, also those that the folder has. */
+  static void write(
+      FileFolder folder, Map<StoredFile, byte[]> contents, ToLongFunction<StoredFile> keptAtMs)
+      throws IOException {
+    List<StoredFile> files =
+        contents.keySet().stream().filter(file -> file.sizeBytes() > 0).toList();
+    if (files.isEmpty()) {
+      return;
+    }
+    long bytes =
+        files.size() == 1
+            ? files.getFirst().sizeBytes()
+            : files.stream().mapToLong(file -> FileQuota.blocks(file.sizeBytes())).sum();
+    List<FileFolder.Verified> drafts = new ArrayList<>();
+    try (FileQuota.Room _ = folder.reserve(files.size(), bytes, 0);
+        GroupForce disk = folder.forceOf(files.size())) {
+      for (StoredFile file : files) {
+        Path draft = folder.newDraft();
+        drafts.add(
+            new FileFolder.Verified(
+                draft, new FileCopy(file, keptAtMs.applyAsLong(file)), new byte[0]));
+        try (OutputStream out = Channels.newOutputStream(FileChannel.open(draft, NEW, READ_ONLY))) {
+          out.write(Objects.requireNonNull(contents.get(file)));
+        }
+      }
+      folder.commit(drafts, disk);
+    } catch (IOException | RuntimeException e) {
+      for (FileFolder.Verified left : drafts) {
+        Files.deleteIfExists(left.draft());
+      }
+      throw e;
     }
   }
 }

@@ -125,7 +125,7 @@ public final class ByteBudget {
    *
    * @throws SourceException if too few are left; nothing is charged then
    */
-  synchronized void take(long bytes) {
+  public synchronized void take(long bytes) {
     long maxBytes = maxBytes();
     if (usedBytes + bytes > maxBytes) {
       Instant next = Instant.ofEpochSecond((period + 1) * limit.period().toSeconds());
@@ -151,7 +151,7 @@ public final class ByteBudget {
   }
 
   /** Refunds bytes that were charged but did not arrive. */
-  synchronized void giveBack(long bytes) {
+  public synchronized void giveBack(long bytes) {
     turn();
     // The bytes may have been charged in the previous period.
     usedBytes = Math.max(0, usedBytes - bytes);

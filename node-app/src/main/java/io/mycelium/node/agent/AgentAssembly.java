@@ -139,7 +139,11 @@ public final class AgentAssembly {
     this.releases = new FollowedReleases(context);
     this.files =
         LocalFiles.open(
-            context, sources.fileNodes(), sources.fileNames(), holders -> bundles().among(holders));
+            context,
+            sources.fileNodes(),
+            sources.fileNames(),
+            holders -> bundles().among(holders),
+            node -> bundles().budgetOf(node));
     this.logs =
         new LogFolder(
             folders.attemptLogs(),

@@ -25,6 +25,7 @@ import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.ReputationFile;
+import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.distribution.swarm.TransferLimits;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.actors.CacheOrders;
@@ -121,6 +122,11 @@ public final class BundleWiring implements AutoCloseable {
   /** These peers as sources, within the budgets of metered links. */
   public Peers among(List<NodeId> holders) {
     return new MeteredPeers(search().among(holders), zones);
+  }
+
+  /** The budget for downloads from a node, if its zone has one. */
+  public Optional<ByteBudget> budgetOf(NodeId node) {
+    return zones.of(node);
   }
 
   private PeerSearch search() {

@@ -60,10 +60,13 @@ final class ZoneBudgets {
   /** The same peer, within the budget of its zone if that has one. */
   Source metered(Source peer) {
     return P2PClient.nodeOf(peer.id())
-        .flatMap(this::zoneOf)
-        .flatMap(zone -> Optional.ofNullable(byZone.get(zone)))
+        .flatMap(this::of)
         .<Source>map(budget -> new MeteredPeer(peer, budget))
         .orElse(peer);
+  }
+
+  Optional<ByteBudget> of(NodeId node) {
+    return zoneOf(node).flatMap(zone -> Optional.ofNullable(byZone.get(zone)));
   }
 
   List<ByteBudget> all() {

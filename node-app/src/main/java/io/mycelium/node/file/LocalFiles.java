@@ -12,6 +12,7 @@ import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.machine.settings.FileSettings;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.attempt.InputCopies;
@@ -20,6 +21,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,7 +42,8 @@ public record LocalFiles(
       NodeContext context,
       Supplier<FileNodes> nodes,
       Supplier<Map<NodeId, String>> names,
-      Function<List<NodeId>, Peers> sources) {
+      Function<List<NodeId>, Peers> sources,
+      Function<NodeId, Optional<ByteBudget>> budgets) {
     FileLimits limits = FileSettings.from(context.config());
     FileFolder folder =
         new FileFolder(
@@ -53,7 +56,7 @@ public record LocalFiles(
             names,
             (node, request, limit) ->
                 context.peers().ask(FileEndpoint.keyOf(node), node, request, limit),
-            !context.settings().dataPlane().fromZones().isEmpty());
+            budgets);
     FileDownloads downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
     return new LocalFiles(
         context,

@@ -79,9 +79,17 @@ public final class WorkerFiles implements FileStore {
 
   @Override
   public StoredFile add(Path file) {
-    StoredFile stored = folder.add(file);
-    unsent.add(stored.digest());
-    return stored;
+    return addAll(List.of(file)).getFirst();
+  }
+
+  @Override
+  public List<StoredFile> addAll(List<Path> files) {
+    return folder.addAll(files, file -> unsent.add(file.digest()));
+  }
+
+  @Override
+  public void prefetch(Collection<StoredFile> files) {
+    downloads.prefetch(files);
   }
 
   @Override

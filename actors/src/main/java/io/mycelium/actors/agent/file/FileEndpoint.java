@@ -49,12 +49,14 @@ public final class FileEndpoint {
 
     /**
      * Orders the node to download a file from its holders, and to keep it as they do. Given the
-     * {@code contents} of a group, the node keeps those instead; a node before 0.3.0 ignores them.
+     * {@code contents} of a group, the node keeps those instead; given a {@code group}, it
+     * downloads those. A node before 0.3.0 ignores both.
      */
     record Take(
         FileCopy copy,
         List<NodeId> holders,
         @Added @Nullable List<byte[]> contents,
+        @Added @Nullable List<StoredFile> group,
         ActorRef<Reply> replyTo)
         implements Command {}
 
@@ -118,6 +120,10 @@ public final class FileEndpoint {
   private static List<FileCopy> taken(Command.Take take, FileFetcher fetcher) {
     List<byte[]> contents = take.contents();
     long keptAtMs = take.copy().keptAtMs();
+    List<StoredFile> group = take.group();
+    if (group != null && !group.isEmpty()) {
+      return new FileGroups(fetcher.peers()).take(take.holders().getFirst(), group, keptAtMs);
+    }
     return contents == null || contents.isEmpty()
         ? fetcher.take(take.copy(), take.holders()).stream().toList()
         : InlineFiles.store(fetcher.folder(), contents, keptAtMs).stream()

@@ -13,6 +13,7 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileReader;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.peer.RateClass;
 import io.mycelium.distribution.source.Source;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,10 @@ public final class FileFetcher {
     this.sources = sources;
   }
 
+  FilePeers peers() {
+    return peers;
+  }
+
   FileFolder folder() {
     return peers.folder();
   }
@@ -62,7 +68,7 @@ public final class FileFetcher {
   /** See {@link FileStore#fetch}. */
   Path fetch(StoredFile file, Progress progress) {
     for (int tries = 0; tries < MAX_TRIES; tries++) {
-      Optional<Path> path = folder().open(file.digest()).filter(_ -> has(file));
+      Optional<Path> path = folder().open(file.digest()).filter(_ -> folder().has(file));
       if (path.isPresent()) {
         return path.get();
       }
@@ -83,13 +89,9 @@ public final class FileFetcher {
             .formatted(file.digest()));
   }
 
-  private boolean has(StoredFile file) {
-    return folder().find(file.digest()).filter(copy -> copy.file().equals(file)).isPresent();
-  }
-
   /** This node's copy, renewed like the given one; empty while its download goes on. */
   Optional<FileCopy> take(FileCopy copy, List<NodeId> holders) {
-    return has(copy.file()) || FileJobs.await(start(copy, holders), TAKE_WAIT)
+    return folder().has(copy.file()) || FileJobs.await(start(copy, holders), TAKE_WAIT)
         ? folder().renew(copy.file().digest(), copy.keptAtMs())
         : Optional.empty();
   }
@@ -102,7 +104,7 @@ public final class FileFetcher {
         () -> {
           places.acquireUninterruptibly();
           try {
-            if (!has(file)) {
+            if (!folder().has(file)) {
               download(copy, holders);
             }
           } finally {
@@ -115,11 +117,12 @@ public final class FileFetcher {
   private void download(FileCopy copy, List<NodeId> holders) {
     StoredFile file = copy.file();
     byte[] inline =
-        holders.isEmpty()
-            ? null
-            : new FileGroups(peers).read(holders.getFirst(), List.of(file)).get(file);
+        holders.stream()
+            .max(Comparator.comparing(node -> peers.budgets().apply(node).isEmpty()))
+            .map(node -> new FileGroups(peers).read(node, List.of(file)).get(file))
+            .orElse(null);
     if (inline != null) {
-      downloads.store(copy, inline);
+      InlineFiles.store(folder(), Map.of(file, inline), _ -> copy.keptAtMs());
       return;
     }
     ContentLayout layout = peers.layout(file, holders);
@@ -138,7 +141,7 @@ public final class FileFetcher {
     } catch (IOException e) {
       throw FileStoreException.io("download file " + file.digest(), e);
     }
-    downloads.store(copy, bytes.toByteArray());
+    InlineFiles.store(folder(), Map.of(file, bytes.toByteArray()), _ -> copy.keptAtMs());
   }
 
   /**
@@ -148,7 +151,7 @@ public final class FileFetcher {
   public void read(StoredFile file, long start, long end, OutputStream out) throws IOException {
     long position = start;
     Optional<SharedContent> own =
-        position < end && has(file) ? folder().share(file.digest()) : Optional.empty();
+        position < end && folder().has(file) ? folder().share(file.digest()) : Optional.empty();
     if (own.isPresent()) {
       try (SharedContent content = own.get()) {
         FileReader reader = new FileReader(content.layout(), position, end, out);

@@ -3,19 +3,26 @@ package io.mycelium.actors.agent.file;
 import io.mycelium.actors.agent.file.FileEndpoint.Command;
 import io.mycelium.actors.agent.file.FileEndpoint.Reply;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.distribution.source.ByteBudget;
+import io.mycelium.distribution.source.SourceException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -28,36 +35,58 @@ public record FileGroups(FilePeers peers) {
     FileNodes nodes = peers.nodes().get();
     Set<StoredFile> kept = new HashSet<>();
     Set<NodeId> failed = new HashSet<>();
-    int failedBefore;
-    do {
-      failedBefore = failed.size();
-      byNode(
-              own.stream().filter(file -> !kept.contains(file)),
-              file ->
-                  nodes.takers(file.digest(), Set.of(nodes.self())).stream()
-                      .filter(node -> !failed.contains(node))
-                      .limit(1)
-                      // A node in another zone may have a budget for this link.
-                      .filter(nodes::isInOwnZone))
-          .forEach(
-              (node, files) -> {
-                for (List<StoredFile> group : InlineFiles.groups(files)) {
-                  if (!(give(node, group, nodes.self(), keptAtMs) instanceof Reply.Copies held)) {
-                    failed.add(node);
-                    return;
-                  }
-                  held.copies().forEach(copy -> kept.add(copy.file()));
-                }
-              });
-    } while (failed.size() > failedBefore);
+    for (List<StoredFile> group : InlineFiles.groups(own)) {
+      // With a taker for each file, a large fleet would have groups of one.
+      Digest least = Collections.min(FleetFiles.digests(group));
+      for (NodeId node : nodes.takers(least, Set.of(nodes.self()))) {
+        if (!failed.contains(node)
+            && give(node, group, nodes, keptAtMs) instanceof Reply.Copies held) {
+          held.copies().forEach(copy -> kept.add(copy.file()));
+          break;
+        }
+        failed.add(node);
+      }
+    }
     return kept;
   }
 
-  private Reply give(NodeId node, List<StoredFile> group, NodeId self, long keptAtMs) {
+  private Reply give(NodeId node, List<StoredFile> group, FileNodes nodes, long keptAtMs) {
+    FileCopy first = new FileCopy(group.getFirst(), keptAtMs);
+    List<NodeId> self = List.of(nodes.self());
+    if (!nodes.isInOwnZone(node)) {
+      // That node may have a budget, which it charges before any byte is sent.
+      return ask(node, replyTo -> new Command.Take(first, self, null, group, replyTo));
+    }
     List<byte[]> contents =
         group.stream().flatMap(file -> InlineFiles.read(peers.folder(), file).stream()).toList();
-    FileCopy first = new FileCopy(group.getFirst(), keptAtMs);
-    return ask(node, replyTo -> new Command.Take(first, List.of(self), contents, replyTo));
+    return ask(node, replyTo -> new Command.Take(first, self, contents, null, replyTo));
+  }
+
+  /** Downloads what this node lacks of a group; returns the copies that it then has, renewed. */
+  List<FileCopy> take(NodeId holder, List<StoredFile> group, long keptAtMs) {
+    InlineFiles.store(peers.folder(), read(holder, lacking(group)), _ -> keptAtMs);
+    return group.stream()
+        .flatMap(file -> peers.folder().renew(file.digest(), keptAtMs).stream())
+        .toList();
+  }
+
+  /** Stores the files that this node lacks, with the retention that they have elsewhere. */
+  void prefetch(Collection<StoredFile> files) {
+    download(
+        lacking(files),
+        (group, survey) ->
+            InlineFiles.store(
+                peers.folder(),
+                group,
+                file -> survey.latest(file.digest()).orElseThrow().keptAtMs()));
+  }
+
+  private List<StoredFile> lacking(Collection<StoredFile> files) {
+    return files.stream()
+        .filter(InlineFiles::fits)
+        .distinct()
+        .filter(file -> !peers.folder().has(file))
+        .toList();
   }
 
   /** The verified contents of files, from this node or from their holders. Stores nothing. */
@@ -72,48 +101,70 @@ public record FileGroups(FilePeers peers) {
                 InlineFiles.read(peers.folder(), file)
                     .ifPresentOrElse(
                         content -> contents.put(file, content), () -> sought.add(file)));
-    FilePeers.Survey survey =
-        peers.survey(FleetFiles.digests(sought), false, FilePeers.ANSWER_LIMIT);
-    byNode(sought.stream(), file -> survey.holders(file).stream())
-        .forEach((node, held) -> contents.putAll(read(node, held)));
+    download(sought, (group, _) -> contents.putAll(group));
     return contents;
   }
 
-  /** The same from one holder. */
-  Map<StoredFile, byte[]> read(NodeId holder, List<StoredFile> files) {
-    if (peers.metered()) {
-      return Map.of();
-    }
+  /** The same for one group from one holder, within the budget for that node. */
+  Map<StoredFile, byte[]> read(NodeId holder, List<StoredFile> group) {
     Map<StoredFile, byte[]> contents = new HashMap<>();
-    for (List<StoredFile> group : InlineFiles.groups(files)) {
+    if (group.isEmpty() || !group.stream().allMatch(InlineFiles::fits)) {
+      return contents;
+    }
+    Optional<ByteBudget> budget = peers.budgets().apply(holder);
+    try {
+      budget.ifPresent(each -> each.take(bytes(group)));
       Reply reply =
           ask(
               holder,
               replyTo -> new Command.AskCopies(FleetFiles.digests(group), false, true, replyTo));
-      List<byte[]> sent = reply instanceof Reply.Copies held ? held.contents() : null;
-      if (sent == null) {
-        break;
+      // Without an answer the bytes stay charged, since they may still arrive.
+      if (reply instanceof Reply.Copies held) {
+        for (byte[] content : Objects.requireNonNullElse(held.contents(), List.<byte[]>of())) {
+          contents.put(InlineFiles.identify(content), content);
+        }
+        contents.keySet().retainAll(new HashSet<>(group));
+        budget.ifPresent(each -> each.giveBack(bytes(group) - bytes(contents.keySet())));
       }
-      sent.forEach(content -> contents.put(InlineFiles.identify(content), content));
+    } catch (SourceException _) {
+      // Single files may still fit into the budget, and their transfer reports its end.
     }
     return contents;
   }
 
-  private Reply ask(NodeId node, Function<ActorRef<Reply>, Command> request) {
-    return FilePeers.await(peers.line().ask(node, request, FilePeers.ANSWER_LIMIT));
+  private static long bytes(Collection<StoredFile> files) {
+    return files.stream().mapToLong(StoredFile::sizeBytes).sum();
   }
 
-  /** Assigns each file to the first of its candidates, if it has any. */
-  private static Map<NodeId, List<StoredFile>> byNode(
-      Stream<StoredFile> files, Function<StoredFile, Stream<NodeId>> candidates) {
+  /** Reads files group by group from few holders, and from those without a budget first. */
+  private void download(
+      List<StoredFile> files, BiConsumer<Map<StoredFile, byte[]>, FilePeers.Survey> received) {
+    if (files.isEmpty()) {
+      return;
+    }
+    FileNodes nodes = peers.nodes().get();
+    FilePeers.Survey survey =
+        peers.survey(FleetFiles.digests(files), false, FilePeers.ANSWER_LIMIT);
     Map<NodeId, List<StoredFile>> assigned = new LinkedHashMap<>();
-    files.forEach(
-        file ->
-            candidates
-                .apply(file)
-                .findFirst()
-                .ifPresent(
-                    node -> assigned.computeIfAbsent(node, _ -> new ArrayList<>()).add(file)));
-    return assigned;
+    Comparator<NodeId> best =
+        Comparator.<NodeId, Boolean>comparing(node -> peers.budgets().apply(node).isEmpty())
+            .thenComparing(nodes::isInOwnZone)
+            .thenComparing(assigned::containsKey);
+    for (StoredFile file : files) {
+      survey.holders(file).stream()
+          .filter(node -> !node.equals(nodes.self()))
+          .max(best)
+          .ifPresent(node -> assigned.computeIfAbsent(node, _ -> new ArrayList<>()).add(file));
+    }
+    assigned.forEach(
+        (node, held) ->
+            InlineFiles.groups(held).stream()
+                .map(group -> read(node, group))
+                .takeWhile(contents -> !contents.isEmpty())
+                .forEach(contents -> received.accept(contents, survey)));
+  }
+
+  private Reply ask(NodeId node, Function<ActorRef<Reply>, Command> request) {
+    return FilePeers.await(peers.line().ask(node, request, FilePeers.ANSWER_LIMIT));
   }
 }

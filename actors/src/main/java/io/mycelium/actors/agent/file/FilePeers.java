@@ -11,6 +11,7 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.distribution.source.ByteBudget;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -36,14 +37,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param folder the files of this node
  * @param nodes the nodes that run now
  * @param names the names of all nodes that are not removed, running or not
- * @param metered whether this node has budgets for downloads, which only the data plane counts
+ * @param budgets the budget for downloads from a node, if it has one
  */
 public record FilePeers(
     FileFolder folder,
     Supplier<FileNodes> nodes,
     Supplier<Map<NodeId, String>> names,
     Line line,
-    boolean metered) {
+    Function<NodeId, Optional<ByteBudget>> budgets) {
   /** The most digests in one request. */
   static final int MAX_DIGESTS = 2_000;
 
@@ -188,7 +189,7 @@ public record FilePeers(
           await(
               line.ask(
                   node,
-                  replyTo -> new Command.Take(copy, List.copyOf(holders), null, replyTo),
+                  replyTo -> new Command.Take(copy, List.copyOf(holders), null, null, replyTo),
                   ANSWER_LIMIT));
       if (reply instanceof Reply.Failed failed) {
         return Optional.of(failed);

@@ -41,10 +41,25 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   @Override
+  public List<StoredFile> addAll(List<Path> files) {
+    return peers.folder().addAll(files, _ -> {});
+  }
+
+  @Override
+  public void prefetch(Collection<StoredFile> files) {
+    try {
+      new FileGroups(peers).prefetch(files);
+    } catch (FileStoreException _) {
+      // The fetch of each file reports the failure.
+    }
+  }
+
+  @Override
   public void keep(Collection<StoredFile> files) {
     List<StoredFile> sought = new ArrayList<>();
     List<StoredFile> here = new ArrayList<>();
     long nowMs = peers.folder().nowMs();
+    boolean alone = peers.nodes().get().members() == 1;
     for (StoredFile file : new LinkedHashSet<>(files)) {
       // A small file is not worth asking every node: at worst it gets a third copy.
       if (!FileChunks.isSmall(file)
@@ -54,7 +69,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
               .filter(own -> own.file().equals(file))
               .isEmpty()) {
         sought.add(file);
-      } else if (!file.equals(FileFolder.EMPTY)) {
+      } else if (!alone && !file.equals(FileFolder.EMPTY)) {
         here.add(file);
       }
     }

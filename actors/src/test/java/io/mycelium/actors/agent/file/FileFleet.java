@@ -19,7 +19,10 @@ import io.mycelium.distribution.peer.PeerServer;
 import io.mycelium.distribution.peer.PeerServerSettings;
 import io.mycelium.distribution.peer.TicketBook;
 import io.mycelium.distribution.peer.Transport;
+import io.mycelium.distribution.source.ByteBudget;
+import io.mycelium.distribution.source.MeteredPeer;
 import io.mycelium.distribution.source.Source;
+import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,6 +50,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 /** Nodes in one process, each with its real folder, endpoint and data plane on loopback. */
 final class FileFleet implements AutoCloseable {
   static final Duration RETENTION = Duration.ofDays(14);
+  static final int BUDGET_BYTES = 1000;
 
   private final ActorTestKit actors;
   private final Path root;
@@ -87,6 +91,7 @@ final class FileFleet implements AutoCloseable {
     final FileUploads uploads;
     final FleetFiles files;
     final FileKeeper keeper;
+    final ByteBudget budget;
     private final FileNodes.Node card;
     private final FileDownloads downloads;
     private final ActorRef<Command> endpoint;
@@ -104,8 +109,19 @@ final class FileFleet implements AutoCloseable {
               directory, limits, _ -> freeBytes, () -> Instant.ofEpochMilli(nowMs.get()));
       uploads = new FileUploads(folder);
       downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
+      budget =
+          new ByteBudget(
+              new SourceId("zone"),
+              new ByteBudget.Limit(BUDGET_BYTES, Duration.ofDays(1)),
+              directory.resolve("budgets"),
+              InstantSource.fixed(Instant.EPOCH));
       FilePeers peers =
-          new FilePeers(folder, () -> view(id), () -> names, FileFleet.this::ask, metered);
+          new FilePeers(
+              folder,
+              () -> view(id),
+              () -> names,
+              FileFleet.this::ask,
+              _ -> Optional.of(budget).filter(_ -> metered));
       files = new FleetFiles(peers, new FileFetcher(peers, downloads, this::sources));
       keeper =
           new FileKeeper(
@@ -156,6 +172,7 @@ final class FileFleet implements AutoCloseable {
                                   rate,
                                   Transport.plain(),
                                   Duration.ofSeconds(2)))
+                      .map(peer -> metered ? new MeteredPeer(peer, budget) : peer)
                       .toList(),
                   List.of());
     }
@@ -213,7 +230,7 @@ final class FileFleet implements AutoCloseable {
   private Command received(Command sent) {
     return switch (sent) {
       case Command.Take take when released ->
-          new Command.Take(take.copy(), take.holders(), null, take.replyTo());
+          new Command.Take(take.copy(), take.holders(), null, null, take.replyTo());
       case Command.AskCopies ask when released ->
           new Command.AskCopies(ask.digests(), ask.renew(), null, ask.replyTo());
       default -> sent;

@@ -176,13 +176,44 @@ final class FleetFilesTest {
   }
 
   @Test
-  void smallFiles_onMeteredLinks_takeTheDataPlane() {
+  void smallFiles_onMeteredLinks_travelInGroupsWithinTheBudget() {
     fleet.metered = true;
+    Node first = fleet.start("a");
     Node second = fleet.start("b");
-    List<StoredFile> files = keepGroup(fleet.start("a"), 3, 9);
+    List<StoredFile> files = keepGroup(first, 20, 30);
     assertThat(files).allMatch(second::has);
-    assertThat(fleet.requests).as("an order for each file").hasValueGreaterThanOrEqualTo(3);
-    assertThat(new FileGroups(fleet.start("c").files.peers()).read(files)).isEmpty();
+    assertThat(fleet.requests).as("an order and a download").hasValue(2);
+    first.files.keep(files);
+    assertThat(second.budget.usedBytes()).isEqualTo(600);
+
+    Node third = fleet.start("c");
+    assertThat(new FileGroups(third.files.peers()).read(files)).hasSize(20);
+    third.files.prefetch(files);
+    assertThat(files).as("beyond the budget").noneMatch(third::has);
+    assertThat(third.budget.usedBytes()).isEqualTo(600);
+  }
+
+  @Test
+  void addAll_keepsTheOrder_andPrefetchBringsTheSmallFilesWithTheirRetention() throws IOException {
+    Node first = fleet.start("a");
+    List<byte[]> contents = new ArrayList<>(Stream.generate(() -> bytes(9)).limit(99).toList());
+    contents.addAll(1, List.of(bytes(InlineFiles.MAX_BYTES + 1), bytes(0), contents.getLast()));
+    List<Path> paths = new ArrayList<>();
+    for (byte[] content : contents) {
+      paths.add(Files.write(temp.resolve("out" + paths.size()), content));
+    }
+    List<StoredFile> files = first.files.addAll(paths);
+    assertThat(files).isEqualTo(contents.stream().map(FleetFilesTest::nameOf).toList());
+    fleet.after(Duration.ofDays(1));
+    Node second = fleet.start("b");
+
+    second.files.prefetch(Stream.concat(files.stream(), Stream.of(nameOf(bytes(9)))).toList());
+
+    assertThat(fleet.requests).as("a survey and a group").hasValue(2);
+    assertThat(files)
+        .allMatch(file -> second.folder.verify(file.digest()) == InlineFiles.fits(file));
+    Digest digest = files.getFirst().digest();
+    assertThat(second.folder.find(digest)).isEqualTo(first.folder.find(digest));
   }
 
   @Test
@@ -432,7 +463,11 @@ final class FleetFilesTest {
             new Command.AskCopies(List.of(copy.file().digest()), true, true, replyTo),
             new Command.AskChunks(copy.file(), replyTo),
             new Command.Take(
-                copy, List.of(new NodeId("ab".repeat(32))), List.of(bytes(9)), replyTo),
+                copy,
+                List.of(new NodeId("ab".repeat(32))),
+                List.of(bytes(9)),
+                List.of(copy.file()),
+                replyTo),
             new Command.AskLast(replyTo)));
     RoundTrips.verify(
         ACTORS.system(),
