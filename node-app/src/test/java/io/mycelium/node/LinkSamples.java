@@ -10,7 +10,6 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.peer.Ticket;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.node.link.CallbackRef;
@@ -93,7 +92,7 @@ final class LinkSamples {
                 "order", AgentCommand.class,
                 "run", RunnerCommand.class,
                 "push", KeyValuePush.class,
-                "file", StoredFile.class,
+                "file", Upload.Offer.class,
                 "upload", Upload.class));
     for (Recipient recipient : Recipient.values()) {
       types.put(recipient + "-request", recipient.request());

@@ -53,6 +53,11 @@ public final class SharedContent implements OlderContent {
       throw new IOException(
           "%s is shorter than its content of %d bytes".formatted(file, layout.contentBytes()));
     }
+    return ofRange(file, start, layout);
+  }
+
+  /** The content that begins at this position of a file. */
+  public static SharedContent ofRange(Path file, long start, ContentLayout layout) {
     return new SharedContent(
         new ContentFiles(file, start, layout.contentBytes()),
         layout,

@@ -56,4 +56,10 @@ public final class FileChunks {
     return Optional.of(
         ContentLayout.of(root(file.digest()), "file-" + file.digest().shortForm(), pieces));
   }
+
+  /** The layout of a file whose chunks are not verified one by one. */
+  static ContentLayout withoutDigests(StoredFile file) {
+    long chunks = Math.ceilDiv(file.sizeBytes(), chunkBytes(file.sizeBytes()));
+    return layout(file, new byte[(int) chunks * Digest.BYTES]).orElseThrow();
+  }
 }

@@ -18,8 +18,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +35,47 @@ public final class FileDownloads implements AutoCloseable {
   private final FileFolder folder;
   private final RandomGenerator random;
   private final LongSupplier nanos;
+  private final FileUploads early;
+  private final Map<Digest, Supplier<SharedContent>> beginnings = new ConcurrentHashMap<>();
   private volatile @Nullable Incoming incoming;
 
   private record Incoming(ComponentDiskCache cache, ComponentDistributionClient client) {}
 
-  /** Downloads into this folder; {@code random} spreads requests, and {@code nanos} times them. */
+  /**
+   * Downloads into this folder; {@code random} must be secure, and {@code nanos} times requests.
+   */
   public FileDownloads(FileFolder folder, RandomGenerator random, LongSupplier nanos) {
     this.folder = folder;
     this.random = random;
     this.nanos = nanos;
+    this.early = new FileUploads(folder, folder.newDraft());
+  }
+
+  /** The second copies of files that are still being uploaded to other nodes. */
+  public FileUploads early() {
+    return early;
+  }
+
+  /**
+   * Serves the first bytes of an upload during an action. They are unverified, so their name is
+   * random: only the node that the action tells it can ask for them.
+   */
+  public <T> T offering(
+      FileUploads uploads, StoredFile file, long bytes, Function<StoredFile, T> action) {
+    byte[] name = new byte[Digest.BYTES];
+    random.nextBytes(name);
+    StoredFile beginning = new StoredFile(Digest.ofRaw(name), bytes);
+    ContentLayout layout = FileChunks.withoutDigests(beginning);
+    beginnings.put(
+        layout.root(),
+        () ->
+            SharedContent.ofRange(
+                folder.has(file) ? folder.path(file.digest()) : uploads.path(file), 0, layout));
+    try {
+      return action.apply(beginning);
+    } finally {
+      beginnings.remove(layout.root());
+    }
   }
 
   /** Opens the cache at its first use, among the drafts, which each start deletes. */
@@ -136,9 +172,9 @@ public final class FileDownloads implements AutoCloseable {
     return cache().filter(cache -> cache.isOnItsWay(root)).isPresent();
   }
 
-  /** Whether the folder has the file with this root. */
+  /** Whether the folder has the file with this root, or it is an offered beginning. */
   public boolean isComplete(Digest root) {
-    return folder.find(FileChunks.root(root)).isPresent();
+    return beginnings.containsKey(root) || folder.find(FileChunks.root(root)).isPresent();
   }
 
   /**
@@ -148,7 +184,8 @@ public final class FileDownloads implements AutoCloseable {
   public Optional<SharedContent> share(Digest root) {
     return folder
         .share(FileChunks.root(root))
-        .or(() -> cache().flatMap(cache -> cache.share(root)));
+        .or(() -> cache().flatMap(cache -> cache.share(root)))
+        .or(() -> Optional.ofNullable(beginnings.get(root)).map(Supplier::get));
   }
 
   @Override

@@ -22,15 +22,27 @@ public final class FileReader {
   private final long end;
   private final OutputStream out;
   private final ByteBuffer buffer;
+  private final boolean verifies;
   private long position;
 
   /** A reader of the bytes from {@code start} up to, but without, {@code end}. */
   public FileReader(ContentLayout layout, long start, long end, OutputStream out) {
+    this(layout, start, end, out, true);
+  }
+
+  private FileReader(
+      ContentLayout layout, long start, long end, OutputStream out, boolean verifies) {
+    this.verifies = verifies;
     this.layout = layout;
     this.position = start;
     this.end = end;
     this.out = out;
     this.buffer = ByteBuffer.allocate(layout.longestChunkBytes());
+  }
+
+  /** A reader up to the end of a file, for an output that verifies the whole file itself. */
+  static FileReader unverified(StoredFile file, long start, OutputStream out) {
+    return new FileReader(FileChunks.withoutDigests(file), start, file.sizeBytes(), out, false);
   }
 
   /** The position of the next byte to write. */
@@ -123,7 +135,9 @@ public final class FileReader {
 
   private boolean write(int chunk) throws IOException {
     ContentLayout.Span span = layout.span(chunk);
-    if (!Digest.of(ByteBuffer.wrap(buffer.array(), 0, span.lengthBytes())).equals(span.digest())) {
+    if (verifies
+        && !Digest.of(ByteBuffer.wrap(buffer.array(), 0, span.lengthBytes()))
+            .equals(span.digest())) {
       return false;
     }
     long until = Math.min(end, span.offset() + span.lengthBytes());

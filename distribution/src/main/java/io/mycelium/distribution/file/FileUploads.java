@@ -2,14 +2,17 @@ package io.mycelium.distribution.file;
 
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +27,21 @@ public final class FileUploads {
   private final FileFolder folder;
   private final Path uploads;
   private final Map<Path, Upload> open = new ConcurrentHashMap<>();
+  private volatile Consumer<StoredFile> partArrived = _ -> {};
 
   /** The uploads into this folder. */
   public FileUploads(FileFolder folder) {
+    this(folder, folder.root().resolve("uploads"));
+  }
+
+  FileUploads(FileFolder folder, Path uploads) {
     this.folder = folder;
-    this.uploads = folder.root().resolve("uploads");
+    this.uploads = uploads;
+  }
+
+  /** Sets the action after each part but the last. It must not block. */
+  public void afterPart(Consumer<StoredFile> action) {
+    partArrived = action;
   }
 
   private static final class Upload {
@@ -67,12 +80,16 @@ public final class FileUploads {
     }
   }
 
-  /** Waits until an open upload has reached an offset or has ended, for at most this long. */
-  public void awaitOffset(StoredFile file, long offset, Duration limit) {
+  /**
+   * Waits until an open upload has reached an offset or has ended, for at most this long.
+   *
+   * @return its offset; 0 if it has ended
+   */
+  public long awaitOffset(StoredFile file, long offset, Duration limit) {
     Path path = path(file);
     Upload upload = open.get(path);
     if (upload == null) {
-      return;
+      return 0;
     }
     upload.lock.lock();
     try {
@@ -83,6 +100,9 @@ public final class FileUploads {
           && upload.draft.writtenBytes() < offset) {
         leftNanos = upload.advanced.awaitNanos(leftNanos);
       }
+      return upload.equals(open.get(path)) && upload.draft != null
+          ? upload.draft.writtenBytes()
+          : 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw FileStoreException.io("wait for a part of file " + file.digest(), e);
@@ -91,7 +111,40 @@ public final class FileUploads {
     }
   }
 
-  private Path path(StoredFile file) {
+  /** Whether an upload of this file is open. */
+  public boolean isOpen(StoredFile file) {
+    return open.containsKey(path(file));
+  }
+
+  /** A reader that continues an upload with {@code source}, which is the file or its beginning. */
+  public FileReader continuing(StoredFile file, StoredFile source) {
+    long start = write(file, 0, new byte[0]);
+    return FileReader.unverified(
+        source,
+        start,
+        new OutputStream() {
+          private long offset = start;
+
+          @Override
+          public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+          }
+
+          @Override
+          public void write(byte[] bytes, int from, int length) {
+            var _ =
+                FileUploads.this.write(
+                    file,
+                    offset,
+                    length == bytes.length
+                        ? bytes
+                        : Arrays.copyOfRange(bytes, from, from + length));
+            offset += length;
+          }
+        });
+  }
+
+  Path path(StoredFile file) {
     return uploads.resolve(file.digest() + "-" + file.sizeBytes());
   }
 
@@ -116,6 +169,7 @@ public final class FileUploads {
       }
       Files.setLastModifiedTime(path, FileTime.fromMillis(folder.nowMs()));
       goesOn = true;
+      partArrived.accept(file);
       return draft.writtenBytes();
     } finally {
       if (!goesOn) {
@@ -129,6 +183,15 @@ public final class FileUploads {
       Files.deleteIfExists(path);
     } finally {
       open.remove(path, upload);
+    }
+  }
+
+  /** Deletes an upload, unless a part is being written. */
+  public void drop(StoredFile file) {
+    try {
+      dropIdle(path(file), Long.MAX_VALUE);
+    } catch (IOException e) {
+      throw FileStoreException.io("delete the upload of file " + file.digest(), e);
     }
   }
 

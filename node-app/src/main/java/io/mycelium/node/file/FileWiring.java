@@ -51,6 +51,7 @@ public final class FileWiring {
     this.limits = local.limits();
     this.uploads = new FileUploads(local.folder());
     this.files = local.fleet();
+    files.fetcher().early().follow(uploads);
     JournalReader journal = context.journal();
     PlannedFiles planned = new PlannedFiles(journal, limits.retention(), InstantSource.system());
     this.needed = () -> new OpenTaskFiles(journal).get().flatMap(planned::and);

@@ -94,7 +94,9 @@ public final class GatewayWiring implements MemberChannels.Workers {
     this.oldNodes = new FileEventGate("a worker", features.files()::hasOldMember);
     this.placed = new PlacedComponents(context.entities(), System::nanoTime);
     this.channels = new WorkerChannels(context.node(), context.workers(), placed, links.streams());
-    this.uploads = new WorkerUploads(features.files().uploads(), features.store());
+    this.uploads =
+        new WorkerUploads(
+            features.store().peers().folder(), features.files().uploads(), features.store());
     this.refused = worker -> roster.filter(known -> known.isRefused(worker)).isPresent();
     LeaseGrants grants =
         new LeaseGrants(

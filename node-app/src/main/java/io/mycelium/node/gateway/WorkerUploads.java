@@ -1,29 +1,36 @@
 package io.mycelium.node.gateway;
 
+import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.address.Links;
 import io.mycelium.node.link.LinkCodec;
 import io.mycelium.node.link.Upload;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Takes the outputs and logs of workers into the fleet's files. */
-public record WorkerUploads(FileUploads uploads, FileStore files) {
+public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore files) {
   /** Serves a link until it fails or stays idle. Blocks. */
   public void serve(Link link) throws IOException {
     try (link) {
       while (true) {
-        StoredFile file = LinkCodec.read(Links.read(link, Upload.LIMIT), StoredFile.class);
+        Upload.Offer offer = LinkCodec.read(Links.read(link, Upload.LIMIT), Upload.Offer.class);
+        List<StoredFile> group = offer.group();
         try {
-          take(file, link);
+          if (group == null) {
+            take(new StoredFile(offer.digest(), offer.sizeBytes()), link);
+          } else {
+            take(group, link);
+          }
         } catch (FileStoreException e) {
-          link.write(
-              LinkCodec.write(
-                  Upload.class, new Upload(0, e.reason(), String.valueOf(e.getMessage()))));
+          answer(link, new Upload(0, e.reason(), String.valueOf(e.getMessage()), null));
           return;
         }
       }
@@ -32,7 +39,7 @@ public record WorkerUploads(FileUploads uploads, FileStore files) {
 
   private void take(StoredFile file, Link link) throws IOException {
     long stored = uploads.write(file, 0, new byte[0]);
-    link.write(LinkCodec.write(Upload.class, new Upload(stored, null, "")));
+    answer(link, new Upload(stored, null, "", null));
     // Another upload of the same file may be ahead, and then these parts are ignored.
     for (long offset = stored; offset < file.sizeBytes(); ) {
       byte[] part = Links.read(link, Upload.LIMIT);
@@ -45,6 +52,34 @@ public record WorkerUploads(FileUploads uploads, FileStore files) {
           "another upload of file %s has interfered".formatted(file.digest()));
     }
     files.keep(List.of(file));
-    link.write(LinkCodec.write(Upload.class, new Upload(stored, null, "")));
+    answer(link, new Upload(stored, null, "", null));
+  }
+
+  private void take(List<StoredFile> group, Link link) throws IOException {
+    if (!InlineFiles.groups(group).equals(List.of(group))) {
+      throw new FileStoreException(
+          FileStoreException.Reason.INVALID,
+          "%d files are not one group of small files".formatted(group.size()));
+    }
+    List<StoredFile> missing =
+        group.stream().filter(file -> InlineFiles.read(folder, file).isEmpty()).toList();
+    answer(link, new Upload(0, null, "", missing));
+    Map<StoredFile, byte[]> contents = new HashMap<>();
+    for (StoredFile file : missing) {
+      byte[] content = Links.read(link, Upload.LIMIT);
+      if (!InlineFiles.identify(content).equals(file)) {
+        throw new FileStoreException(
+            FileStoreException.Reason.INVALID,
+            "the worker sent other bytes than those of file " + file.digest());
+      }
+      contents.put(file, content);
+    }
+    InlineFiles.store(folder, contents, _ -> folder.nowMs());
+    files.keep(group);
+    answer(link, new Upload(0, null, "", null));
+  }
+
+  private static void answer(Link link, Upload answer) throws IOException {
+    link.write(LinkCodec.write(Upload.class, answer));
   }
 }

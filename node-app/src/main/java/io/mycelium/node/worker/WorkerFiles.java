@@ -8,6 +8,7 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.node.link.LinkCodec;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -94,32 +96,36 @@ public final class WorkerFiles implements FileStore {
 
   @Override
   public void keep(Collection<StoredFile> files) {
-    for (StoredFile file : new LinkedHashSet<>(files)) {
+    Set<StoredFile> distinct = new LinkedHashSet<>(files);
+    List<List<StoredFile>> groups = new ArrayList<>(InlineFiles.groups(distinct));
+    distinct.stream().filter(file -> !InlineFiles.fits(file)).map(List::of).forEach(groups::add);
+    for (List<StoredFile> group : groups) {
       try {
         permits.acquire();
         try {
-          upload(file);
+          upload(group);
         } finally {
           permits.release();
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw FileStoreException.io("upload file " + file.digest(), e);
+        throw FileStoreException.io("upload file " + group.getFirst().digest(), e);
       }
-      unsent.remove(file.digest());
+      group.forEach(file -> unsent.remove(file.digest()));
     }
   }
 
-  private void upload(StoredFile file) {
+  /** Uploads a group of small files, or one large file. */
+  private void upload(List<StoredFile> group) {
     closeIdle();
     Idle reused = idle.pollFirst();
-    if (reused != null && tryUpload(file, reused::link).isEmpty()) {
+    if (reused != null && tryUpload(group, reused::link).isEmpty()) {
       return;
     }
     FileStoreException failure =
         new FileStoreException(Reason.UNAVAILABLE, "the worker reaches no member");
     for (NodeId member : members.reachable()) {
-      Optional<FileStoreException> failed = tryUpload(file, () -> members.connect(member));
+      Optional<FileStoreException> failed = tryUpload(group, () -> members.connect(member));
       if (failed.isEmpty()) {
         return;
       }
@@ -133,16 +139,15 @@ public final class WorkerFiles implements FileStore {
     TimedLink open() throws IOException;
   }
 
-  private Optional<FileStoreException> tryUpload(StoredFile file, Opener opener) {
+  private Optional<FileStoreException> tryUpload(List<StoredFile> group, Opener opener) {
     TimedLink link = null;
     try {
       link = opener.open();
-      link.write(LinkCodec.write(StoredFile.class, file), Upload.LIMIT);
-      long offset = answer(link);
-      if (offset < file.sizeBytes()) {
-        send(file, offset, link);
+      if (!offer(group, link)) {
+        for (StoredFile file : group.subList(1, group.size())) {
+          var _ = offer(List.of(file), link);
+        }
       }
-      var _ = answer(link);
       idle.addFirst(new Idle(link, nanos.getAsLong()));
       link = null;
       return Optional.empty();
@@ -151,7 +156,7 @@ public final class WorkerFiles implements FileStore {
           new FileStoreException(
               Reason.UNAVAILABLE,
               "the upload of file %s to a member failed: %s"
-                  .formatted(file.digest(), OperatorWords.reason(e)),
+                  .formatted(group.getFirst().digest(), OperatorWords.reason(e)),
               e));
     } catch (FileStoreException e) {
       return Optional.of(e);
@@ -162,16 +167,33 @@ public final class WorkerFiles implements FileStore {
     }
   }
 
+  /** Returns false if the member has kept only the first file. */
+  private boolean offer(List<StoredFile> group, TimedLink link) throws IOException {
+    StoredFile first = group.getFirst();
+    Upload.Offer offer =
+        new Upload.Offer(first.digest(), first.sizeBytes(), InlineFiles.fits(first) ? group : null);
+    link.write(LinkCodec.write(Upload.Offer.class, offer), Upload.LIMIT);
+    Upload wanted = answer(link);
+    List<StoredFile> missing = wanted.missing();
+    if (missing != null) {
+      for (StoredFile file : missing) {
+        link.write(InlineFiles.read(folder, file).orElseThrow(() -> gone(file)), Upload.LIMIT);
+      }
+    } else if (wanted.offset() < first.sizeBytes()) {
+      send(first, wanted.offset(), link);
+    }
+    var _ = answer(link);
+    return missing != null;
+  }
+
+  private static FileStoreException gone(StoredFile file) {
+    return new FileStoreException(
+        Reason.ABSENT,
+        "file %s is gone from the worker's disk; run the task again".formatted(file.digest()));
+  }
+
   private void send(StoredFile file, long offset, TimedLink link) throws IOException {
-    Path path =
-        folder
-            .open(file.digest())
-            .orElseThrow(
-                () ->
-                    new FileStoreException(
-                        Reason.ABSENT,
-                        "file %s is gone from the worker's disk; run the task again"
-                            .formatted(file.digest())));
+    Path path = folder.open(file.digest()).orElseThrow(() -> gone(file));
     try (InputStream in = Files.newInputStream(path)) {
       in.skipNBytes(offset);
       for (byte[] part = in.readNBytes(StreamPort.MAX_CHUNK_BYTES);
@@ -182,13 +204,13 @@ public final class WorkerFiles implements FileStore {
     }
   }
 
-  private static long answer(TimedLink link) throws IOException {
+  private static Upload answer(TimedLink link) throws IOException {
     Upload answer =
         LinkCodec.read(link.read(Upload.LIMIT).orElseThrow(EOFException::new), Upload.class);
     if (answer.failure() != null) {
       throw new FileStoreException(answer.failure(), answer.reason());
     }
-    return answer.offset();
+    return answer;
   }
 
   /** Closes the links that have been idle for too long. */

@@ -50,13 +50,15 @@ public final class FileEndpoint {
     /**
      * Orders the node to download a file from its holders, and to keep it as they do. Given the
      * {@code contents} of a group, the node keeps those instead; given a {@code group}, it
-     * downloads those. A node before 0.3.0 ignores both.
+     * downloads those. With {@code beginningOf}, the copy is a step of {@link EarlyCopies}. A node
+     * before 0.3.0 ignores all three.
      */
     record Take(
         FileCopy copy,
         List<NodeId> holders,
         @Added @Nullable List<byte[]> contents,
         @Added @Nullable List<StoredFile> group,
+        @Added @Nullable StoredFile beginningOf,
         ActorRef<Reply> replyTo)
         implements Command {}
 
@@ -118,6 +120,12 @@ public final class FileEndpoint {
   }
 
   private static List<FileCopy> taken(Command.Take take, FileFetcher fetcher) {
+    StoredFile whole = take.beginningOf();
+    if (whole != null) {
+      return fetcher.early().take(whole, take.copy().file(), take.holders())
+          ? List.of(take.copy())
+          : List.of();
+    }
     List<byte[]> contents = take.contents();
     long keptAtMs = take.copy().keptAtMs();
     List<StoredFile> group = take.group();

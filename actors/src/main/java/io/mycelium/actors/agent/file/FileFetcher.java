@@ -34,7 +34,7 @@ import java.util.function.Function;
 
 /** Gets the bytes of files from the nodes that have them. Thread-safe; all methods block. */
 public final class FileFetcher {
-  private static final Duration TAKE_WAIT = Duration.ofSeconds(2);
+  static final Duration TAKE_WAIT = Duration.ofSeconds(2);
   private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
   private static final int MAX_TRIES = 4;
@@ -42,6 +42,7 @@ public final class FileFetcher {
   private final FilePeers peers;
   private final FileDownloads downloads;
   private final Function<List<NodeId>, Peers> sources;
+  private final EarlyCopies early;
   private final FileJobs jobs = new FileJobs();
   private final Map<StoredFile, Long> verifiedBytes = new ConcurrentHashMap<>();
 
@@ -55,6 +56,12 @@ public final class FileFetcher {
     this.peers = peers;
     this.downloads = downloads;
     this.sources = sources;
+    this.early = new EarlyCopies(this, downloads);
+  }
+
+  /** The second copies that are made during uploads. */
+  public EarlyCopies early() {
+    return early;
   }
 
   FilePeers peers() {
@@ -104,7 +111,7 @@ public final class FileFetcher {
         () -> {
           places.acquireUninterruptibly();
           try {
-            if (!folder().has(file)) {
+            if (!early.finish(file, holders) && !folder().has(file)) {
               download(copy, holders);
             }
           } finally {
@@ -171,8 +178,7 @@ public final class FileFetcher {
     }
   }
 
-  private void readFrom(List<NodeId> holders, StoredFile file, FileReader reader)
-      throws IOException {
+  void readFrom(List<NodeId> holders, StoredFile file, FileReader reader) throws IOException {
     String reason = "no node offers it";
     int tries = 0;
     while (tries < MAX_TRIES && !Thread.currentThread().isInterrupted()) {

@@ -55,11 +55,11 @@ public record FileGroups(FilePeers peers) {
     List<NodeId> self = List.of(nodes.self());
     if (!nodes.isInOwnZone(node)) {
       // That node may have a budget, which it charges before any byte is sent.
-      return ask(node, replyTo -> new Command.Take(first, self, null, group, replyTo));
+      return ask(node, replyTo -> new Command.Take(first, self, null, group, null, replyTo));
     }
     List<byte[]> contents =
         group.stream().flatMap(file -> InlineFiles.read(peers.folder(), file).stream()).toList();
-    return ask(node, replyTo -> new Command.Take(first, self, contents, null, replyTo));
+    return ask(node, replyTo -> new Command.Take(first, self, contents, null, null, replyTo));
   }
 
   /** Downloads what this node lacks of a group; returns the copies that it then has, renewed. */

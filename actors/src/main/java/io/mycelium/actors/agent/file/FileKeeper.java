@@ -87,6 +87,7 @@ public final class FileKeeper {
 
   /** Makes a pass if one is due: regularly, and soon after the nodes have changed. One caller. */
   public void round() {
+    files.fetcher().early().dropIdle(IDLE_UPLOAD);
     FileNodes now = peers.nodes().get();
     if (!now.equals(seen)) {
       seen = now;

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the nodes of the fleet about files. All methods block.
@@ -183,13 +184,16 @@ public record FilePeers(
   }
 
   /** Waits until a node has the file on its disk; returns the failure if it does not get it. */
-  Optional<Reply.Failed> order(NodeId node, FileCopy copy, Set<NodeId> holders) {
+  Optional<Reply.Failed> order(
+      NodeId node, FileCopy copy, Set<NodeId> holders, @Nullable StoredFile beginningOf) {
     while (true) {
       Reply reply =
           await(
               line.ask(
                   node,
-                  replyTo -> new Command.Take(copy, List.copyOf(holders), null, null, replyTo),
+                  replyTo ->
+                      new Command.Take(
+                          copy, List.copyOf(holders), null, null, beginningOf, replyTo),
                   ANSWER_LIMIT));
       if (reply instanceof Reply.Failed failed) {
         return Optional.of(failed);

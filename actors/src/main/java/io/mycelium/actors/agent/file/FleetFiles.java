@@ -122,7 +122,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   void copy(FileCopy copy, Set<NodeId> holders) {
     Map<NodeId, Reply.Failed> failures = new LinkedHashMap<>();
     for (NodeId node : peers.nodes().get().takers(copy.file().digest(), holders)) {
-      Optional<Reply.Failed> failure = peers.order(node, copy, holders);
+      Optional<Reply.Failed> failure = peers.order(node, copy, holders, null);
       if (failure.isEmpty()) {
         return;
       }

@@ -50,7 +50,6 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 /** Nodes in one process, each with its real folder, endpoint and data plane on loopback. */
 final class FileFleet implements AutoCloseable {
   static final Duration RETENTION = Duration.ofDays(14);
-  static final int BUDGET_BYTES = 1000;
 
   private final ActorTestKit actors;
   private final Path root;
@@ -77,6 +76,7 @@ final class FileFleet implements AutoCloseable {
   /** Whether each further node has a zone of its own, and budgets. */
   volatile boolean metered;
 
+  volatile long budgetBytes = 1000;
   volatile long freeBytes = Long.MAX_VALUE / 2;
 
   FileFleet(ActorTestKit actors, Path root) {
@@ -93,7 +93,7 @@ final class FileFleet implements AutoCloseable {
     final FileKeeper keeper;
     final ByteBudget budget;
     private final FileNodes.Node card;
-    private final FileDownloads downloads;
+    final FileDownloads downloads;
     private final ActorRef<Command> endpoint;
     private final TicketBook tickets =
         new TicketBook(new SecureRandom(), System::nanoTime, Duration.ofSeconds(30));
@@ -112,7 +112,7 @@ final class FileFleet implements AutoCloseable {
       budget =
           new ByteBudget(
               new SourceId("zone"),
-              new ByteBudget.Limit(BUDGET_BYTES, Duration.ofDays(1)),
+              new ByteBudget.Limit(budgetBytes, Duration.ofDays(1)),
               directory.resolve("budgets"),
               InstantSource.fixed(Instant.EPOCH));
       FilePeers peers =
@@ -141,6 +141,7 @@ final class FileFleet implements AutoCloseable {
                 }
               });
       folder.whenFull(keeper::makeRoom);
+      files.fetcher().early().follow(uploads);
       endpoint =
           actors.spawn(
               FileEndpoint.create(id, files.fetcher(), keeper, Thread::startVirtualThread));
@@ -230,7 +231,7 @@ final class FileFleet implements AutoCloseable {
   private Command received(Command sent) {
     return switch (sent) {
       case Command.Take take when released ->
-          new Command.Take(take.copy(), take.holders(), null, null, take.replyTo());
+          new Command.Take(take.copy(), take.holders(), null, null, null, take.replyTo());
       case Command.AskCopies ask when released ->
           new Command.AskCopies(ask.digests(), ask.renew(), null, ask.replyTo());
       default -> sent;

@@ -467,6 +467,7 @@ final class FleetFilesTest {
                 List.of(new NodeId("ab".repeat(32))),
                 List.of(bytes(9)),
                 List.of(copy.file()),
+                copy.file(),
                 replyTo),
             new Command.AskLast(replyTo)));
     RoundTrips.verify(

@@ -1,0 +1,188 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.agent.file.FileFetcher;
+import io.mycelium.actors.agent.file.FileNodes;
+import io.mycelium.actors.agent.file.FilePeers;
+import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.cache.FreeSpace;
+import io.mycelium.distribution.file.FileDownloads;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.distribution.file.InlineFiles;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.node.gateway.WorkerUploads;
+import io.mycelium.node.link.LinkCodec;
+import io.mycelium.node.link.Upload;
+import io.mycelium.node.worker.WorkerFiles;
+import io.mycelium.runtime.stream.Link;
+import io.mycelium.runtime.stream.MemoryLink;
+import io.mycelium.runtime.stream.StreamExchange;
+import io.mycelium.runtime.stream.TimedLink;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A worker's files and a member's uploads, with real folders. */
+final class WorkerUploadsTest implements WorkerFiles.Members {
+  private static final NodeId MEMBER = new NodeId("ab".repeat(32));
+
+  private final Path temp;
+  private final FileFolder disk;
+  private final WorkerUploads member;
+  private final WorkerFiles worker;
+  private final List<Link> ends = MemoryLink.pair();
+  private final AtomicInteger answers = new AtomicInteger();
+  private final AtomicInteger chunks = new AtomicInteger();
+
+  /** Whether offers lose the field that 0.2.0 neither writes nor reads. */
+  private volatile boolean released;
+
+  WorkerUploadsTest(@TempDir Path temp) {
+    this.temp = temp;
+    disk = folder("member");
+    FileNodes nodes =
+        new FileNodes(MEMBER, Map.of(MEMBER, new FileNodes.Node("", "", false, 1)), 1);
+    FilePeers peers =
+        new FilePeers(
+            disk,
+            () -> nodes,
+            Map::of,
+            (_, _, _) -> new CompletableFuture<>(),
+            _ -> Optional.empty());
+    FileDownloads downloads = new FileDownloads(disk, new SecureRandom(), System::nanoTime);
+    FleetFiles files =
+        new FleetFiles(
+            peers,
+            new FileFetcher(
+                peers,
+                downloads,
+                _ -> {
+                  throw new AssertionError("no other node");
+                }));
+    member = new WorkerUploads(disk, new FileUploads(disk), files);
+    worker = new WorkerFiles(folder("worker"), files, this, () -> 0);
+  }
+
+  private FileFolder folder(String name) {
+    FileLimits limits = new FileLimits(1 << 30, 0, Duration.ofDays(1), Duration.ZERO);
+    return new FileFolder(
+        temp.resolve(name), limits, FreeSpace.ofFileSystem(), InstantSource.system());
+  }
+
+  @AfterEach
+  void closeLink() {
+    ends.getFirst().close();
+  }
+
+  @Override
+  public List<NodeId> reachable() {
+    return List.of(MEMBER);
+  }
+
+  @Override
+  public TimedLink connect(NodeId node) {
+    Thread.startVirtualThread(
+        new FutureTask<>(
+            () -> {
+              member.serve(new MembersEnd());
+              return true;
+            }));
+    return new StreamExchange(_ -> ends.getFirst(), () -> 0).timed(ends.getFirst());
+  }
+
+  private final class MembersEnd implements Link {
+    @Override
+    public Optional<byte[]> read() throws IOException {
+      Optional<byte[]> chunk = ends.getLast().read();
+      chunks.incrementAndGet();
+      return released && answers.get() % 2 == 0
+          ? chunk.map(
+              offer -> LinkCodec.write(StoredFile.class, LinkCodec.read(offer, StoredFile.class)))
+          : chunk;
+    }
+
+    @Override
+    public void write(byte[] chunk) throws IOException {
+      answers.incrementAndGet();
+      ends.getLast().write(chunk);
+    }
+
+    @Override
+    public void finish() throws IOException {
+      ends.getLast().finish();
+    }
+
+    @Override
+    public void close() {
+      ends.getLast().close();
+    }
+  }
+
+  private void keep(IntStream sizes) throws IOException {
+    List<Path> outputs = new ArrayList<>();
+    for (int size : sizes.toArray()) {
+      outputs.add(Files.write(temp.resolve("out" + size), new byte[size]));
+    }
+    List<StoredFile> files = worker.addAll(outputs);
+    worker.keep(files);
+    assertThat(files).allMatch(file -> disk.verify(file.digest()));
+  }
+
+  @Test
+  void keep_ofSmallFiles_takesTwoAnswersForEachGroup_andSendsOnlyMissingOnes() throws IOException {
+    keep(IntStream.range(0, 257));
+    assertThat(answers).hasValue(4);
+    chunks.set(0);
+    keep(IntStream.range(0, 20));
+    assertThat(chunks).hasValue(1);
+    keep(IntStream.of(InlineFiles.MAX_BYTES + 1, InlineFiles.MAX_BYTES));
+  }
+
+  @Test
+  void keep_withAReleasedNode_goesFileByFile() throws IOException {
+    released = true;
+    keep(IntStream.range(0, 3));
+    assertThat(answers).hasValue(6);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 257})
+  void group_withWrongBytesOrTooManyFiles_isRefused(int count) throws IOException {
+    StoredFile file = InlineFiles.identify(new byte[] {1});
+    TimedLink link = connect(MEMBER);
+    link.write(
+        LinkCodec.write(
+            Upload.Offer.class,
+            new Upload.Offer(file.digest(), 1, Collections.nCopies(count, file))),
+        Upload.LIMIT);
+    if (count == 1) {
+      assertThat(link.read(Upload.LIMIT)).isPresent();
+      link.write(new byte[] {2}, Upload.LIMIT);
+    }
+    assertThat(LinkCodec.read(link.read(Upload.LIMIT).orElseThrow(), Upload.class).failure())
+        .isEqualTo(FileStoreException.Reason.INVALID);
+    assertThat(disk.has(file)).isFalse();
+  }
+}
