@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -32,16 +33,18 @@ final class FilesBench implements Callable<Integer> {
   private static final String BENCH = "files";
   private static final int MANY_FILES = 2_000;
   private static final Pattern CASE =
-      Pattern.compile("(one|three|worker|distant):([1-9][0-9]{0,4})");
+      Pattern.compile("(one|three|worker|distant):([1-9][0-9]{0,4})(?::([1-9][0-9]{0,2}))?");
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
   @Option(
       names = "--cases",
-      paramLabel = "FLEET:FILES",
+      paramLabel = "FLEET:FILES[:BATCH]",
       split = ",",
-      defaultValue = "one:200,three:200,worker:200,one:2000,distant:2000,one:20000",
-      description = "The fleets and numbers of files (default: ${DEFAULT-VALUE}).")
+      defaultValue =
+          "one:200:50,three:200:50,worker:200:50,one:2000,one:2000:100,distant:2000:100,one:20000:100",
+      description =
+          "The fleets, numbers of files and sizes of batches (default: ${DEFAULT-VALUE}).")
   private List<String> cases = new ArrayList<>();
 
   @Option(
@@ -50,10 +53,10 @@ final class FilesBench implements Callable<Integer> {
       description = "An unpacked archive, to be measured instead of the checkout.")
   private @Nullable Path installation;
 
-  /** The median run of each number of files on one node, which later cases are compared with. */
-  private final Map<Integer, FilesRun> ofOneNode = new HashMap<>();
+  /** The median runs on one node, by files and batch, which later cases are compared with. */
+  private final Map<List<Integer>, FilesRun> ofOneNode = new HashMap<>();
 
-  private record Case(String name, FilesRun.Fleet fleet, int files) {
+  private record Case(String name, FilesRun.Fleet fleet, int files, int batch) {
     static Case of(String name) {
       Matcher parts = CASE.matcher(name);
       if (!parts.matches()) {
@@ -64,7 +67,8 @@ final class FilesBench implements Callable<Integer> {
       return new Case(
           name,
           FilesRun.Fleet.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
-          Integer.parseInt(parts.group(2)));
+          Integer.parseInt(parts.group(2)),
+          Integer.parseInt(Objects.requireNonNullElse(parts.group(3), "1")));
     }
   }
 
@@ -106,7 +110,7 @@ final class FilesBench implements Callable<Integer> {
       progress.accept("round %d of %d".formatted(round, rounds));
       parallel.add(work.parallel());
       xargs.add(work.xargs());
-      runs.add(FilesRun.of(launcher(), of.fleet(), work));
+      runs.add(FilesRun.of(launcher(), of.fleet(), work, of.batch()));
     }
     runs.sort(Comparator.comparingDouble(FilesRun::seconds));
     FilesRun median = runs.get(runs.size() / 2);
@@ -142,8 +146,8 @@ final class FilesBench implements Callable<Integer> {
 
   private Optional<Row> byOneNode(Case of, FilesRun run) {
     if (of.fleet() == FilesRun.Fleet.ONE) {
-      ofOneNode.put(of.files(), run);
-      return Optional.ofNullable(ofOneNode.get(MANY_FILES))
+      ofOneNode.put(List.of(of.files(), of.batch()), run);
+      return Optional.ofNullable(ofOneNode.get(List.of(MANY_FILES, of.batch())))
           .filter(_ -> of.files() > MANY_FILES)
           .map(
               fewer ->
@@ -151,7 +155,7 @@ final class FilesBench implements Callable<Integer> {
                       "ms", 1e3 * run.seconds() / of.files(), 1e3 * fewer.seconds() / MANY_FILES))
           .map(times -> Row.limitedRatio(BENCH, "each file, by a job of 2,000", times, 1));
     }
-    return Optional.ofNullable(ofOneNode.get(of.files()))
+    return Optional.ofNullable(ofOneNode.get(List.of(of.files(), of.batch())))
         .map(one -> new Row.Compared("s", run.seconds(), one.seconds()))
         .map(
             times ->

@@ -46,7 +46,7 @@ record FilesRun(double upload, double run, double fetch, ProcessUsage before, Pr
     return upload + run + fetch;
   }
 
-  static FilesRun of(Path launcher, Fleet fleet, GzipWork work)
+  static FilesRun of(Path launcher, Fleet fleet, GzipWork work, int batch)
       throws IOException, InterruptedException {
     Path folder = Files.createDirectory(work.folder().resolve("fleet"));
     try (LoopbackMachines machines =
@@ -73,6 +73,7 @@ record FilesRun(double upload, double run, double fetch, ProcessUsage before, Pr
                   GzipWork.COMPONENT,
                   "main",
                   "--each=in/*",
+                  "--batch=" + batch,
                   "--output-dir=out",
                   "-o",
                   "json"));

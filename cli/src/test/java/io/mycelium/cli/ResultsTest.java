@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -288,5 +289,30 @@ final class ResultsTest {
     answers.put("/v1/tasks", 403);
 
     assertThat(said(1, "run app main")).contains("status 403").doesNotContain("cancel");
+  }
+
+  @Test
+  void job_isSubmittedDuringASlowUpload_whoseFailureSaysHowToContinue() throws IOException {
+    job("running", "waiting");
+    answers.put("/v1/job-items", resource("page", Map.of()));
+    Path inputs = Files.createDirectory(temp.resolve("in"));
+    Files.writeString(inputs.resolve("a"), "a");
+    Files.writeString(inputs.resolve("b"), "b");
+    CompletableFuture<Integer> upload = new CompletableFuture<>();
+    try (ScriptedNode slow =
+        new ScriptedNode(
+            temp.resolve("slow"),
+            (path, _) -> {
+              if (path.equals("/v1/jobs")) {
+                upload.complete(400);
+              }
+              return path.startsWith("/v1/file") ? upload.join() : answers.getOrDefault(path, 404);
+            })) {
+      ScriptedNode.Ran ran = slow.run("run app main --job j --each " + inputs + "/*");
+
+      assertThat(ran.code()).isOne();
+      assertThat(ran.said())
+          .contains("status 400", "Job j has started", "repeat this command with --job j");
+    }
   }
 }

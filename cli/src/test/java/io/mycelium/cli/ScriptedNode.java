@@ -36,6 +36,7 @@ final class ScriptedNode implements AutoCloseable {
     var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", exchange -> answer(exchange, script));
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.runtime;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import java.util.Optional;
 
 /**
  * One attempt to run.
@@ -45,7 +46,28 @@ public record TaskInvocation(
 
     /** The node's disk has no room for what the attempt writes; its failure follows. */
     default void outOfRoom() {}
+
+    /** Whether the attempt is an item of a batch, so that {@link #next} may name another. */
+    default boolean isBatched() {
+      return false;
+    }
+
+    /**
+     * Takes the outcome and the outputs of a program whose sandbox can run another item, and puts
+     * that item's inputs into the same folders. May block.
+     *
+     * <p>INVARIANT: the sandbox still runs, so no path below the entries of the output folder may
+     * be followed.
+     *
+     * @return empty to end the sandbox; the outcome is then reported as usual
+     */
+    default Optional<Next> next(TaskOutcome outcome) {
+      return Optional.empty();
+    }
   }
+
+  /** The next item of a batch. */
+  public record Next(TaskId task, byte[] input) {}
 
   /** Refuses an input above the limit and an attempt below 1. */
   public TaskInvocation {
@@ -110,5 +132,22 @@ public record TaskInvocation(
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
         submitter, job);
+  }
+
+  /** A copy for the next item of its batch. */
+  public TaskInvocation of(Next next) {
+    return new TaskInvocation(
+        next.task(),
+        attempt,
+        operation,
+        next.input(),
+        listener,
+        folders,
+        priority,
+        port,
+        isCheck,
+        standing,
+        submitter,
+        job);
   }
 }

@@ -27,6 +27,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param erasable whether it may leave no content but what its task records
    * @param standing whether a service or resident owns its task; an older node sends none
    * @param lane whose turn it takes among the attempts that wait on the node
+   * @param batch whether its input is a batch of a job's items
    */
   record Start(
       Lease lease,
@@ -41,7 +42,8 @@ public sealed interface RunnerCommand extends WireMessage {
       long offlineMs,
       boolean erasable,
       boolean standing,
-      Lane lane)
+      Lane lane,
+      boolean batch)
       implements RunnerCommand {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Start {
@@ -74,7 +76,8 @@ public sealed interface RunnerCommand extends WireMessage {
           0,
           false,
           false,
-          Lane.NONE);
+          Lane.NONE,
+          false);
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -85,7 +88,8 @@ public sealed interface RunnerCommand extends WireMessage {
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
       this(
-          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE);
+          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE,
+          false);
     }
 
     /** The run of a resident that a worker without a link starts by itself. */
@@ -96,7 +100,8 @@ public sealed interface RunnerCommand extends WireMessage {
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
       return new Start(
-          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE);
+          lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE,
+          false);
     }
   }
 

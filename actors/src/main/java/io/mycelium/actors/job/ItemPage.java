@@ -27,7 +27,8 @@ public record ItemPage(List<Item> items) {
     public NetworkTask task(NetworkTask template) {
       Work work = template.work();
       return template.with(
-          work.withInput(input == null ? work.input() : input)
+          work.with(work.options().unbatched())
+              .withInput(input == null ? work.input() : input)
               .withFiles(Stream.concat(work.files().stream(), files.stream()).toList()));
     }
   }

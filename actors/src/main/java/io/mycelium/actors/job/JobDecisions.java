@@ -32,7 +32,7 @@ final class JobDecisions {
     if (state.submitted() == null) {
       return Verdict.of(request);
     }
-    return state.plan().equals(request.plan())
+    return state.plan().withUploadUntil(null).equals(request.plan().withUploadUntil(null))
         ? Verdict.of()
         : Verdict.refused("exists with other items or options; choose another name");
   }
@@ -86,7 +86,8 @@ final class JobDecisions {
       return List.of();
     }
     long wanted = Processors.ITEMS_EACH * places.applyAsLong(state.plan().template());
-    int width = Math.clamp(Math.min(wanted, state.plan().items()), JobPlan.MIN_WIDTH, MAX_WIDTH);
+    int width =
+        Math.clamp(Math.min(wanted, state.plan().items()), state.plan().minWidth(), MAX_WIDTH);
     return width == state.parallel() ? List.of() : List.of(new JobEvent.Resized(width));
   }
 }

@@ -18,6 +18,9 @@ import java.util.Set;
 public record JobItems(int reached, int next, List<Integer> open, byte[] failedBits) {
   static final JobItems NONE = new JobItems(0, 0, List.of(), new byte[0]);
 
+  /** Bounds the state of a wide job with batches. */
+  private static final int MAX_OPEN = 50_000;
+
   /** Copies the list. */
   public JobItems {
     open = List.copyOf(open);
@@ -37,18 +40,23 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
         && (failedBits[item / Byte.SIZE] & (1 << (item % Byte.SIZE))) != 0;
   }
 
-  /** Opens items until {@code width} are open, or none is left. */
+  /** Opens whole batches until {@code width} are open, or none is left. */
   JobItems filled(JobPlan plan, int width) {
     BitSet failed = failed();
     List<Integer> opened = new ArrayList<>(open);
     int total = plan.items();
     int from = next;
-    while (opened.size() < width) {
+    long batches =
+        plan.batch() == 1 ? open.size() : open.stream().map(plan::firstOfBatch).distinct().count();
+    int lastBatch = -1;
+    while (true) {
       int again = failed.nextSetBit(from);
       int item = again >= 0 ? again : Math.max(from, reached);
-      if (item >= total) {
+      boolean isNewBatch = plan.firstOfBatch(item) != lastBatch;
+      if (item >= total || (isNewBatch && (batches++ >= width || opened.size() >= MAX_OPEN))) {
         break;
       }
+      lastBatch = plan.firstOfBatch(item);
       failed.clear(item);
       opened.add(item);
       from = item + 1;

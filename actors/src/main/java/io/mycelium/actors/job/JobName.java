@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 public record JobName(String value) {
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
   private static final Pattern VALID = Pattern.compile(NAME);
-  private static final Pattern TASK = Pattern.compile("job\\.(" + NAME + ")\\.[1-9][0-9]{0,6}");
+  private static final Pattern TASK =
+      Pattern.compile("job\\.(" + NAME + ")\\.[1-9][0-9]{0,6}(-[1-9][0-9]{0,6})?");
 
   /** Refuses a malformed name. */
   public JobName {
@@ -27,9 +28,30 @@ public record JobName(String value) {
     return id.matches() ? Optional.of(new JobName(id.group(1))) : Optional.empty();
   }
 
-  /** The item of a task for which {@link #ofTask} names a job. */
+  /** The item of a task for which {@link #ofTask} names a job; of a batch, the first item. */
   public static int itemOf(TaskId task) {
-    return Integer.parseInt(task.value().substring(task.value().lastIndexOf('.') + 1)) - 1;
+    String id = task.value();
+    return Integer.parseInt(
+            id, id.lastIndexOf('.') + 1, isBatch(task) ? id.lastIndexOf('-') : id.length(), 10)
+        - 1;
+  }
+
+  /** Whether such a task is a batch. */
+  public static boolean isBatch(TaskId task) {
+    return task.value().lastIndexOf('-') > task.value().lastIndexOf('.');
+  }
+
+  /** The batch of the item with this id; empty if the plan has no batches, or no such item. */
+  public static Optional<TaskId> batchOf(TaskId id, JobPlan plan) {
+    return ofTask(id)
+        .filter(_ -> plan.batch() > 1 && !isBatch(id) && itemOf(id) < plan.items())
+        .map(job -> job.batch(plan, itemOf(id)));
+  }
+
+  /** The task of the batch to which an item belongs. */
+  public TaskId batch(JobPlan plan, int item) {
+    int first = plan.firstOfBatch(item);
+    return new TaskId(task(first) + "-" + Math.min(first + plan.batch(), plan.items()));
   }
 
   /** The beginning of the ids of its tasks. */

@@ -3,18 +3,26 @@ package io.mycelium.actors.job;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.distribution.Digest;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of a job, or of each run of a schedule.
  *
  * @param pages the items in their order; none if a schedule runs the template as a single task
- * @param parallel the most items that are open at a time; 0 to follow the fleet
+ * @param parallel the most items or batches that are open at a time; 0 to follow the fleet
  * @param webhook the webhook that is told of each end; null for none
+ * @param uploadUntil until then, items wait for input files that the fleet lacks; null if it had
+ *     all
  */
 public record JobPlan(
-    NetworkTask template, List<Page> pages, int parallel, @Added @Nullable String webhook) {
+    NetworkTask template,
+    List<Page> pages,
+    int parallel,
+    @Added @Nullable String webhook,
+    @Added @Nullable Instant uploadUntil) {
   /** The fewest open items of a job that follows the fleet, and the default of version 0.2.0. */
   public static final int MIN_WIDTH = 16;
 
@@ -26,6 +34,11 @@ public record JobPlan(
     pages = List.copyOf(pages);
   }
 
+  /** A plan whose files the fleet has. */
+  public JobPlan(NetworkTask template, List<Page> pages, int parallel, @Nullable String webhook) {
+    this(template, pages, parallel, webhook, null);
+  }
+
   /** A plan whose end nobody is told of. */
   public JobPlan(NetworkTask template, List<Page> pages, int parallel) {
     this(template, pages, parallel, null);
@@ -33,12 +46,12 @@ public record JobPlan(
 
   /** The same plan with another template. */
   public JobPlan with(NetworkTask other) {
-    return new JobPlan(other, pages, parallel, webhook);
+    return new JobPlan(other, pages, parallel, webhook, uploadUntil);
   }
 
   /** The same plan with a fixed number of open items. */
   public JobPlan withParallel(int fixed) {
-    return new JobPlan(template, pages, fixed, webhook);
+    return new JobPlan(template, pages, fixed, webhook, uploadUntil);
   }
 
   /** Whether the number of open items follows the fleet's processors. */
@@ -48,11 +61,33 @@ public record JobPlan(
 
   /** Whether a node of version 0.2.0 would misread the plan. */
   public boolean usesAdditions() {
-    return webhook != null || followsFleet();
+    return webhook != null || followsFleet() || uploadUntil != null || batch() > 1;
   }
 
   /** The number of items. */
   public int items() {
     return pages.stream().mapToInt(Page::items).sum();
+  }
+
+  /** The same plan with another end of its upload. */
+  public JobPlan withUploadUntil(@Nullable Instant time) {
+    return new JobPlan(template, pages, parallel, webhook, time);
+  }
+
+  /** How many items share a task; 1 without batches. */
+  public int batch() {
+    return Objects.requireNonNullElse(template.work().options().batch(), 1);
+  }
+
+  /** The first item of an item's batch. */
+  public int firstOfBatch(int item) {
+    return item - item % batch();
+  }
+
+  /**
+   * The fewest open tasks if it follows the fleet. Batches run for long, so few keep a node busy.
+   */
+  int minWidth() {
+    return Math.max(2, MIN_WIDTH / batch());
   }
 }

@@ -29,5 +29,13 @@ public record JobPorts(
      * withdraws that request, which may still be on its way. May be repeated.
      */
     CompletableFuture<Launch> launch(JobState job, int item);
+
+    /**
+     * The same for the batch whose first open item this is; {@code FAILED} if its items are to run
+     * in tasks of their own.
+     */
+    default CompletableFuture<Launch> launchBatch(JobState job, int item) {
+      return CompletableFuture.completedFuture(Launch.failed("this launcher makes no batches"));
+    }
   }
 }

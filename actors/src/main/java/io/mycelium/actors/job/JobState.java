@@ -89,10 +89,10 @@ public record JobState(
         : this;
   }
 
-  /** The number of items that a job that exists keeps open. */
+  /** The number of items or batches that a job that exists keeps open. */
   public int parallel() {
     return plan().followsFleet()
-        ? Objects.requireNonNullElse(width, JobPlan.MIN_WIDTH)
+        ? Objects.requireNonNullElse(width, plan().minWidth())
         : plan().parallel();
   }
 

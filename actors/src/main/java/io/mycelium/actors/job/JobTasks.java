@@ -7,14 +7,19 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Launches, follows and cancels the tasks of a job's open items. Only the entity calls it. */
+/**
+ * Launches, follows and cancels the tasks of a job's open items. Only the entity calls it.
+ *
+ * <p>Of a batch, only the first item without an outcome has an open task: the batch's, and after
+ * that its own.
+ */
 final class JobTasks {
   /** The most launches under way, so that a wide job sends no burst to the journal. */
   private static final int MAX_LAUNCHING = 64;
@@ -29,6 +34,10 @@ final class JobTasks {
   private final Map<Integer, CompletableFuture<Launch>> launching = new HashMap<>();
   private final Map<Integer, Launch> known = new HashMap<>();
   private final Map<TaskId, Integer> followed = new HashMap<>();
+
+  /** The first items of the open batches whose tasks have ended, or were never made. */
+  private final Set<Integer> endedBatches = new HashSet<>();
+
   private String delay = "";
 
   JobTasks(JobName name, JobPorts ports, ActorRef<TaskReply> replyTo, Runnable wake) {
@@ -44,6 +53,7 @@ final class JobTasks {
     launching.clear();
     known.clear();
     followed.clear();
+    endedBatches.clear();
   }
 
   Map<Integer, Launch> known() {
@@ -62,7 +72,12 @@ final class JobTasks {
   /** Forgets the items whose ends are stored, and takes the next step for each open one. */
   void advance(JobState state) {
     known.keySet().retainAll(Set.copyOf(state.items().open()));
+    Set<Integer> batches = new HashSet<>();
     for (int item : state.items().open()) {
+      if (known.getOrDefault(item, Launch.OPEN).hasEnded()
+          || !batches.add(state.plan().firstOfBatch(item))) {
+        continue;
+      }
       CompletableFuture<Launch> launch = launching.get(item);
       if (launch == null && !known.containsKey(item)) {
         launch(state, item);
@@ -71,32 +86,53 @@ final class JobTasks {
         launched(state, item, launch.join());
       }
     }
+    endedBatches.retainAll(batches);
+  }
+
+  private boolean awaitsBatch(JobState state, int item) {
+    return state.plan().batch() > 1 && !endedBatches.contains(state.plan().firstOfBatch(item));
   }
 
   private void launch(JobState state, int item) {
     if (launching.size() < MAX_LAUNCHING) {
       CompletableFuture<Launch> launch =
-          launcher.launch(state, item).exceptionally(e -> Launch.delayed(e.toString()));
+          (awaitsBatch(state, item)
+                  ? launcher.launchBatch(state, item)
+                  : launcher.launch(state, item))
+              .exceptionally(e -> Launch.delayed(e.toString()));
       launching.put(item, launch);
       var _ = launch.thenRun(wake);
     }
   }
 
   private void launched(JobState state, int item, Launch launch) {
+    boolean isBatch = awaitsBatch(state, item);
+    if (isBatch && launch.hasEnded()) {
+      endBatch(state, item, Map.of());
+      return;
+    }
     known.put(item, launch);
     if (launch.status() == Launch.Status.OPEN) {
-      followed.put(name.task(item), item);
-      follow(state, name.task(item));
+      TaskId task = isBatch ? name.batch(state.plan(), item) : name.task(item);
+      followed.put(task, item);
+      follow(state, task);
     }
+  }
+
+  private void endBatch(JobState state, int item, Map<Integer, Launch> outcomes) {
+    endedBatches.add(state.plan().firstOfBatch(item));
+    known.remove(item);
+    outcomes.forEach(known::putIfAbsent);
+    wake.run();
   }
 
   /** Repeats delayed launches and the requests to tasks, which forget them when they move. */
   void repeat(JobState state) {
     known.values().removeIf(JobTasks::isDelayed);
     followed.keySet().forEach(task -> follow(state, task));
-    followed.values().stream()
-        .min(Comparator.naturalOrder())
-        .ifPresent(oldest -> tell(name.task(oldest), new TaskCommand.Describe(replyTo)));
+    followed.entrySet().stream()
+        .min(Map.Entry.comparingByValue())
+        .ifPresent(oldest -> tell(oldest.getKey(), new TaskCommand.Describe(replyTo)));
     advance(state);
   }
 
@@ -116,7 +152,12 @@ final class JobTasks {
                 ? "task %s: %s".formatted(task.task(), task.detail())
                 : "";
         Launch launch = Launch.of(task);
-        if (state.retriedBy() != null && launch.status() == Launch.Status.FAILED) {
+        if (JobName.isBatch(task.task())) {
+          Integer item = task.hasEnded() ? followed.remove(task.task()) : null;
+          if (item != null) {
+            endBatch(state, item, BatchTasks.outcomes(task, state));
+          }
+        } else if (state.retriedBy() != null && launch.status() == Launch.Status.FAILED) {
           confirm(task.task());
         } else {
           settle(task.task(), launch);

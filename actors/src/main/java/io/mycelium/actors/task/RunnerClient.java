@@ -55,7 +55,8 @@ final class RunnerClient {
             work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0,
             content.isErasable(),
             TaskCauses.isOfOwner(running.order().cause()),
-            running.order().lane()));
+            running.order().lane(),
+            work.options().batch() != null));
   }
 
   /** The runner has reported on the current attempt. */

@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.capability.Labels;
+import io.mycelium.actors.event.Added;
 import io.mycelium.api.TaskId;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param after the predecessors, which must succeed first; sorted, each once
  * @param milliCpus the thousandths of processors that an attempt reserves on its node
  * @param where the {@link Labels} that the node must have
+ * @param batch in the template of a job, how many items share a task; a task that has it is such a
+ *     batch; null for none
  */
 public record Scheduling(
     int retries,
@@ -28,12 +31,16 @@ public record Scheduling(
     @Nullable Instant at,
     List<TaskId> after,
     int milliCpus,
-    List<String> where) {
+    List<String> where,
+    @Added @Nullable Integer batch) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
 
   /** The most predecessors. */
   public static final int MAX_AFTER = 100;
+
+  /** The most items of a batch. */
+  public static final int MAX_BATCH = 500;
 
   /** No option is set. */
   public static final Scheduling NONE = new Scheduling(0, 0, null, List.of(), 0, List.of());
@@ -49,6 +56,27 @@ public record Scheduling(
     }
   }
 
+  /** Options without batches. */
+  public Scheduling(
+      int retries,
+      int priority,
+      @Nullable Instant at,
+      List<TaskId> after,
+      int milliCpus,
+      List<String> where) {
+    this(retries, priority, at, after, milliCpus, where, null);
+  }
+
+  /** The options of an item's own task. */
+  public Scheduling unbatched() {
+    return new Scheduling(retries, priority, at, after, milliCpus, where);
+  }
+
+  /** The same options for a task that is not repeated after a failure. */
+  public Scheduling withoutRetries() {
+    return new Scheduling(0, priority, at, after, milliCpus, where, batch);
+  }
+
   /** Whether the task waits for a time or for other tasks. */
   public boolean defersStart() {
     return at != null || !after.isEmpty();
@@ -56,7 +84,7 @@ public record Scheduling(
 
   /** The same options for a task that waits neither for a time nor for other tasks. */
   public Scheduling immediate() {
-    return new Scheduling(retries, priority, null, List.of(), milliCpus, where);
+    return new Scheduling(retries, priority, null, List.of(), milliCpus, where, batch);
   }
 
   /** The options that are set, as a submission has them. Stored body digests depend on it. */
@@ -68,6 +96,7 @@ public record Scheduling(
     set.put("after", after.stream().map(TaskId::value).collect(Collectors.joining(",")));
     set.put("cpus", milliCpus == 0 ? "" : Cpus.text(milliCpus));
     set.put("where", String.join(",", where));
+    set.put("batch", batch == null ? "" : batch.toString());
     set.values().removeIf(String::isEmpty);
     return set;
   }

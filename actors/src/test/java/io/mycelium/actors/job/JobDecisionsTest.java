@@ -1,14 +1,21 @@
 package io.mycelium.actors.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.Work;
+import io.mycelium.distribution.Digest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class JobDecisionsTest {
@@ -38,17 +45,20 @@ final class JobDecisionsTest {
 
   @Test
   void items_underFailuresCancelsAndRetries_succeedOnceEach() {
-    for (long seed = 0; seed < 100; seed++) {
+    for (long seed = 0; seed < 200; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       int total = random.nextInt(1, 40);
-      JobState job = Jobs.submitted(total, random.nextInt(1, 8));
+      JobPlan plan =
+          inBatches(
+              Jobs.plan(total, random.nextInt(1, 8)), seed < 100 ? null : random.nextInt(2, 9));
+      JobState job = JobState.EMPTY.after(new JobEvent.Submitted(plan, Jobs.ADA, Instant.EPOCH));
       List<Integer> succeeded = new ArrayList<>();
       for (int step = 0; job.status() != JobState.Status.SUCCEEDED; step++) {
         List<Integer> open = job.items().open();
-        assertThat(open)
-            .as("seed %d", seed)
-            .isSorted()
-            .hasSizeLessThanOrEqualTo(job.plan().parallel());
+        assertThat(open).as("seed %d", seed).isSorted().doesNotHaveDuplicates();
+        assertThat(open.stream().map(plan::firstOfBatch).distinct())
+            .hasSizeLessThanOrEqualTo(plan.parallel());
+        assertThat(job.items().reached()).isIn(total, plan.firstOfBatch(job.items().reached()));
         if (open.isEmpty()) {
           job =
               after(
@@ -126,5 +136,38 @@ final class JobDecisionsTest {
     assertThat(stored.version()).isEqualTo(2);
     assertThat(JobActor.STATES.decode(stored)).isEqualTo(job);
     assertThat(after(job, JobDecisions.collect(job, ends)).failed()).isEqualTo(1_000);
+  }
+
+  @Test
+  void batch_keepsItsStoredForm() {
+    JobState job =
+        JobState.EMPTY.after(
+            new JobEvent.Submitted(
+                inBatches(Jobs.plan(9, 1), 5), new Submitter("ada", "ADMIN", "r"), Instant.EPOCH));
+    ItemPage.Item item =
+        new ItemPage.Item(
+            "a", new byte[] {1}, List.of(new TaskFile("in", 0, Digest.of(new byte[0]))));
+
+    Work work = BatchTasks.of(job, new TreeMap<>(Map.of(6, item))).orElseThrow().work();
+
+    assertThat(new JobName("j").batch(job.plan(), 6).value()).isEqualTo("job.j.6-9");
+    assertThat(work.files()).extracting(TaskFile::name).containsExactly("#7/in");
+    assertThat(new String(work.input(), UTF_8).replace("\"", ""))
+        .matches("\\{request:r,timeLimitMs:\\d+,input:[^,]*,items:\\[\\{number:7,input:AQ==}]}");
+    assertThat(
+            Batch.json(
+                List.of(
+                    new Batch.Outcome(7, new byte[] {1}, null), new Batch.Outcome(8, null, "no"))))
+        .asString(UTF_8)
+        .isEqualTo("[{\"number\":7,\"result\":\"AQ==\"},{\"number\":8,\"failure\":\"no\"}]");
+  }
+
+  private static JobPlan inBatches(JobPlan plan, @Nullable Integer batch) {
+    return plan.with(
+        plan.template()
+            .with(
+                plan.template()
+                    .work()
+                    .with(new Scheduling(0, 0, null, List.of(), 0, List.of(), batch))));
   }
 }

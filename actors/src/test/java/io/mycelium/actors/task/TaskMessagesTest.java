@@ -117,7 +117,8 @@ class TaskMessagesTest {
                 30_000,
                 true,
                 true,
-                new Lane("ada", "job.books")),
+                new Lane("ada", "job.books"),
+                true),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

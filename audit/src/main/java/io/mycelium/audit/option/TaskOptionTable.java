@@ -130,6 +130,16 @@ public final class TaskOptionTable {
           .withLimit(Labels.MAX_LABELS, "labels")
           .withFact();
 
+  static final TaskOption<Integer> BATCH =
+      option(
+              "batch",
+              "0.3.0",
+              new WholeNumber(1, Scheduling.MAX_BATCH),
+              work -> work.options().batch())
+          .withFlag("--batch", "N")
+          .withHelp("For a job of short programs: runs N items in one task and one sandbox.", "100")
+          .withFact();
+
   private record Facts(Map<String, Object> fields) implements ApiRecord {}
 
   private TaskOptionTable() {}
@@ -154,7 +164,8 @@ public final class TaskOptionTable {
         AT.read(options).orElse(null),
         AFTER.read(options).orElse(List.of()),
         CPUS.read(options).orElse(0),
-        WHERE.read(options).orElse(List.of()));
+        WHERE.read(options).orElse(List.of()),
+        BATCH.read(options).filter(items -> items > 1).orElse(null));
   }
 
   /** The work with these options; refuses wrong values, and ignores unknown names. */

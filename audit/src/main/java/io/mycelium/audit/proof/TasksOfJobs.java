@@ -14,7 +14,8 @@ import java.util.Set;
 
 /**
  * The ended tasks that jobs still need, and that are therefore not archived: those of an open job,
- * the items that a retry would run, and the predecessors of a job that has not succeeded.
+ * the items that a retry would run with all batches, and the predecessors of a job that has not
+ * succeeded.
  */
 final class TasksOfJobs {
   private static final String JOBS = JobActor.KEY.name() + "|";
@@ -59,7 +60,9 @@ final class TasksOfJobs {
             .map(unfinished::get)
             .filter(
                 job ->
-                    job.isOpen() || job.statusOf(JobName.itemOf(task)) != JobState.Status.SUCCEEDED)
+                    job.isOpen()
+                        || JobName.isBatch(task)
+                        || job.statusOf(JobName.itemOf(task)) != JobState.Status.SUCCEEDED)
             .isPresent();
   }
 }

@@ -4,7 +4,9 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskState;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
@@ -159,22 +161,29 @@ final class FileTrail {
             ? kept.attempt()
             : ((TaskEvent.Outcome) origin.event()).attempt();
     List<Lease> leases = new ArrayList<>();
-    List<TaskFile> inputs = new ArrayList<>();
-    var _ =
+    List<TaskFile> all = new ArrayList<>();
+    TaskState state =
         history.replay(
             Kind.TASK,
             origin.task(),
             time,
             recorded -> {
-              inputs.addAll(inputs(recorded.event()));
+              all.addAll(inputs(recorded.event()));
               if (recorded.event() instanceof TaskEvent.Running ran && ran.attempt() == attempt) {
                 leases.addAll(ran.leases());
               }
             });
-    return "is the %s '%s' of attempt %d of task %s%s%s."
+    int number =
+        state instanceof TaskState.Known task
+                && task.order().body().work().options().batch() != null
+            ? Batch.numberOf(origin.file())
+            : 0;
+    List<TaskFile> inputs = number == 0 ? all : new Batch.ItemFiles(all).all(number);
+    return "is the %s '%s' of %sattempt %d of task %s%s%s."
         .formatted(
             origin.role(),
-            origin.file().name(),
+            origin.file().name().substring(number == 0 ? 0 : Batch.filePrefix(number).length()),
+            number == 0 ? "" : "item %d in ".formatted(number),
             attempt,
             origin.task(),
             leases.isEmpty() ? "" : ran(leases.getFirst(), releases),

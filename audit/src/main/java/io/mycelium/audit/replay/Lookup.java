@@ -1,14 +1,18 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.persistence.JournalReader;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds the one name that a typed name means. */
 final class Lookup {
@@ -33,7 +37,24 @@ final class Lookup {
   }
 
   static String task(History history, String typed, Instant time) {
-    return one(ResourceKind.TASKS, history.ids(History.Kind.TASK, typed, 2), typed, time);
+    List<String> ids = history.ids(History.Kind.TASK, typed, 2);
+    return ids.contains(typed)
+        ? typed
+        : batchOf(history, new TaskId(typed), time)
+            .orElseGet(() -> one(ResourceKind.TASKS, ids, typed, time));
+  }
+
+  /** The batch that stands for an item without a task of its own. */
+  private static Optional<String> batchOf(History history, TaskId item, Instant time) {
+    return JobName.ofTask(item)
+        .flatMap(
+            job ->
+                Optional.ofNullable(
+                        history
+                            .replay(History.Kind.of(JobActor.TYPE), job.value(), time, _ -> {})
+                            .submitted())
+                    .flatMap(first -> JobName.batchOf(item, first.plan())))
+        .map(TaskId::value);
   }
 
   static NodeId node(History history, String typed, Instant time) {

@@ -30,7 +30,7 @@ public final class StartupCacheCommand implements Callable<Integer> {
   private static final int CONTENT_BYTES = 16 << 20;
 
   /** Enough items that the JVM records profiles of the methods that run once for each. */
-  private static final int JOB_ITEMS = 400;
+  private static final int JOB_ITEMS = 1_000;
 
   private static final String PEER = "node-2";
 
@@ -105,18 +105,22 @@ public final class StartupCacheCommand implements Callable<Integer> {
       Files.writeString(inputs.resolve(item + ".txt"), (item + "\n").repeat(1_000));
     }
     fleet.run("publish", program.toString());
-    fleet.run(
-        "run",
-        "copy",
-        "main",
-        "--each",
-        inputs + "/*",
-        "--option",
-        "node=" + TemporaryFleet.NODE,
-        "--timeout",
-        "600",
-        "--output-dir",
-        fleet.file("outputs").toString());
+    for (String batch : List.of("1", "50")) {
+      fleet.run(
+          "run",
+          "copy",
+          "main",
+          "--each",
+          inputs + (batch.equals("1") ? "/*[0-2].txt" : "/*"),
+          "--batch",
+          batch,
+          "--option",
+          "node=" + TemporaryFleet.NODE,
+          "--timeout",
+          "600",
+          "--output-dir",
+          fleet.file("outputs-" + batch).toString());
+    }
   }
 
   /** Runs two releases, so that the first node both downloads from its peer and uploads to it. */

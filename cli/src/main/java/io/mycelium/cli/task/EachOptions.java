@@ -70,9 +70,31 @@ final class EachOptions {
               + ").")
   private @Nullable Integer parallel;
 
-  /** Checked items, whose files are uploaded when the stream is made. */
+  /**
+   * Checked items.
+   *
+   * @param files the local files, one for each item, or none
+   * @param stream makes the items from the digests of those files, and shows its progress
+   */
   record Items(
-      byte[] commonInput, BiFunction<FileTransfers, Consumer<String>, Stream<JobItem>> stream) {}
+      byte[] commonInput,
+      List<Path> files,
+      BiFunction<List<FileTransfers.Stored>, Consumer<String>, Stream<JobItem>> stream) {
+    List<FileTransfers.Stored> upload(ApiClient client, Consumer<String> status) {
+      return new FileTransfers(client)
+          .uploadAll(
+              files,
+              index ->
+                  new TransferProgress(
+                      status, files.get(index).getFileName().toString(), index, files.size()));
+    }
+
+    /** Stores the items, and returns the digests of their pages. */
+    List<String> store(
+        ApiClient client, List<FileTransfers.Stored> contents, Consumer<String> status) {
+      return new JobClient(client).store(stream.apply(contents, status));
+    }
+  }
 
   /** Whether there are items; refuses options that do not go together. */
   boolean isJob() {
@@ -116,8 +138,7 @@ final class EachOptions {
     return ProgressLines.during(
         spec.commandLine().getErr(),
         "",
-        status ->
-            new JobClient(client).store(items.stream().apply(new FileTransfers(client), status)));
+        status -> items.store(client, items.upload(client, status), status));
   }
 
   private static Items files(FileGlob found, byte[] input) {
@@ -130,19 +151,15 @@ final class EachOptions {
     names.forEach(name -> FileTransfers.check(found.base().resolve(name)));
     return new Items(
         input,
-        (transfers, status) -> {
-          List<FileTransfers.Stored> stored =
-              transfers.uploadAll(
-                  names.stream().map(found.base()::resolve).toList(),
-                  index -> new TransferProgress(status, names.get(index), index, names.size()));
-          return IntStream.range(0, names.size())
-              .mapToObj(
-                  index -> {
-                    String name = names.get(index);
-                    return JobItem.of(
-                        name, stored.get(index).named(name.substring(name.lastIndexOf('/') + 1)));
-                  });
-        });
+        names.stream().map(found.base()::resolve).toList(),
+        (stored, _) ->
+            IntStream.range(0, names.size())
+                .mapToObj(
+                    index -> {
+                      String name = names.get(index);
+                      return JobItem.of(
+                          name, stored.get(index).named(name.substring(name.lastIndexOf('/') + 1)));
+                    }));
   }
 
   static Items lines(Path file, Function<String, byte[]> input) {
@@ -171,7 +188,7 @@ final class EachOptions {
           "%s has %d lines that are not blank; give a file with 1 to %d"
               .formatted(file, count, MAX_ITEMS));
     }
-    return new Items(new byte[0], (_, status) -> items(text, file, input, status));
+    return new Items(new byte[0], List.of(), (_, status) -> items(text, file, input, status));
   }
 
   private static Stream<JobItem> items(

@@ -168,18 +168,23 @@ public final class RunCommand extends FleetCommand {
     ApiClient client = fleet.client();
     EachOptions.Items items = each.read(inputs(client), fields);
     TaskSubmission task = files.upload(client, task(items.commonInput()));
-    JobBody body =
-        new JobBody(
-            name,
-            TaskTemplate.of(task),
-            each.parallel(),
-            List.of(),
-            each.store(client, items),
-            webhook);
+
     JobReport report = new JobReport(this);
     OutputFolder folder = files.outputFolder().orElse(null);
     Optional<JobFacts> earlier =
         job == null ? Optional.empty() : EarlierWork.find(() -> report.jobs().status(name));
+    TaskTemplate template = TaskTemplate.of(task);
+    List<String> pages =
+        new JobUpload(client, items, err())
+            .run(
+                early ->
+                    report
+                        .jobs()
+                        .submit(
+                            new JobBody(
+                                name, template, each.parallel(), List.of(), early, webhook, true)),
+                Unfinished.upload(name, fleet));
+    JobBody body = new JobBody(name, template, each.parallel(), List.of(), pages, webhook);
     JobFacts submitted =
         Unfinished.job(name, fleet, folder).submitting(err(), () -> report.jobs().submit(body));
     if (earlier.isPresent()) {

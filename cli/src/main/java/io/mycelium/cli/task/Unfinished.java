@@ -65,6 +65,14 @@ public final class Unfinished {
     return job(job, fleet, null);
   }
 
+  /** The notice for a job that lacks some of its files. */
+  static Unfinished upload(String job, FleetOptions fleet) {
+    return new Unfinished(
+        "Job %s has started, and waits for the rest of its files".formatted(job),
+        "To send them, repeat this command with --job %s\nTo stop it: mycelium job cancel %s%s"
+            .formatted(job, job, fleet.asOptions()));
+  }
+
   /** A download into a folder, which this command continues. */
   static Unfinished fetch(OutputFolder folder, String command, FleetOptions fleet) {
     return new Unfinished(

@@ -62,9 +62,8 @@ final class AttemptOutput {
     CompletableFuture<Void> done =
         CompletableFuture.runAsync(
             () -> {
-              // The JDK closes the pipe under this lock when the process exits, although others of
-              // the
-              // program's processes may still write to it.
+              // The JDK closes the pipe under this lock when the process exits, although the
+              // program's other processes may still write to it.
               synchronized (pipe) {
                 locked.complete(null);
                 reader.accept(pipe);
@@ -76,7 +75,7 @@ final class AttemptOutput {
   }
 
   private void readResult(InputStream from) {
-    byte[] buffer = new byte[64 << 10];
+    byte[] buffer = new byte[16 << 10];
     try (from;
         OutputStream to = Files.newOutputStream(stdout.path())) {
       long total = 0;

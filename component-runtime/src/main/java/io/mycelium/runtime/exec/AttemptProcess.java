@@ -56,6 +56,14 @@ final class AttemptProcess {
    */
   record Linger(Duration limit, boolean forWork) {}
 
+  /**
+   * A program's command with its environment.
+   *
+   * @param variables those that the node sets for the attempt
+   * @param declared those of the component, and the usual ones of a process
+   */
+  record Line(List<String> words, Map<String, String> variables, Map<String, String> declared) {}
+
   private AttemptProcess(
       ProgramSlot.Parts slot,
       LimitedProcess limited,
@@ -73,17 +81,24 @@ final class AttemptProcess {
   static AttemptProcess start(
       ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
       throws AttemptException, IOException {
+    Path input =
+        attempt.input().length == 0
+            ? Path.of("/dev/null")
+            : Files.write(attempt.folders().root().resolve("stdin"), attempt.input());
+    return start(slot, attempt, folders, line(slot, attempt, folders), input);
+  }
+
+  /** The same with another command, and this file as its standard input. */
+  static AttemptProcess start(
+      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Line line, Path input)
+      throws IOException {
     String node = slot.node().owner();
     long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
     String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
     ProcessBuilder builder = new ProcessBuilder().directory(slot.files().toFile());
-    Sandbox.Command command = command(slot, attempt, folders, builder.environment());
+    Sandbox.Command command = command(slot, attempt, folders, line, builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
-    Path input =
-        attempt.input().length == 0
-            ? Path.of("/dev/null")
-            : Files.write(attempt.folders().root().resolve("stdin"), attempt.input());
     ProcessLimits limits = slot.node().processes();
     long ceilingBytes = LimitedProcess.ceilingBytes(slot.memoryBytes());
     Confinement confinement = slot.node().confinement();
@@ -112,12 +127,8 @@ final class AttemptProcess {
         Objects.requireNonNull(stdout.get()));
   }
 
-  /** Builds the command, and replaces the content of {@code environment} with its variables. */
-  private static Sandbox.Command command(
-      ProgramSlot.Parts slot,
-      TaskInvocation attempt,
-      ProgramFolders folders,
-      Map<String, String> environment)
+  /** The program's command line for an attempt. */
+  static Line line(ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
       throws AttemptException, IOException {
     Program.Operation operation = slot.program().operations().get(attempt.operation());
     if (operation == null) {
@@ -140,21 +151,33 @@ final class AttemptProcess {
     }
     List<String> command = AttemptCommand.of(slot.program(), operation, attempt, variables);
     command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
+    return new Line(command, variables, declared);
+  }
+
+  /** Builds the command, and replaces the content of {@code environment} with its variables. */
+  private static Sandbox.Command command(
+      ProgramSlot.Parts slot,
+      TaskInvocation attempt,
+      ProgramFolders folders,
+      Line line,
+      Map<String, String> environment)
+      throws IOException {
+    Sandbox.Working sandbox = slot.sandbox();
     environment.clear();
-    environment.putAll(variables);
+    environment.putAll(line.variables());
     if (sandbox == null) {
-      environment.putAll(declared);
-      return new Sandbox.Command(command, List.of());
+      environment.putAll(line.declared());
+      return new Sandbox.Command(line.words(), List.of());
     }
     boolean network = slot.program().network() || attempt.port() != 0;
     return sandbox.around(
-        command,
-        declared,
+        line.words(),
+        line.declared(),
         folders,
         new Sandbox.Options(slot.names(), network, linger(slot, attempt)));
   }
 
-  private static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {
+  static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {
     Duration grace = attempt.isCheck() ? Duration.ZERO : slot.node().programs().stopGrace();
     return attempt.standing()
         ? new Linger(Collections.min(List.of(grace, MAX_STANDING_LINGER)), false)
@@ -223,6 +246,12 @@ final class AttemptProcess {
     limited.begin();
   }
 
+  /** One command in this sandbox. Its end leaves the sandbox running unless it has to be killed. */
+  AttemptProcess running(SandboxedCommand command) {
+    return new AttemptProcess(
+        slot, new LimitedProcess(command, limited.held()), tree, linger, stdout);
+  }
+
   Process process() {
     return limited.process();
   }
@@ -248,7 +277,8 @@ final class AttemptProcess {
 
   /** Kills the remaining processes, and returns the ids of the processes that outlast the limit. */
   List<Long> end() {
-    try (Confinement.Held held = limited.held()) {
+    Confinement.Held held = limited.held();
+    try (Confinement.Held _ = process() instanceof SandboxedCommand ? null : held) {
       if (slot.sandbox() != null && !process().isAlive()) {
         return List.of();
       }

@@ -108,7 +108,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (!invocation.isCheck()) {
         writeSecrets(folders.secrets());
       }
-      return supervise(AttemptProcess.start(slot, invocation, folders), folders);
+      return invocation.listener().isBatched() && slot.sandbox() != null && invocation.port() == 0
+          ? superviseBatch(folders)
+          : supervise(AttemptProcess.start(slot, invocation, folders), folders);
     } catch (AttemptException e) {
       // The output of a stopped program is incomplete, and may be the reason why the disk is full.
       FileTree.delete(folders.outputs());
@@ -116,6 +118,24 @@ final class ProgramAttempt implements RunningTask, Runnable {
       throw e;
     } finally {
       FileTree.delete(folders.secrets());
+    }
+  }
+
+  /** Runs items for as long as their sandbox can be used again; returns the outcome of the last. */
+  private TaskOutcome superviseBatch(ProgramFolders folders)
+      throws AttemptException, IOException, InterruptedException {
+    try (SharedSandbox sandbox = new SharedSandbox(slot, invocation, folders)) {
+      for (TaskInvocation item = invocation; ; ) {
+        TaskOutcome ended = supervise(sandbox.start(item), folders);
+        Optional<TaskInvocation.Next> next =
+            killAtNanos == null && slot.state().overQuota() == null && sandbox.reset()
+                ? invocation.listener().next(ended)
+                : Optional.empty();
+        if (next.isEmpty()) {
+          return ended;
+        }
+        item = invocation.of(next.get());
+      }
     }
   }
 

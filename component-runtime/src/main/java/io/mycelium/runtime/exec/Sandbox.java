@@ -79,7 +79,7 @@ public final class Sandbox {
   record Command(List<String> words, List<Path> opened) {}
 
   /**
-   * What differs between the sandboxes of attempts, besides their folders.
+   * The differences between the sandboxes of attempts, besides their folders.
    *
    * @param linger how long other processes may outlast the command
    */
@@ -97,6 +97,7 @@ public final class Sandbox {
     /**
      * The command in the sandbox.
      *
+     * @param command empty for a {@link SharedSandbox}, whose process 1 reads its commands
      * @param variables set only inside, because one like {@code LD_PRELOAD} would affect bubblewrap
      */
     Command around(
@@ -125,7 +126,10 @@ public final class Sandbox {
       words.addAll(List.of("--remount-ro", "/dev", "--remount-ro", "/"));
       variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
       words.addAll(List.of("--chdir", inside.component().toString(), "--"));
-      words.addAll(List.of("/bin/sh", "-c", init(options.linger()), "sh"));
+      words.addAll(
+          command.isEmpty()
+              ? List.of("/bin/sh", "-s")
+              : List.of("/bin/sh", "-c", init(options.linger()), "sh"));
       words.addAll(command);
       return new Command(words, opened);
     }
@@ -249,8 +253,13 @@ public final class Sandbox {
    * that are left before bubblewrap sees it exit. Its own messages are not the program's log.
    */
   private static String init(AttemptProcess.Linger linger) {
+    return "exec 3>&2 2>/dev/null; (exec \"$@\" 2>&3 3>&-); status=$?\n" + ending(linger);
+  }
+
+  /** The part of that script which follows the command. */
+  static String ending(AttemptProcess.Linger linger) {
     return """
-      exec 3>&2 2>/dev/null; (exec "$@" 2>&3 3>&-); status=$? steps=%d
+        steps=%d
       if %b && [ $status = 0 ] && kill -s 0 -- -1; then exec /bin/sh -c '%s'; fi
       while kill -s 0 -- -1; do
         [ $((steps -= 1)) -ge 0 ] || { [ $status != 0 ] || echo "%s" >&3; break; }

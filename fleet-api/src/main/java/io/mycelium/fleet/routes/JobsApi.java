@@ -192,11 +192,25 @@ public final class JobsApi {
       @Field(max = MAX_PAGES, value = "Instead of items: the digests of stored pages")
           List<String> pages,
       @Field(name = "notify", value = "The webhook that is told when the job ends")
-          @Nullable String webhook)
+          @Nullable String webhook,
+      @Field(
+              "Whether the items' files may still be missing; an item then waits up to a day for them")
+          @Nullable Boolean uploading)
       implements ApiRecord {
     /** Treats an empty webhook as none, since older nodes refuse the field. */
     public JobBody {
       webhook = "".equals(webhook) ? null : webhook;
+    }
+
+    /** A job whose files are uploaded. */
+    public JobBody(
+        String name,
+        @Nullable TaskTemplate task,
+        int parallel,
+        List<JobItem> items,
+        List<String> pages,
+        @Nullable String webhook) {
+      this(name, task, parallel, items, pages, webhook, null);
     }
 
     /** A job without a webhook. */

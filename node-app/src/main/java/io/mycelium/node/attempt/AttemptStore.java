@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class AttemptStore {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptStore.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+  private static final int ADDED_AT_ONCE = 128;
 
   /** Receives the progress of a step, from 0 to 1. */
   @FunctionalInterface
@@ -114,6 +117,9 @@ public final class AttemptStore {
     if (copiedBytes > 0) {
       patiently(() -> copies.reserve(folders.root(), copiedBytes), why -> steps.progress(0, why));
     }
+    if (inputs.size() > 1) {
+      prefetch(inputs);
+    }
     for (int i = 0; i < inputs.size(); i++) {
       TaskFile input = inputs.get(i);
       String step = "fetching input %d of %d".formatted(i + 1, inputs.size());
@@ -126,6 +132,11 @@ public final class AttemptStore {
           why -> steps.progress(0, step + ": " + why));
     }
     steps.progress(0, "");
+  }
+
+  /** Brings the small files among the inputs to this node in groups, as far as that works. */
+  void prefetch(List<TaskFile> inputs) {
+    files.prefetch(TaskFile.contents(inputs));
   }
 
   private static void place(Path stored, AttemptFolders folders, String name, boolean link) {
@@ -151,18 +162,24 @@ public final class AttemptStore {
   }
 
   /**
-   * Stores the outputs on two nodes.
+   * The output files by name.
    *
-   * @param wait whether to wait for nodes that do not answer
    * @throws IllegalArgumentException if the folder has something that can't be an output
    */
-  List<TaskFile> collect(AttemptFolders folders, boolean wait, Steps steps) {
-    SortedMap<String, Path> found;
+  static SortedMap<String, Path> outputsIn(AttemptFolders folders) {
     try {
-      found = folders.outputFiles();
+      return folders.outputFiles();
     } catch (IOException e) {
       throw FileStoreException.io("read the output folder", e);
     }
+  }
+
+  /**
+   * Stores the outputs on two nodes.
+   *
+   * @param wait whether to wait for nodes that do not answer
+   */
+  List<TaskFile> collect(SortedMap<String, Path> found, boolean wait, Steps steps) {
     if (found.isEmpty()) {
       return List.of();
     }
@@ -172,19 +189,20 @@ public final class AttemptStore {
             : Runnable::run;
     run.accept(gate);
     List<TaskFile> outputs = new ArrayList<>();
-    found.forEach(
-        (name, file) -> {
-          steps.progress(1, "storing output %d of %d".formatted(outputs.size() + 1, found.size()));
-          outputs.add(TaskFile.of(name, addOutput(file)));
-        });
+    for (List<String> names :
+        found.keySet().stream().gather(Gatherers.windowFixed(ADDED_AT_ONCE)).toList()) {
+      steps.progress(1, "storing output %d of %d".formatted(outputs.size() + 1, found.size()));
+      Iterator<StoredFile> added = addOutputs(names.stream().map(found::get).toList()).iterator();
+      names.forEach(name -> outputs.add(TaskFile.of(name, added.next())));
+    }
     steps.progress(1, "copying the outputs to a second node");
     run.accept(() -> files.keep(TaskFile.contents(outputs)));
     return outputs;
   }
 
-  private StoredFile addOutput(Path file) {
+  private List<StoredFile> addOutputs(List<Path> outputs) {
     try {
-      return files.add(file);
+      return files.addAll(outputs);
     } catch (FileStoreException e) {
       throw e.reason() == FileStoreException.Reason.NO_ROOM ? new NoRoomHere(e) : e;
     }

@@ -46,7 +46,7 @@ final class StdoutExcerpt {
    * @param isOutput as in {@link #log}
    */
   static void keep(StdoutFile stdout, boolean isOutput, AttemptLogs.Log log) {
-    if (!log(stdout, isOutput, log)) {
+    if (!log(stdout, isOutput, log.roomBytes(), log::append)) {
       String attempt = String.valueOf(stdout.attemptFolder().getFileName());
       log.append(
           "(stdout has %d bytes; to get all: mycelium task output %s >FILE)"
@@ -61,24 +61,24 @@ final class StdoutExcerpt {
    * @param isOutput whether an output file has all the bytes; then only text is logged
    * @return whether the log has the whole output
    */
-  static boolean log(StdoutFile stdout, boolean isOutput, AttemptLogs.Log log) {
+  static boolean log(StdoutFile stdout, boolean isOutput, long roomBytes, Consumer<String> log) {
     try {
       boolean isText = isText(stdout);
       if (isOutput && !isText) {
         return false;
       }
       long size = stdout.sizeBytes();
-      long half = log.roomBytes() / 2;
+      long half = roomBytes / 2;
       long head = reach(stdout, 0, size, half, isText);
       long tail = reach(stdout, size, head, half, isText);
       logRange(stdout, 0, head == tail ? size : head, isText, log);
       if (head != tail) {
-        log.append("(%d bytes of stdout are left out here)".formatted(tail - head));
+        log.accept("(%d bytes of stdout are left out here)".formatted(tail - head));
         logRange(stdout, tail, size, isText, log);
       }
       return head == tail;
     } catch (IOException e) {
-      log.append("(stdout can't be read: %s)".formatted(e.getMessage()));
+      log.accept("(stdout can't be read: %s)".formatted(e.getMessage()));
       return false;
     }
   }
@@ -108,13 +108,13 @@ final class StdoutExcerpt {
   }
 
   private static void logRange(
-      StdoutFile stdout, long from, long to, boolean isText, AttemptLogs.Log log)
+      StdoutFile stdout, long from, long to, boolean isText, Consumer<String> log)
       throws IOException {
     long at = from;
     while (at < to) {
       byte[] block = read(stdout, at, (int) Math.min(BLOCK_BYTES, to - at));
       int end = isText && at + block.length < to ? endOfText(block) : block.length;
-      logLines(Arrays.copyOf(block, end), isText, log::append);
+      logLines(Arrays.copyOf(block, end), isText, log);
       at += end;
     }
   }
@@ -133,7 +133,10 @@ final class StdoutExcerpt {
 
   private static void logLines(byte[] bytes, boolean isText, Consumer<String> log) {
     if (isText) {
-      TerminalLine.shown(new String(bytes, UTF_8)).lines().forEach(line -> logParts(line, log));
+      TerminalLine.shown(new String(bytes, UTF_8))
+          .lines()
+          .forEach(
+              line -> split(line, MAX_PART_CHARACTERS, part -> log.accept("(stdout) " + part)));
     } else {
       Base64.getMimeEncoder()
           .encodeToString(bytes)
@@ -144,14 +147,14 @@ final class StdoutExcerpt {
   }
 
   /** Splits a long line before the log does, so that each part has the prefix. */
-  private static void logParts(String line, Consumer<String> log) {
+  static void split(String line, int maxLength, Consumer<String> parts) {
     int from = 0;
     do {
-      int to = Math.min(line.length(), from + MAX_PART_CHARACTERS);
+      int to = Math.min(line.length(), from + maxLength);
       if (to < line.length() && Character.isLowSurrogate(line.charAt(to))) {
         to--;
       }
-      log.accept("(stdout) " + line.substring(from, to));
+      parts.accept(line.substring(from, to));
       from = to;
     } while (from < line.length());
   }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private final Path folder;
 
   private volatile SlotTasks.Running running = () -> {};
+  private volatile @Nullable BatchAttempt batch;
   private boolean cancelled;
   private boolean ended;
 
@@ -70,7 +72,12 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
   void start(SlotTasks slot, boolean link) {
-    if (call.files().isEmpty()) {
+    if (call.batch()) {
+      BatchAttempt items = new BatchAttempt(call.in(folder), this, store, log, link);
+      batch = items;
+      running = items;
+      THREADS.newThread(() -> items.run(slot)).start();
+    } else if (call.files().isEmpty()) {
       run(slot);
     } else {
       THREADS.newThread(() -> stageAndRun(slot, link)).start();
@@ -249,12 +256,14 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   private void collect(List<TaskFile> outputs, boolean wait) {
-    interruptibly(
-        () -> outputs.addAll(store.collect(new AttemptFolders(folder), wait, runner::progress)));
+    BatchAttempt items = batch;
+    SortedMap<String, Path> found =
+        items == null ? AttemptStore.outputsIn(new AttemptFolders(folder)) : items.outputs();
+    interruptibly(() -> outputs.addAll(store.collect(found, wait, runner::progress)));
   }
 
   /** Adds a standard output that lines of a log can't hold, unless it may have filled the disk. */
-  private static boolean addToOutputs(StdoutFile stdout, String reason) {
+  static boolean addToOutputs(StdoutFile stdout, String reason) {
     if (stdout.sizeBytes() == 0 || FailureCode.markOf(reason).equals(Optional.of("disk-limit"))) {
       return false;
     }
@@ -273,15 +282,20 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   private TaskOutcome withoutOutputs(TaskOutcome how, RuntimeException failure) {
+    return isCancelled() && !(how instanceof TaskOutcome.Failed)
+        ? new TaskOutcome.Cancelled()
+        : failedBy(how, failure);
+  }
+
+  /** The outcome of an attempt whose outputs can't be stored. */
+  static TaskOutcome failedBy(TaskOutcome how, RuntimeException failure) {
     if (how instanceof TaskOutcome.Failed(String reason)) {
       return new TaskOutcome.Failed(
           reason + "; its outputs are not stored: " + failure.getMessage());
     }
     String code =
         failure instanceof IllegalArgumentException ? "invalid-result" : "outputs-not-stored";
-    return isCancelled()
-        ? new TaskOutcome.Cancelled()
-        : new TaskOutcome.Failed(FailureCode.marked(code, String.valueOf(failure.getMessage())));
+    return new TaskOutcome.Failed(FailureCode.marked(code, String.valueOf(failure.getMessage())));
   }
 
   private Optional<TaskFile> keepLog() {

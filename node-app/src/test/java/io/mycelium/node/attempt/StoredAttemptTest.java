@@ -280,7 +280,8 @@ class StoredAttemptTest {
                 InstantSource.system())
             .open(ATTEMPT);
 
-    assertThat(StdoutExcerpt.log(new StdoutFile(folder), false, log)).isTrue();
+    assertThat(StdoutExcerpt.log(new StdoutFile(folder), false, log.roomBytes(), log::append))
+        .isTrue();
 
     List<String> lines = Files.readAllLines(log.close().orElseThrow());
     assertThat(lines).allMatch(line -> line.contains("Z (stdout) "));

@@ -6,9 +6,12 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureCode;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ public interface SlotTasks {
    * @param erasable whether its task can be erased
    * @param standing whether a service or resident owns its task
    * @param lane whose turn it takes if it has to wait on the node
+   * @param batch whether its input is a batch of a job's items
    */
   record Call(
       LeaseHolder holder,
@@ -40,7 +44,8 @@ public interface SlotTasks {
       int priority,
       boolean erasable,
       boolean standing,
-      Lane lane) {
+      Lane lane,
+      boolean batch) {
     /** An attempt of an unknown submitter. */
     public Call(
         LeaseHolder holder,
@@ -51,7 +56,7 @@ public interface SlotTasks {
         int priority,
         boolean erasable,
         boolean standing) {
-      this(holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE);
+      this(holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE, false);
     }
 
     /** An attempt without files. */
@@ -61,7 +66,8 @@ public interface SlotTasks {
 
     /** This call with its private folder. */
     public Call in(Path root) {
-      return new Call(holder, operation, input, files, root, priority, erasable, standing, lane);
+      return new Call(
+          holder, operation, input, files, root, priority, erasable, standing, lane, batch);
     }
   }
 
@@ -100,6 +106,16 @@ public interface SlotTasks {
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}
+
+    /** See {@link TaskInvocation.Listener#isBatched}. */
+    default boolean isBatched() {
+      return false;
+    }
+
+    /** See {@link TaskInvocation.Listener#next}. */
+    default Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+      return Optional.empty();
+    }
 
     /** The code of its failure, which follows; without one, the operation itself has failed. */
     default void failing(FailureCode code) {}

@@ -283,7 +283,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
                     start.priority(),
                     start.erasable(),
                     start.standing(),
-                    start.lane()),
+                    start.lane(),
+                    start.batch()),
                 new Relay(getContext().getSelf(), holder)));
   }
 

@@ -352,6 +352,16 @@ public final class RuntimeSlots implements Slots {
             public void outOfRoom() {
               listener.outOfRoom();
             }
+
+            @Override
+            public boolean isBatched() {
+              return listener.isBatched();
+            }
+
+            @Override
+            public Optional<TaskInvocation.Next> next(TaskOutcome outcome) {
+              return listener.next(outcome);
+            }
           };
       try {
         TaskInvocation attempt =

@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.extension.Extensions;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.NetworkTask;
@@ -131,6 +132,9 @@ final class ActorFleetCommands implements FleetCommands {
   /** Admits and submits a task; {@code finish} may replace the reply of its entity. */
   private Outcome accept(
       TaskId task, NetworkTask body, Cause cause, Principal who, UnaryOperator<TaskReply> finish) {
+    if (body.work().options().batch() != null) {
+      return refused(Outcome.Reason.INVALID, JobAdmission.NO_BATCH);
+    }
     try {
       Optional<Outcome> denied =
           prerequisites.refusalOfNode(body.work()).or(() -> admit(task, body, who));
@@ -285,6 +289,14 @@ final class ActorFleetCommands implements FleetCommands {
           Outcome.Reason.CONFLICT,
           "task %s belongs to a service, which starts a new task by itself".formatted(task));
     }
+    if (JobName.ofTask(task).isPresent()
+        && describe(task)
+            .filter(known -> known.body().work().options().batch() != null)
+            .isPresent()) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s is a batch; retry its items with 'mycelium job retry'".formatted(task));
+    }
     Cause cause = cause(who, "retry");
     return admission
         .refusalOfRetry(task, who)
@@ -294,7 +306,8 @@ final class ActorFleetCommands implements FleetCommands {
 
   @Override
   public Outcome rerun(TaskId task, TaskId newId, Principal who) {
-    TaskReply.Description known = describe(task).orElse(null);
+    TaskReply.Description known =
+        describe(task).or(() -> new BatchedItems(asking).describe(task)).orElse(null);
     if (known == null) {
       return outcome(task, new TaskReply.Unknown(task));
     }
@@ -330,6 +343,9 @@ final class ActorFleetCommands implements FleetCommands {
   private Outcome order(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {
     try {
       TaskReply reply = asking.order(TaskActor.KEY, task.value(), command);
+      if (reply instanceof TaskReply.Unknown) {
+        return new BatchedItems(asking).refusal(task).orElseGet(() -> outcome(task, reply));
+      }
       return isUnreleased(reply)
               && asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new)
                   instanceof TaskReply.Description known

@@ -7,6 +7,7 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
@@ -28,6 +29,9 @@ record JobAdmission(
     NeededResidents residents,
     FleetFiles files,
     JournalReader journal) {
+  static final String NO_BATCH =
+      "the option batch is only for jobs (--each or --each-line) of programs, without on-cut-off; leave it out";
+
   /**
    * Checks the release, the node and the policy, and renews the files of the wanted items.
    *
@@ -37,6 +41,7 @@ record JobAdmission(
   JobPlan checked(TaskId first, JobPlan plan, Submitter by, IntPredicate wanted) {
     JobPlan allowed = allowed(first, plan, by);
     NetworkTask template = allowed.template();
+    requireFitForBatches(allowed);
     prerequisites.refusalOfNode(template.work()).ifPresent(Outcome::orThrow);
 
     prerequisites.refusal(first, template.work()).ifPresent(Outcome::orThrow);
@@ -60,6 +65,29 @@ record JobAdmission(
     NetworkTask template = released(plan.template());
     requireAllowed(first, template, by);
     return plan.with(template);
+  }
+
+  private void requireFitForBatches(JobPlan plan) {
+    NetworkTask.Need need = plan.template().loads().getFirst();
+    if (plan.batch() > 1
+        && (plan.pages().isEmpty()
+            || !(plan.template().work().onCutOff() instanceof Work.OnCutOff.Stop)
+            || policy.facts().releases(need).stream()
+                .noneMatch(release -> release.program().isPresent()))) {
+      throw new IllegalArgumentException(NO_BATCH);
+    }
+  }
+
+  /** Whether the policy allows a task; throws if it can't be asked. */
+  boolean allows(TaskId task, NetworkTask body, Submitter by) {
+    Optional<Outcome> refusal = policy.refusal(task, body, principal(by));
+    refusal
+        .filter(
+            is ->
+                is instanceof Outcome.Refused refused
+                    && refused.reason() != Outcome.Reason.FORBIDDEN)
+        .ifPresent(Outcome::orThrow);
+    return refusal.isEmpty();
   }
 
   void requireAllowed(TaskId task, NetworkTask body, Submitter by) {

@@ -11,13 +11,16 @@ import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.StoredItemsFacts;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -52,7 +55,20 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
     plans.requireWebhook(asked);
     requireFreeIds(name);
     jobs.requireRoom();
-    JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
+    boolean isUploading = Boolean.TRUE.equals(job.uploading());
+    if (isUploading) {
+      plans
+          .gate()
+          .refusal("a job whose files are being uploaded", Version.parse("0.3.0"))
+          .ifPresent(Outcome::orThrow);
+    }
+    JobPlan plan =
+        admission
+            .admit(name.task(0), asked, by, _ -> !isUploading)
+            .withUploadUntil(
+                isUploading
+                    ? InstantSource.system().instant().plus(ArrivingFiles.UPLOAD_LIMIT)
+                    : null);
     return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
   }
 

@@ -40,6 +40,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
 
   ListPage of(JobName name, String numbers, boolean withContents) {
     JobState job = jobs.require(name);
+    BatchedItems batched = new BatchedItems(jobs.asking());
     List<Found> found = new ArrayList<>();
     Iterator<List<Integer>> rest =
         items(numbers, job.plan().items()).stream()
@@ -50,7 +51,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
           rest.next().stream()
               .gather(
                   Gatherers.mapConcurrent(
-                      ASKED_AT_ONCE, item -> find(name, job, item, withContents)))
+                      ASKED_AT_ONCE, item -> find(name, job, item, withContents, batched)))
               .toList()) {
         if (bytes < ANSWER_BYTES) {
           found.add(next);
@@ -77,10 +78,14 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
             .toList());
   }
 
-  private Found find(JobName name, JobState job, int item, boolean withContents) {
+  private Found find(
+      JobName name, JobState job, int item, boolean withContents, BatchedItems batched) {
     Optional<Resource> described =
         job.statusOf(item) == JobState.Status.SUCCEEDED
-            ? tasks.describe(ResourceKind.TASKS, name.task(item).value())
+            ? batched
+                .succeeded(name, job.plan(), item)
+                .map(TaskListing::ofItem)
+                .or(() -> tasks.describe(ResourceKind.TASKS, name.task(item).value()))
             : Optional.empty();
     if (described.isEmpty()) {
       return new Found(item, null, List.of());

@@ -1,6 +1,8 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.job.BatchTasks;
+import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
@@ -18,6 +20,8 @@ import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -51,6 +55,49 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
       return taskStatus(task)
           .filter(known -> known.status() != Launch.Status.FAILED)
           .orElse(refused(e));
+    }
+  }
+
+  /** See {@link JobPorts.Launcher#launchBatch}. An item that the policy refuses is left out. */
+  Launch batch(JobName name, JobState job, SortedMap<Integer, ItemPage.Item> open) {
+    TaskId task = name.batch(job.plan(), open.firstKey());
+    Launch singly = Launch.failed("its items run in tasks of their own");
+    if (taskStatus(task).isPresent()) {
+      return Launch.OPEN;
+    }
+    if (asking.names(TaskActor.KEY).has(name.task(open.firstKey()).value())) {
+      return singly;
+    }
+    Cause cause = job.submitter().cause("job");
+    if (job.cancelledBy() != null) {
+      return BatchTasks.of(job, open)
+          .map(body -> ask(task, replyTo -> new TaskCommand.Withdraw(body, cause, replyTo)))
+          .map(_ -> Launch.OPEN)
+          .orElse(singly);
+    }
+    try {
+      owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
+      SortedMap<Integer, ItemPage.Item> allowed = new TreeMap<>(open);
+      allowed
+          .entrySet()
+          .removeIf(
+              item ->
+                  !admission.allows(
+                      name.task(item.getKey()),
+                      item.getValue().task(job.plan().template()),
+                      job.submitter()));
+      NetworkTask body = BatchTasks.of(job, allowed).orElse(null);
+      if (body == null) {
+        return singly;
+      }
+      TaskReply reply = ask(task, replyTo -> new TaskCommand.Submit(body, cause, replyTo));
+      // A submission from before a recovery may have arrived meanwhile.
+      return reply instanceof TaskReply.Refused refusal
+              && refusal.reason() == TaskReply.Reason.OTHER_BODY
+          ? Launch.OPEN
+          : launch(reply, body);
+    } catch (ApiException e) {
+      return refused(e);
     }
   }
 

@@ -1,8 +1,10 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
+import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.audit.views.VersionGate;
@@ -15,6 +17,8 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -79,7 +83,29 @@ public final class LiveJobs {
   /** The launcher of one job's items. */
   JobPorts.Launcher launcher(JobName name) {
     ItemReader reader = new ItemReader(context.journal());
-    return (job, item) -> inBackground(() -> launches.item(name, job, item, reader));
+    ArrivingFiles files =
+        new ArrivingFiles(name, launches.admission().files(), reader, InstantSource.system());
+    return new JobPorts.Launcher() {
+      @Override
+      public CompletableFuture<Launch> launch(JobState job, int item) {
+        return inBackground(
+            () ->
+                files
+                    .await(job, Set.of(item))
+                    .orElseGet(() -> launches.item(name, job, item, reader)));
+      }
+
+      @Override
+      public CompletableFuture<Launch> launchBatch(JobState job, int item) {
+        return inBackground(
+            () -> {
+              SortedMap<Integer, ItemPage.Item> open = reader.openOfBatch(job, item);
+              return files
+                  .await(job, open.keySet())
+                  .orElseGet(() -> launches.batch(name, job, open));
+            });
+      }
+    };
   }
 
   /** Submits a schedule's run unless it exists, and tells its status. */

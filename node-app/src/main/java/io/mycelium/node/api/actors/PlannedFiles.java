@@ -97,6 +97,10 @@ public final class PlannedFiles {
   private void outputs(JobName name, JobEvent.Submitted job, Consumer<List<TaskFile>> add) {
     if (job.time().plus(retention.dividedBy(2)).isBefore(clock.instant())) {
       IntStream.range(0, job.plan().items()).mapToObj(name::task).map(this::outputsOf).forEach(add);
+      if (job.plan().batch() > 1) {
+        IntStream.iterate(0, item -> item < job.plan().items(), item -> item + job.plan().batch())
+            .forEach(item -> add.accept(outputsOf(name.batch(job.plan(), item))));
+      }
     }
   }
 

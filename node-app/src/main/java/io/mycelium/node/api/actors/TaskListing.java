@@ -67,7 +67,7 @@ record TaskListing(EntityClient asking, TaskBoard board) implements Listing {
             id.value(),
             (ActorRef<TaskReply> replyTo) -> new TaskCommand.Describe(replyTo));
     if (!(reply instanceof TaskReply.Description task)) {
-      return Optional.empty();
+      return new BatchedItems(asking).describe(id).map(TaskListing::ofItem);
     }
     Optional<Resource> shown = withPast(task);
     if (shown.isPresent()) {
@@ -79,11 +79,20 @@ record TaskListing(EntityClient asking, TaskBoard board) implements Listing {
         line.map(known -> TaskView.of(task, known)).orElseGet(() -> TaskView.of(task, "")));
   }
 
+  /** The view of an item of a batch. */
+  static Resource ofItem(TaskReply.Description item) {
+    return withPast(item).orElseGet(() -> TaskView.of(item, ""));
+  }
+
   /** See {@link FleetQueries#awaitEnd}. */
   Optional<Resource> awaitEnd(TaskId task, Duration limit) {
-    return asking
-        .within(limit, TaskActor.KEY, task.value(), TaskCommand.AwaitEnd::new)
-        .flatMap(TaskListing::withPast);
+    Optional<TaskReply> reply =
+        asking.within(limit, TaskActor.KEY, task.value(), TaskCommand.AwaitEnd::new);
+    if (reply.orElse(null) instanceof TaskReply.Unknown) {
+      // The caller then describes the item.
+      var _ = new BatchedItems(asking).batchOf(task).flatMap(batch -> awaitEnd(batch, limit));
+    }
+    return reply.flatMap(TaskListing::withPast);
   }
 
   /** The view of a task that has no node now, if the entity's reply includes its past. */

@@ -56,7 +56,12 @@ final class TaskLogs {
     // The events are read first: the log of an attempt that has ended by them is complete.
     TaskAttempts task = attempts(id);
     if (!task.isKnown()) {
-      return Optional.empty();
+      return new BatchedItems(asking)
+          .batchOf(id)
+          .filter(batch -> attempts(batch).isKnown())
+          .map(
+              batch ->
+                  BatchedItems.log(id, query, part -> page(batch, part, following).orElseThrow()));
     }
     long wanted = query.attempt();
     if (wanted > Math.max(1, task.latest()) && !task.hasRun(wanted)) {

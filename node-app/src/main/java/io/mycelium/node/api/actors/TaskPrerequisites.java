@@ -111,10 +111,14 @@ record TaskPrerequisites(
       }
       if (!(asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new)
           instanceof TaskReply.Description predecessor)) {
-        return refused(
-            Outcome.Reason.NOT_FOUND,
-            "option after: there is no task '%s'; submit it first, or take a whole id from 'mycelium get tasks'"
-                .formatted(id));
+        return new BatchedItems(asking)
+            .refusal(id)
+            .or(
+                () ->
+                    refused(
+                        Outcome.Reason.NOT_FOUND,
+                        "option after: there is no task '%s'; submit it first, or take a whole id from 'mycelium get tasks'"
+                            .formatted(id)));
       }
       // An archive takes a predecessor only after its dependants have stored its outputs.
       if (predecessor.phase() == TaskReply.Phase.SUCCEEDED

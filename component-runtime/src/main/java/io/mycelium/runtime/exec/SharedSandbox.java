@@ -1,0 +1,146 @@
+package io.mycelium.runtime.exec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.runtime.TaskInvocation;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sandbox that runs the items of a batch one after the other. Its process 1 is a shell that reads
+ * them from the node. After an item that leaves other processes behind, it ends as any sandbox
+ * does.
+ */
+final class SharedSandbox implements AutoCloseable {
+  /** The item's standard input, in a folder that it can only read. No secret has this name. */
+  private static final String INPUT = ".input";
+
+  private static final Duration EXIT_LIMIT = Duration.ofSeconds(1);
+
+  private final ProgramSlot.Parts slot;
+  private final ProgramFolders folders;
+  private final AttemptProcess sandbox;
+  private final CompletableFuture<Integer> exit;
+  private final List<Set<PosixFilePermission>> modes;
+  private final String marker = "~" + UUID.randomUUID();
+
+  /** Sent before the first command. */
+  private String prologue;
+
+  private byte[] input = new byte[0];
+  private @Nullable SandboxedCommand last;
+
+  /** Starts it. The calling thread must live until it is closed. */
+  SharedSandbox(ProgramSlot.Parts slot, TaskInvocation first, ProgramFolders folders)
+      throws AttemptException, IOException {
+    this.slot = slot;
+    this.folders = folders;
+    this.modes = modes(folders);
+    // The empty line ends the pause of the process.
+    this.prologue =
+        """
+
+        exec 3>&2 2>/dev/null
+        ended() {
+          if kill -s 0 -- -1; then status=$1; %s; fi
+          printf '%s%%03d' $1 >&3; printf '%s%%03d' $1
+        }
+        """
+            .formatted(Sandbox.ending(AttemptProcess.linger(slot, first)), marker, marker);
+    AttemptProcess.Line shell =
+        new AttemptProcess.Line(
+            List.of(), Map.of(), AttemptProcess.line(slot, first, folders).declared());
+    this.sandbox = AttemptProcess.start(slot, first, folders, shell, Path.of("/dev/stdin"));
+    this.exit = sandbox.process().onExit().thenApply(Process::exitValue);
+  }
+
+  /** The process of an item, paused. */
+  AttemptProcess start(TaskInvocation item) throws AttemptException, IOException {
+    AttemptProcess.Line line = AttemptProcess.line(slot, item, folders);
+    if (!Arrays.equals(input, item.input())) {
+      input = item.input();
+      Files.write(folders.secrets().resolve(INPUT), input);
+    }
+    StringBuilder text = new StringBuilder(prologue).append("(export");
+    line.variables()
+        .forEach(
+            (name, value) ->
+                text.append(quoted(name + "=" + line.declared().getOrDefault(name, value))));
+    text.append("; exec");
+    line.words().forEach(word -> text.append(quoted(word)));
+    text.append(" <")
+        .append(input.length == 0 ? "/dev/null" : ProgramFolders.SANDBOXED.secrets().resolve(INPUT))
+        .append(" 2>&3 3>&-); ended $?\n");
+    if (text.indexOf("\0") >= 0) {
+      throw AttemptException.notStarted("its command has a NUL character; remove that");
+    }
+    prologue = "";
+    // On another thread, since a sandbox that does not read must not stop its own supervision.
+    last =
+        new SandboxedCommand(
+            sandbox.process(),
+            exit,
+            marker,
+            () -> slot.threads().execute(() -> send(text.toString())));
+    return sandbox.running(last);
+  }
+
+  private static String quoted(String word) {
+    return " '" + word.replace("'", "'\\''") + "'";
+  }
+
+  private void send(String text) {
+    try {
+      OutputStream commands = sandbox.process().getOutputStream();
+      commands.write(text.getBytes(UTF_8));
+      commands.flush();
+    } catch (IOException _) {
+      // The sandbox has exited, which ends the command with its status.
+    }
+  }
+
+  /** Empties the temporary folder; false if the next item needs a new sandbox instead. */
+  boolean reset() {
+    if (last == null || !last.hasLeftSandboxIdle()) {
+      return false;
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folders.temporary())) {
+      for (Path file : files) {
+        // Fails for a folder with content: a running sandbox could replace it by a link.
+        Files.delete(file);
+      }
+      return modes(folders).equals(modes);
+    } catch (IOException | DirectoryIteratorException e) {
+      return false;
+    }
+  }
+
+  private static List<Set<PosixFilePermission>> modes(ProgramFolders folders) throws IOException {
+    return List.of(
+        Files.getPosixFilePermissions(folders.temporary()),
+        Files.getPosixFilePermissions(folders.outputs()));
+  }
+
+  @Override
+  public void close() throws AttemptException {
+    slot.threads().execute(() -> send("\nexit\n"));
+    var _ = exit.completeOnTimeout(0, EXIT_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    if (!sandbox.end().isEmpty()) {
+      throw new AttemptException("program-failed", "a process of the batch could not be ended");
+    }
+  }
+}
