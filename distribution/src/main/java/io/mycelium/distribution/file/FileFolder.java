@@ -84,7 +84,7 @@ public final class FileFolder {
     } catch (IOException e) {
       throw FileStoreException.io("open " + root, e);
     }
-    this.forcesGroups = GroupForce.isSafe(root);
+    this.forcesGroups = FolderForce.isSafe(root);
     for (int group = 0; group < GROUPS; group++) {
       list(group).forEach(copy -> quota.added(copy.file().sizeBytes()));
     }
@@ -108,8 +108,8 @@ public final class FileFolder {
     return root.resolve(draftPrefix + draftCount.incrementAndGet());
   }
 
-  GroupForce forceOf(int files) {
-    return forcesGroups ? GroupForce.open(root, files) : GroupForce.EACH;
+  FolderForce forceOf(int files) {
+    return forcesGroups ? FolderForce.open(root, files) : FolderForce.EACH;
   }
 
   Path path(Digest digest) {
@@ -194,14 +194,14 @@ public final class FileFolder {
   void commit(Verified file) throws IOException {
     if (!file.copy().file().equals(EMPTY)) {
       var _ = file.draft().toFile().setReadOnly();
-      commit(List.of(file), GroupForce.EACH);
+      commit(List.of(file), FolderForce.EACH);
     }
   }
 
   /**
    * The same for read-only drafts that are not empty. No file has its name before it is durable.
    */
-  void commit(List<Verified> files, GroupForce disk) throws IOException {
+  void commit(List<Verified> files, FolderForce disk) throws IOException {
     for (Verified file : files) {
       setTimes(file.draft(), Math.min(file.copy().keptAtMs(), nowMs()));
     }

@@ -130,7 +130,7 @@ public final class InlineFiles {
             : files.stream().mapToLong(file -> FileQuota.blocks(file.sizeBytes())).sum();
     List<FileFolder.Verified> drafts = new ArrayList<>();
     try (FileQuota.Room _ = folder.reserve(files.size(), bytes, 0);
-        GroupForce disk = folder.forceOf(files.size())) {
+        FolderForce disk = folder.forceOf(files.size())) {
       for (StoredFile file : files) {
         Path draft = folder.newDraft();
         drafts.add(

@@ -3,9 +3,9 @@
  * {@code StoredFile}; the bytes are on the disks of the nodes, behind {@code FileStore}.
  *
  * <p>This package has one node's part. Bytes arrive in a {@code FileDraft}, from a local file, from
- * {@code FileUploads} or from {@code FileDownloads}, and enter the {@code FileFolder} by a rename
- * once they are verified and on disk. {@code FileChunks} presents a file to the swarm and the data
- * plane as content in chunks, like a bundle.
+ * {@code FileUploads} or from {@code FileDownloads}, or in a group of {@code InlineFiles}, and
+ * enter the {@code FileFolder} by a rename once they are verified and on disk. {@code FileChunks}
+ * presents a file to the swarm and the data plane as content in chunks, like a bundle.
  */
 @NullMarked
 package io.mycelium.distribution.file;

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
  * fsync} of each, and cheaper. Open it before the files are written, because {@code syncfs} reports
  * only the write errors since then.
  */
-final class GroupForce implements AutoCloseable {
+final class FolderForce implements AutoCloseable {
   /** Forces each file by itself. */
-  static final GroupForce EACH = new GroupForce(-1);
+  static final FolderForce EACH = new FolderForce(-1);
 
   private static final int MIN_FILES = 16;
 
@@ -46,14 +46,14 @@ final class GroupForce implements AutoCloseable {
 
   private final int descriptor;
 
-  private GroupForce(int descriptor) {
+  private FolderForce(int descriptor) {
     this.descriptor = descriptor;
   }
 
   /** Whether {@code syncfs} is safe for this folder. */
   static boolean isSafe(Path folder) {
     try {
-      return GroupForce.class.getModule().isNativeAccessEnabled()
+      return FolderForce.class.getModule().isNativeAccessEnabled()
           && isSafe(
               System.getProperty("os.name"),
               System.getProperty("os.version"),
@@ -70,10 +70,10 @@ final class GroupForce implements AutoCloseable {
   }
 
   /** For so many files below a folder that {@link #isSafe(Path)}. */
-  static GroupForce open(Path folder, int files) {
+  static FolderForce open(Path folder, int files) {
     try (Arena arena = Arena.ofConfined()) {
       return files >= MIN_FILES && isCheaper(files, Files.readString(Path.of("/proc/meminfo")))
-          ? new GroupForce(Calls.OPEN.call(arena.allocateFrom(folder.toString()), O_CLOEXEC))
+          ? new FolderForce(Calls.OPEN.call(arena.allocateFrom(folder.toString()), O_CLOEXEC))
           : EACH;
     } catch (IOException _) {
       return EACH;
