@@ -71,6 +71,8 @@ final class BatchesEndToEnd {
             "kill -9 $$",
             "trap 'kill 0' EXIT; echo $MYCELIUM_ATTEMPT",
             "mkfifo pipe",
+            "dd oflag=nonblock count=0 status=none",
+            "grep flags /proc/self/fdinfo/1 | grep -c 4001; :",
             look);
     write("shared.txt", "for all");
     String each = items("same", scripts) + " --file WORK/shared.txt";
@@ -106,6 +108,7 @@ final class BatchesEndToEnd {
     assertThat(done("audit why task job.line.2")).contains("job.line.1-2");
     assertThat(refused("task retry job.line.2")).contains("job retry");
     assertThat(refused("task retry job.line.1-2")).contains("job retry");
+    assertThat(refused("run script main --after job.line.1-2")).contains("is a batch");
   }
 
   @Test
@@ -246,7 +249,7 @@ final class BatchesEndToEnd {
     return List.of(
         task.state(),
         task.reason(),
-        HexFormat.of().formatHex(task.result()),
+        task.hasSucceeded() ? HexFormat.of().formatHex(task.result()) : "",
         task.outputs(),
         task.json().at("/facts/inputs"),
         log(id));

@@ -42,9 +42,16 @@ public record Batch(String request, long timeLimitMs, byte[] input, List<Member>
     return read(json, Batch.class);
   }
 
-  /** Reads the result of a batch. */
+  /** Reads the result of a batch. A node of version 0.2.0 returns any bytes, which are none. */
   static List<Outcome> outcomes(byte[] json) {
-    return List.of(read(json, Outcome[].class));
+    try {
+      return Stream.ofNullable(read(json, Outcome[].class))
+          .flatMap(Stream::of)
+          .filter(each -> each != null && (each.result() == null) != (each.failure() == null))
+          .toList();
+    } catch (UncheckedIOException e) {
+      return List.of();
+    }
   }
 
   /** The stored form of a batch, or of outcomes. */

@@ -162,6 +162,12 @@ final class JobDecisionsTest {
         .isEqualTo("[{\"number\":7,\"result\":\"AQ==\"},{\"number\":8,\"failure\":\"no\"}]");
   }
 
+  @Test
+  void batch_withAResultOfAnOlderNode_hasNoOutcomes() {
+    assertThat(List.of("", "text", "null", "[null]", "[{\"number\":1}]"))
+        .allMatch(result -> Batch.outcomes(result.getBytes(UTF_8)).isEmpty());
+  }
+
   private static JobPlan inBatches(JobPlan plan, @Nullable Integer batch) {
     return plan.with(
         plan.template()

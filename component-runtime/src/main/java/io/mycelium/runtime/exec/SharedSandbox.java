@@ -84,7 +84,9 @@ final class SharedSandbox implements AutoCloseable {
     line.words().forEach(word -> text.append(quoted(word)));
     text.append(" <")
         .append(input.length == 0 ? "/dev/null" : ProgramFolders.SANDBOXED.secrets().resolve(INPUT))
-        .append(" 2>&3 3>&-); ended $?\n");
+
+        // Opened anew, so that a flag such as O_NONBLOCK does not reach the next item.
+        .append(" >/proc/self/fd/1 2>/proc/self/fd/3 3>&-); ended $?\n");
     if (text.indexOf("\0") >= 0) {
       throw AttemptException.notStarted("its command has a NUL character; remove that");
     }

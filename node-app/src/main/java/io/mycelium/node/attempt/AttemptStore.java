@@ -78,6 +78,14 @@ public final class AttemptStore {
       if (stdout.sizeBytes() > 0) {
         logs.complete(folder.getName(), log -> StdoutExcerpt.keep(stdout, false, log));
       }
+      for (File item :
+          Objects.requireNonNullElse(
+              folder.listFiles((_, name) -> name.startsWith(BatchAttempt.FOLDER)), new File[0])) {
+        StdoutFile ofItem = new StdoutFile(item.toPath());
+        if (ofItem.sizeBytes() > 0) {
+          logs.complete(folder.getName(), log -> StdoutExcerpt.log(ofItem, false, log));
+        }
+      }
     }
     delete(root);
   }

@@ -41,6 +41,9 @@ import java.util.concurrent.TimeUnit;
  * items in tasks of their own.
  */
 final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
+  /** Begins the name of the folder in which items run. */
+  static final String FOLDER = "item-";
+
   private static final Duration CHECK_EVERY = Duration.ofMillis(500);
 
   private final SlotTasks.Call call;
@@ -137,7 +140,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   private void runInNewFolders(SlotTasks slot) throws IOException, InterruptedException {
-    Path folder = root.resolve("item-" + number());
+    Path folder = root.resolve(FOLDER + number());
     folders = new AttemptFolders(folder);
     stage(inputs.all(number()));
     TaskInvocation.Next item = current();
@@ -162,6 +165,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     TaskOutcome how = awaitEnd();
     if (how instanceof TaskOutcome.Cancelled) {
       isCancelled = true;
+      results.logStdout(number(), new StdoutFile(folder), false);
     } else if (obstacle.isEmpty() && !isRecorded) {
       record(how);
     }
@@ -279,11 +283,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
       for (TaskFile input : own) {
         Files.delete(folders.inputs().resolve(input.name()));
       }
-      StdoutFile stdout = new StdoutFile(folders.root());
-      // The file may be linked to an output, which the next item would overwrite.
-      if (outputs.containsKey(StdoutFile.NAME) || outputs.containsKey(StdoutFile.OTHER_NAME)) {
-        Files.delete(stdout.path());
-      }
+      Files.delete(new StdoutFile(folders.root()).path());
       stage(inputs.own(number()));
       startClock();
       return Optional.of(current());

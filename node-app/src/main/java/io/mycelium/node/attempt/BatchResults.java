@@ -89,13 +89,13 @@ final class BatchResults {
 
   /** Keeps the standard output of a failed item: in the log, or among its outputs. */
   void keep(int number, StdoutFile stdout, String reason) {
+    logStdout(number, stdout, StoredAttempt.addToOutputs(stdout, reason));
+  }
+
+  /** Logs the standard output of an item without a result, as {@link StdoutExcerpt#log} does. */
+  void logStdout(int number, StdoutFile stdout, boolean isOutput) {
     if (stdout.sizeBytes() > 0) {
-      var _ =
-          StdoutExcerpt.log(
-              stdout,
-              StoredAttempt.addToOutputs(stdout, reason),
-              log.roomBytes() / 2,
-              line -> log(number, line));
+      var _ = StdoutExcerpt.log(stdout, isOutput, log.roomBytes() / 2, line -> log(number, line));
     }
   }
 }

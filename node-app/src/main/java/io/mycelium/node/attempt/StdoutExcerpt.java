@@ -46,7 +46,7 @@ final class StdoutExcerpt {
    * @param isOutput as in {@link #log}
    */
   static void keep(StdoutFile stdout, boolean isOutput, AttemptLogs.Log log) {
-    if (!log(stdout, isOutput, log.roomBytes(), log::append)) {
+    if (!log(stdout, isOutput, log)) {
       String attempt = String.valueOf(stdout.attemptFolder().getFileName());
       log.append(
           "(stdout has %d bytes; to get all: mycelium task output %s >FILE)"
@@ -61,6 +61,11 @@ final class StdoutExcerpt {
    * @param isOutput whether an output file has all the bytes; then only text is logged
    * @return whether the log has the whole output
    */
+  static boolean log(StdoutFile stdout, boolean isOutput, AttemptLogs.Log log) {
+    return log(stdout, isOutput, log.roomBytes(), log::append);
+  }
+
+  /** The same into a part of a log. */
   static boolean log(StdoutFile stdout, boolean isOutput, long roomBytes, Consumer<String> log) {
     try {
       boolean isText = isText(stdout);

@@ -280,8 +280,7 @@ class StoredAttemptTest {
                 InstantSource.system())
             .open(ATTEMPT);
 
-    assertThat(StdoutExcerpt.log(new StdoutFile(folder), false, log.roomBytes(), log::append))
-        .isTrue();
+    assertThat(StdoutExcerpt.log(new StdoutFile(folder), false, log)).isTrue();
 
     List<String> lines = Files.readAllLines(log.close().orElseThrow());
     assertThat(lines).allMatch(line -> line.contains("Z (stdout) "));

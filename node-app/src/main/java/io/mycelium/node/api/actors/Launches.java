@@ -65,7 +65,9 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
     if (taskStatus(task).isPresent()) {
       return Launch.OPEN;
     }
-    if (asking.names(TaskActor.KEY).has(name.task(open.firstKey()).value())) {
+    if (open.keySet().stream()
+        .limit(job.retriedBy() == null ? 1 : open.size())
+        .anyMatch(item -> asking.names(TaskActor.KEY).has(name.task(item).value()))) {
       return singly;
     }
     Cause cause = job.submitter().cause("job");

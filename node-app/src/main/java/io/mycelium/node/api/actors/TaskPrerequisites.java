@@ -120,6 +120,12 @@ record TaskPrerequisites(
                         "option after: there is no task '%s'; submit it first, or take a whole id from 'mycelium get tasks'"
                             .formatted(id)));
       }
+      if (predecessor.body().work().options().batch() != null) {
+        return refused(
+            Outcome.Reason.CONFLICT,
+            "option after: task %s is a batch, which succeeds even if its items fail; run its job without --batch"
+                .formatted(id));
+      }
       // An archive takes a predecessor only after its dependants have stored its outputs.
       if (predecessor.phase() == TaskReply.Phase.SUCCEEDED
           && !(again && predecessor.past() == null)) {
