@@ -126,8 +126,9 @@ public final class FileFetcher {
     byte[] inline =
         holders.stream()
             .max(Comparator.comparing(node -> peers.budgets().apply(node).isEmpty()))
-            .map(node -> new FileGroups(peers).read(node, List.of(file)).get(file))
-            .orElse(null);
+            .map(node -> new FileGroups(peers).read(node, List.of(file)))
+            .orElse(Map.of())
+            .get(file);
     if (inline != null) {
       InlineFiles.store(folder(), Map.of(file, inline), _ -> copy.keptAtMs());
       return;
