@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -185,9 +186,10 @@ public final class AttemptStore {
   /**
    * Stores the outputs on two nodes.
    *
+   * @param found the files, in the order of their names
    * @param wait whether to wait for nodes that do not answer
    */
-  List<TaskFile> collect(SortedMap<String, Path> found, boolean wait, Steps steps) {
+  List<TaskFile> collect(Map<String, Path> found, boolean wait, Steps steps) {
     if (found.isEmpty()) {
       return List.of();
     }
