@@ -60,7 +60,8 @@ class StandingOrdersTest {
             offlineMs,
             false,
             true,
-            Lane.NONE),
+            Lane.NONE,
+            false),
         false);
   }
 

@@ -188,7 +188,8 @@ class TaskRunnerTest {
             0,
             true,
             false,
-            Lane.NONE));
+            Lane.NONE,
+            false));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
     slot.listener(1).failed("no account of Ada");
@@ -269,7 +270,8 @@ class TaskRunnerTest {
               0,
               false,
               false,
-              lane));
+              lane,
+              false));
     }
     holder.receiveSeveralMessages(3);
 
