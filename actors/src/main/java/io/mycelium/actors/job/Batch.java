@@ -115,7 +115,7 @@ public record Batch(String request, long timeLimitMs, byte[] input, List<Member>
       return byNumber.getOrDefault(number, List.of());
     }
 
-    /** Those and the files of all items. */
+    /** The item's own files, and the files that all items share. */
     public List<TaskFile> all(int number) {
       return Stream.concat(own(0).stream(), own(number).stream()).toList();
     }
