@@ -1,5 +1,6 @@
 package io.mycelium.actors.capability;
 
+import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import java.util.List;
@@ -89,6 +90,6 @@ public final class CapabilityBoard {
     return known.stream()
         .filter(capability -> capability.name().equals(name))
         .findFirst()
-        .orElse(new Capability(name, "not a probed one: declare it in mycelium.capabilities"));
+        .orElseGet(() -> new Capability(name, HostOffer.remedyFor(name).orElse("not a probed one: declare it in mycelium.capabilities")));
   }
 }

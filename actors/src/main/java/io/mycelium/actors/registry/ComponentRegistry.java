@@ -1,5 +1,6 @@
 package io.mycelium.actors.registry;
 
+import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.version.CompatibilityMatrix;
@@ -218,9 +219,9 @@ public final class ComponentRegistry implements Releases {
         manifest.component(),
         manifest.version(),
         manifest.root(),
-        manifest.contentBytes(),
+        manifest.contentBytes() + manifest.treeBytes(),
         manifest.slotMemoryBytes(),
-        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN));
+        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN), HostOffer.neededBy(manifest));
   }
 
   @Override

@@ -39,7 +39,10 @@ record ProgramFolders(
         createPrivate(root.resolve("tmp")));
   }
 
-  private static Path createPrivate(Path folder) throws IOException {
+  /** Takes the attempt's changes to its image; exists only if it has one. */
+Path overlay() { return temporary.resolveSibling("overlay"); }
+
+private static Path createPrivate(Path folder) throws IOException {
     return Files.createDirectory(
         folder.toAbsolutePath(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -1,5 +1,10 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.api.ComponentId;
+import java.util.function.Function;
+import io.mycelium.distribution.bundle.Image;
+import java.util.stream.Stream;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -30,7 +35,8 @@ final class ProgramSlot implements LoadedSlot {
    * @param memoryBytes the limit of each attempt
    * @param sandbox null if attempts run without one
    * @param state watches the quota of the component's state folder
-   */
+   * @param images those of one attempt
+*/
   record Parts(
       ProgramTier.Settings node,
       LoadRequest request,
@@ -41,7 +47,16 @@ final class ProgramSlot implements LoadedSlot {
       SandboxNames names,
       QuotaWatch state,
       ProgramQueue queue,
-      Executor threads) {
+      Executor threads, List<ImageTree> images) {
+/** The image that is the attempt's root. */
+Optional<ImageTree> root() { return images.stream().filter(image -> !image.conda()).findFirst(); }
+
+/** Whether the program is process 1 of its sandbox, for lack of a shell. */
+boolean isProcessOne() { return root().filter(image -> !image.hasShell()).isPresent(); }
+
+Parts with(List<ImageTree> trees) { return new Parts(node, request, program, files, memoryBytes, sandbox, names, state, queue, threads, trees); }
+
+
     /** A copy with the node's sandbox, which may have begun to work since the load. */
     Parts withCurrentSandbox() {
       return new Parts(
@@ -53,21 +68,29 @@ final class ProgramSlot implements LoadedSlot {
           node.sandbox().working(),
           names,
           state,
-          queue,
-          threads);
-    }
+          queue, threads, images); }
   }
 
   private volatile Parts parts;
   private final String whyNoSandbox;
   private final Set<ProgramAttempt> attempts = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<UnloadOutcome> unloaded = new CompletableFuture<>();
-  private boolean unloading;
+  private final @Nullable ImageTree tree;
+private final Function<Dependency, ProgramSlot> others;
 
-  ProgramSlot(Parts parts, String whyNoSandbox) {
-    this.parts = parts;
-    this.whyNoSandbox = whyNoSandbox;
-  }
+/** The attempts of other slots that run in this image, and so end before it is unloaded. */
+private final Set<ProgramAttempt> users = ConcurrentHashMap.newKeySet();
+
+private volatile boolean unloading;
+
+  /** The slot of a program, or with a tree that of an image; {@code others} finds loaded slots. */
+ProgramSlot(Parts parts, String whyNoSandbox, @Nullable ImageTree tree, Function<Dependency, ProgramSlot> others) {
+this.parts = parts; this.whyNoSandbox = whyNoSandbox; this.tree = tree; this.others = others; }
+
+LoadRequest request() { return parts.request(); }
+
+boolean meets(Dependency wanted) { return !unloading && wanted.component().equals(request().component()) && wanted.range().contains(request().version()); }
+
 
   @Override
   public String name() {
@@ -75,7 +98,7 @@ final class ProgramSlot implements LoadedSlot {
   }
 
   @Override
-  public Optional<String> confinement() {
+  public Optional<String> confinement() { if (tree != null) { return Optional.of(tree.writable() ? "unpacked; each attempt gets an overlay" : "unpacked; read-only"); }
     return Optional.of(
         "%s; %s and %d processes for each attempt; control groups: %s"
             .formatted(
@@ -117,28 +140,45 @@ final class ProgramSlot implements LoadedSlot {
   }
 
   @Override
-  public synchronized RunningTask run(TaskInvocation invocation) {
+  public synchronized ProgramAttempt run(TaskInvocation invocation) {
     if (unloading) {
       throw SlotRefusedException.unloads(name());
     }
     if (parts.sandbox() == null) {
       parts = parts.withCurrentSandbox();
     }
-    ProgramAttempt attempt = new ProgramAttempt(parts, invocation);
+    List<ProgramSlot> images = request().dependencies().stream().map(others).toList();
+ProgramAttempt attempt = new ProgramAttempt(parts.with(images.stream().map(image -> image.treeFor(request().component())).toList()), invocation);
+images.forEach(image -> image.addUser(attempt));
     attempts.add(attempt);
     var _ = attempt.outcome().thenRun(() -> attempts.remove(attempt));
     attempt.enqueue();
     return attempt;
   }
 
-  @Override
+  /** A program gets only its own images, since those of others may be restricted. */
+private ImageTree treeFor(ComponentId program) {
+Image image = parts.program().sandbox().image();
+if (tree == null || image == null || !image.componentFor(program).equals(request().component())) {
+throw new IllegalArgumentException("%s is no image of %s".formatted(name(), program));
+}
+return tree;
+}
+
+private synchronized void addUser(ProgramAttempt attempt) {
+users.add(attempt);
+var _ = attempt.outcome().thenRun(() -> users.remove(attempt));
+if (unloading) { attempt.cancelWithin(Duration.ZERO); }
+}
+
+@Override
   public boolean protectsInputs() {
     return parts.sandbox() != null;
   }
 
   @Override
   public synchronized CompletableFuture<UnloadOutcome> unload(Duration deadline) {
-    List<ProgramAttempt> open = List.copyOf(attempts);
+    List<ProgramAttempt> open = Stream.concat(attempts.stream(), users.stream()).toList();
     open.forEach(attempt -> attempt.cancelWithin(deadline.dividedBy(2)));
     if (!unloading) {
       unloading = true;

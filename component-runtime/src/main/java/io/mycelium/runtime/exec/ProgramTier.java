@@ -1,5 +1,12 @@
 package io.mycelium.runtime.exec;
 
+import java.util.List;
+import io.mycelium.runtime.SlotRefusedException;
+import io.mycelium.distribution.bundle.Dependency;
+import java.util.Comparator;
+import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Program;
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
 import io.mycelium.runtime.LoadException;
@@ -66,15 +73,18 @@ public final class ProgramTier implements Tier {
   public LoadedSlot load(LoadRequest request) {
     long memoryBytes = memoryBytes(request);
     String remedy = settings.sandbox().remedy();
+Program program = Objects.requireNonNull(request.program());
+if (!request.dependencies().isEmpty() || !program.sandbox().equals(SandboxSpec.NONE)) { requireSandbox(); }
     if (!remedy.isEmpty() && settings.programs().sandbox() == ProgramSettings.Mode.REQUIRED) {
       throw new LoadException(
           LoadException.Reason.PROCESS_FAILED, request.slotName() + ": " + remedy);
     }
     Path files = request.jars().getFirst().toAbsolutePath();
     SlotStorage storage = request.storage();
-    try (Stream<Path> all = Files.walk(files)) {
-      all.filter(file -> !Files.isSymbolicLink(file))
-          .forEach(file -> file.toFile().setWritable(false, false));
+    Image image = program.sandbox().image();
+ImageTree tree = null;
+try {
+if (image == null) { makeReadOnly(files); } else { tree = ImageTree.prepare(files, image, settings.sandbox().hasOverlays(files, storage.scratch())); }
       Files.createDirectories(storage.data());
     } catch (IOException e) {
       throw new LoadException(
@@ -87,22 +97,39 @@ public final class ProgramTier implements Tier {
         new ProgramSlot(
             new ProgramSlot.Parts(
                 settings,
-                request,
-                Objects.requireNonNull(request.program()),
+                request, program,
                 files,
                 memoryBytes,
                 remedy.isEmpty() ? settings.sandbox().working() : null,
                 new SandboxNames(Path.of("/"), storage.scratch()),
                 state,
                 queue,
-                threads),
-            remedy);
+                threads, List.of()), remedy, tree, this::loaded);
     slots.add(slot);
     var _ = slot.unloaded().thenRun(() -> slots.remove(slot));
     return slot;
   }
 
-  private long memoryBytes(LoadRequest request) {
+  private static void makeReadOnly(Path files) throws IOException {
+try (Stream<Path> all = Files.walk(files)) { all.filter(file -> !Files.isSymbolicLink(file)).forEach(file -> file.toFile().setWritable(false, false)); }
+}
+
+private void requireSandbox() {
+String remedy = settings.sandbox().remedy();
+if (!remedy.isEmpty()) { throw new LoadException(LoadException.Reason.PROCESS_FAILED, "images, folders and devices need the sandbox: " + remedy); }
+}
+
+/** The dependency of an image.
+ *
+ * @throws SlotRefusedException if it is no longer loaded
+ */
+public ImageUnpacker unpacker(Dependency wanted) { requireSandbox(); return new ImageUnpacker(loaded(wanted)); }
+
+private ProgramSlot loaded(Dependency wanted) {
+return slots.stream().filter(slot -> slot.meets(wanted)).max(Comparator.comparing(slot -> slot.request().version())).orElseThrow(() -> SlotRefusedException.unloads(wanted.component().value()));
+}
+
+private long memoryBytes(LoadRequest request) {
     long totalBytes = settings.programs().totalMemoryBytes();
     if (request.memoryBytes() > totalBytes) {
       throw new LoadException(

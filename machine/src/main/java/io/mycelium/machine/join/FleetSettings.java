@@ -1,5 +1,6 @@
 package io.mycelium.machine.join;
 
+import io.mycelium.machine.settings.HostOfferSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -92,7 +93,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
   }
 
   private static FleetSettings of(Config set, String journal, String password) throws IOException {
-    Config config = set;
+    Config config = HostOfferSettings.without(set);
     for (String path : OF_ONE_MACHINE) {
       config = config.withoutPath(path);
     }

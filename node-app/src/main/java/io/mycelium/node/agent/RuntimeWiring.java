@@ -1,5 +1,6 @@
 package io.mycelium.node.agent;
 
+import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.actors.agent.LastEnd;
 import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
@@ -192,7 +193,11 @@ final class RuntimeWiring implements AutoCloseable {
     all.add(
         new Capability(
             Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
-    return all;
+    for (HostOffer offer : context.settings().programs().offers()) {
+String problem = offer.problem(context.folders().fleet());
+offer.capabilities().forEach(name -> all.add(new Capability(name, problem)));
+}
+return all;
   }
 
   /** Also stores the remedy in a file for this machine's commands, since a worker has no API. */
