@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.slot;
 
+import java.util.concurrent.CompletableFuture;
 import io.mycelium.distribution.Digest;
 import java.util.List;
 import java.io.IOException;
@@ -29,8 +30,9 @@ ImageTrees(ComponentDiskCache cache) { this.cache = cache; }
 
 /** The tree of an image. Blocks while it is unpacked. */
 Path of(CachedBundle bundle, VerifiedManifest image, ProgramTier tier) {
-try {
-return inTurn.run(image.manifest().root(), () -> tree(bundle, image, tier)).join();
+CompletableFuture<Path> tree;
+synchronized (inTurn) { tree = inTurn.run(image.manifest().root(), () -> tree(bundle, image, tier)); }
+try { return tree.join();
 } catch (CompletionException e) {
 throw e.getCause() instanceof RuntimeException cause ? cause : e;
 }}
