@@ -1,5 +1,7 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.distribution.Digest;
+import io.mycelium.actors.capability.Capability;
 import static io.mycelium.actors.task.Tasks.GIB;
 import static io.mycelium.actors.task.Tasks.KEEPER;
 import static io.mycelium.actors.task.Tasks.SEARCH;
@@ -129,4 +131,15 @@ final class NodeChoiceTest {
     assertThat(chosen(any, alone)).containsExactly(node(1));
     assertThat(chosen(Tasks.search(), alone)).isEmpty();
   }
+
+
+@Test void image_skipsNodesWithoutASandboxOrRoomInTheirCache() {
+FleetView.ReleaseFacts image = new FleetView.ReleaseFacts(new ComponentId("a.image"), Tasks.ONE, Digest.of(new byte[0]), GIB, 0, false, List.of("sandbox"));
+FleetView view = Tasks.fleet(List.of(facts(node(1)), facts(node(2))), Map.of(Tasks.SEARCH, new FleetView.Besides.Found(List.of(image))), Tasks.SEARCH);
+view.capabilities().put(node(1), List.of(new Capability("sandbox", "install bubblewrap")));
+view.capabilities().put(node(2), List.of(new Capability("sandbox", "")));
+view.capabilities().putOffer(node(2), new NodeOffer(List.of(), 1_000, 0, new NodeDisk(9 * GIB, 9 * GIB, 0, GIB), GIB));
+
+assertThat(Placement.of(Tasks.TASK, Tasks.search(), view, Set.of())).isInstanceOf(Placement.Nowhere.class).asString().contains("install bubblewrap", "raise mycelium.cache.max-bytes");
+}
 }
