@@ -154,8 +154,9 @@ final class DeclarationJson {
   private static Program program(Map<?, ?> commands) {
     JsonFields lists = new JsonFields(commands);
     Map<String, Program.Operation> operations = new TreeMap<>();
-    commands
-        .keySet().stream().map(String::valueOf).forEach(name -> operations.put(name, new Program.Operation(lists.list(name))));
+    commands.keySet().stream()
+        .map(String::valueOf)
+        .forEach(name -> operations.put(name, new Program.Operation(lists.list(name))));
     return new Program(operations, Map.of(), false, Set.of(), Map.of());
   }
 

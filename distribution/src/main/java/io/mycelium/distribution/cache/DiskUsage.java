@@ -8,7 +8,8 @@ package io.mycelium.distribution.cache;
  * @param diskBytes the disk bytes of that content, with shared files and extents counted once
  * @param fileBytes the length of all their files: content, manifest and notes, each once
  * @param distinctBytes the content with each chunk counted once, however many bundles have it
- * @param setAsideBytes the space reserved for incomplete bundles, and the unpacked copies of loaded programs and of images
+ * @param setAsideBytes the space reserved for incomplete bundles, and the unpacked copies of loaded
+ *     programs and of images
  * @param limitBytes the most content of all bundles together
  */
 public record DiskUsage(
