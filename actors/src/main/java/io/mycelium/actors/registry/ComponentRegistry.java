@@ -1,6 +1,5 @@
 package io.mycelium.actors.registry;
 
-import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.version.CompatibilityMatrix;
@@ -21,6 +20,7 @@ import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.runtime.exec.HostOffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -221,7 +221,8 @@ public final class ComponentRegistry implements Releases {
         manifest.root(),
         manifest.contentBytes() + manifest.treeBytes(),
         manifest.slotMemoryBytes(),
-        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN), HostOffer.neededBy(manifest));
+        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN),
+        HostOffer.neededBy(manifest));
   }
 
   @Override

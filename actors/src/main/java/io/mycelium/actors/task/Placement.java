@@ -148,7 +148,10 @@ public sealed interface Placement {
           }
           case Loads.These loads -> {
             Optional<String> lack = view.notSetUp(node.node(), loads.releases());
-reason = lack.isPresent() ? lack.get() : noRoom(node, body.work().requirements(), loads.releases());
+            reason =
+                lack.isPresent()
+                    ? lack.get()
+                    : noRoom(node, body.work().requirements(), loads.releases());
             elsewhere = true;
             FleetView.Usage usage =
                 view.load().on(node.node(), releases.getFirst().component(), options.milliCpus());
@@ -157,7 +160,9 @@ reason = lack.isPresent() ? lack.get() : noRoom(node, body.work().requirements()
             } else if (reason == null) {
               reason = whyFull(options);
               full.add(node.node());
-            } else if (lack.isEmpty() && usage.hasRoom() && fitsIfLoaded(node, body, loads.releases())) {
+            } else if (lack.isEmpty()
+                && usage.hasRoom()
+                && fitsIfLoaded(node, body, loads.releases())) {
               mayHaveLoaded.add(new Loads.Fit(node, loads, usage));
             }
           }

@@ -40,9 +40,11 @@ record ProgramFolders(
   }
 
   /** Takes the attempt's changes to its image; exists only if it has one. */
-Path overlay() { return temporary.resolveSibling("overlay"); }
+  Path overlay() {
+    return temporary.resolveSibling("overlay");
+  }
 
-private static Path createPrivate(Path folder) throws IOException {
+  private static Path createPrivate(Path folder) throws IOException {
     return Files.createDirectory(
         folder.toAbsolutePath(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -152,7 +152,9 @@ final class ProgramFixture implements AutoCloseable {
                 new SlotPorts(Map.of(Facility.SECRETS, port))),
             memoryBytes,
             List.of(),
-            List.of(), program, List.of()));
+            List.of(),
+            program,
+            List.of()));
   }
 
   LoadedSlot script(String script) throws IOException {

@@ -1,6 +1,5 @@
 package io.mycelium.machine.join;
 
-import io.mycelium.machine.settings.HostOfferSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -10,6 +9,7 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.settings.HostOfferSettings;
 import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;

@@ -1,6 +1,5 @@
 package io.mycelium.node.agent;
 
-import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.actors.agent.LastEnd;
 import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
@@ -22,6 +21,7 @@ import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.confinement.CgroupConfinement;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LeaseFiles;
+import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.exec.Sandbox;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -194,10 +194,10 @@ final class RuntimeWiring implements AutoCloseable {
         new Capability(
             Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
     for (HostOffer offer : context.settings().programs().offers()) {
-String problem = offer.problem(context.folders().fleet());
-offer.capabilities().forEach(name -> all.add(new Capability(name, problem)));
-}
-return all;
+      String problem = offer.problem(context.folders().fleet());
+      offer.capabilities().forEach(name -> all.add(new Capability(name, problem)));
+    }
+    return all;
   }
 
   /** Also stores the remedy in a file for this machine's commands, since a worker has no API. */
