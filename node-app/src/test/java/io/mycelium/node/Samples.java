@@ -90,7 +90,8 @@ final class Samples {
     assertThat(answers).isNotEmpty();
     for (var answer : answers.entrySet()) {
       String request = answer.getKey();
-      if (request.matches("(= )?(GET|get|describe|memory|status|node readiness)\\b.*")) {
+      if (request.matches(
+          "(= )?(GET|get|describe|memory|status|node readiness|volume list)\\b.*")) {
         eventually(() -> assertAnswer(surface, request, answer.getValue()));
       } else {
         assertAnswer(surface, request, answer.getValue());
