@@ -112,6 +112,28 @@ final class BatchesEndToEnd {
   }
 
   @Test
+  void idsOfBatches_areReservedOnlyByJobsWithBatches() throws IOException {
+    String each = items("ids", List.of("true", "true"));
+    done("run script echo --id job.ids.1-2");
+
+    assertThat(refused(each + " --job ids --batch 2")).contains("has an id of job ids");
+    done(each + " --job ids");
+    done("run script echo --id job.ids.3-4");
+    assertThat(done("audit why task job.ids.3-4")).doesNotContain("job ids");
+    done(each + " --job held --batch 2");
+    assertThat(refused("run script echo --id job.held.3-4")).contains("reserved");
+  }
+
+  @Test
+  void predecessorsOutput_namedLikeAnItemsFile_isNotGivenToThatItemAlone() throws IOException {
+    write("odd.sh", "mkdir '#2'; echo x >'#2/f'");
+    done("run script main --id odd --file WORK/odd.sh");
+
+    assertThat(refused(items("odd", List.of("true", "true")) + " --after odd --batch 2"))
+        .contains("#2/f", "without --batch");
+  }
+
+  @Test
   void lines_stayText() throws IOException {
     List<String> lines =
         List.of(
@@ -170,14 +192,16 @@ final class BatchesEndToEnd {
   @Test
   void job_continuesAfterACancelAndARestart() throws IOException {
     String once =
-        "f=$MYCELIUM_STATE/$MYCELIUM_TASK; [ -e $f ] || { touch $f; echo up >&2; sleep 600; }";
+        "f=$MYCELIUM_STATE/$MYCELIUM_TASK; [ -e $f ] || { touch $f; echo begun; echo up >&2; sleep 600; }";
     done(
-        items("stop", List.of("true", once, "true", once, "exit 1"))
+        items("stop", List.of("echo first", once, "true", once, "exit 1"))
             + " --job stop --batch 2 --parallel 1 --detach");
     awaitLog("job.stop.2");
 
     done("job cancel stop");
     refused("job status stop --wait");
+    assertThat(log("job.stop.1")).isEmpty();
+    assertThat(log("job.stop.2")).containsExactly("up", "(stdout) begun");
     done("job retry stop");
     awaitLog("job.stop.4");
     done("down");

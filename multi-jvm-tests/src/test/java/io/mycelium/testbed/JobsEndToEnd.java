@@ -277,8 +277,10 @@ final class JobsEndToEnd {
         work.resolve("daily").toString());
     done("run nap main --each WORK/parts/* --parallel 1 --job held --detach --where never=true");
     done("run nap main line=1 --each WORK/nap/* --parallel 1 --job brief --detach");
+    done("run nap main line=1 --each WORK/parts/1? --batch 3 --job batched --detach");
     fleet.node("node-1").hold();
     Waiting.awaitTrue("the end of the job", LIMIT, () -> count("Job|brief", "job.ended") == 1);
+    assertThat(done("job status batched --wait")).contains("10 of 10 succeeded");
     fleet.heal();
     Files.writeString(work.resolve("seconds"), "1\n".repeat(5));
     done("run nap main --each-line WORK/seconds --parallel 1 --job through --detach");

@@ -159,6 +159,15 @@ final class WorkersEndToEnd {
             "-o",
             "json");
     String task = Json.parse(output.substring(output.indexOf("{\n"))).path("name").asText();
+    verbs.done(
+        "run",
+        "copy",
+        "main",
+        "--on=" + two().name(),
+        "--job=batched",
+        "--batch=2",
+        "--file=" + write("in.txt", "for all ").toString(),
+        "--each-line=" + write("lines", "a\nb\nc"));
     two().verbs().done("down");
     fleet.await(two(), "lost", 1);
 
@@ -168,6 +177,9 @@ final class WorkersEndToEnd {
         .hasSize(large.length() + 9)
         .startsWith(large);
     assertThat(verbs.done("task", "logs", task)).contains("copying");
+    verbs.done("job", "output", "batched", "--output-dir", out.toString());
+    assertThat(out.resolve("line-2/out.txt")).hasContent("for all swordfish");
+    assertThat(verbs.done("task", "logs", "job.batched.2")).containsOnlyOnce("copying");
     two().verbs().done("up", "--detach");
     fleet.await(two(), "up", 2);
     verbs.done("config", "set", "labels.disk", "ssd", "--on", "node=" + two().name());

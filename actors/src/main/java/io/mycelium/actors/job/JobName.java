@@ -41,6 +41,13 @@ public record JobName(String value) {
     return task.value().lastIndexOf('-') > task.value().lastIndexOf('.');
   }
 
+  /**
+   * Whether a job with this plan reserves such a task's id: that of a batch only if it has batches.
+   */
+  public static boolean isReserved(TaskId task, JobPlan plan) {
+    return plan.batch() > 1 || !isBatch(task);
+  }
+
   /** The batch of the item with this id; empty if the plan has no batches, or no such item. */
   public static Optional<TaskId> batchOf(TaskId id, JobPlan plan) {
     return ofTask(id)

@@ -41,7 +41,14 @@ final class JobTrail extends Trail {
             !(event instanceof JobEvent.ItemsEnded
                 || event instanceof JobEvent.Resized
                 || event instanceof JobEvent.Ended);
-    JobName.ofTask(task).ifPresent(job -> add(job, steps, shown));
+    JobName.ofTask(task)
+        .filter(job -> !JobName.isBatch(task) || hasBatches(job, steps))
+        .ifPresent(job -> add(job, steps, shown));
+  }
+
+  private static boolean hasBatches(JobName name, Steps steps) {
+    JobState job = steps.replay(JobActor.TYPE, name.value(), _ -> {});
+    return job.submitted() != null && job.plan().batch() > 1;
   }
 
   private static JobState add(JobName name, Steps steps, Predicate<JobEvent> shown) {

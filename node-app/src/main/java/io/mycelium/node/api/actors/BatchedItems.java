@@ -35,10 +35,14 @@ final class BatchedItems {
 
   /** The batch of the item with this id; empty unless it is an item of a job with batches. */
   Optional<TaskId> batchOf(TaskId id) {
+    return planOf(id).flatMap(plan -> JobName.batchOf(id, plan));
+  }
+
+  /** The plan of the job that a task's id names, if that job exists. */
+  Optional<JobPlan> planOf(TaskId id) {
     return JobName.ofTask(id)
         .flatMap(job -> asking.names(JobActor.KEY).first(job.value()))
-        .map(first -> ((JobEvent.Submitted) JobActor.EVENTS.decode(first.payload())).plan())
-        .flatMap(plan -> JobName.batchOf(id, plan));
+        .map(first -> ((JobEvent.Submitted) JobActor.EVENTS.decode(first.payload())).plan());
   }
 
   /** An item without a task of its own, as its batch has it. */

@@ -53,7 +53,7 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
       return order(name, replyTo -> new JobCommand.Submit(again, by, replyTo));
     }
     plans.requireWebhook(asked);
-    requireFreeIds(name);
+    requireFreeIds(name, asked);
     jobs.requireRoom();
     boolean isUploading = Boolean.TRUE.equals(job.uploading());
     if (isUploading) {
@@ -81,10 +81,11 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
         : asked;
   }
 
-  private void requireFreeIds(JobName name) {
+  private void requireFreeIds(JobName name, JobPlan plan) {
     for (String task : jobs.asking().names(TaskActor.KEY).startingWith(name.taskPrefix())) {
       // A concurrent request may have submitted the job meanwhile.
       if (JobName.ofTask(new TaskId(task)).equals(Optional.of(name))
+          && JobName.isReserved(new TaskId(task), plan)
           && !jobs.names().has(name.value())) {
         throw new ApiException(
             ApiError.CONFLICT,

@@ -1,7 +1,6 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
@@ -74,8 +73,10 @@ record TaskPrerequisites(
         .map(name -> "the runs of schedule " + name)
         .or(
             () ->
-                JobName.ofTask(task)
-                    .filter(name -> asking.names(JobActor.KEY).has(name.value()))
+                new BatchedItems(asking)
+                    .planOf(task)
+                    .filter(plan -> JobName.isReserved(task, plan))
+                    .flatMap(_ -> JobName.ofTask(task))
                     .map(name -> "the items of job " + name))
         .flatMap(
             owner ->
