@@ -186,10 +186,7 @@ final class FileTrail {
             number == 0 ? "" : "item %d in ".formatted(number),
             attempt,
             origin.task(),
-            leases.isEmpty()
-                ? ""
-                : ran(leases.getFirst(), releases)
-                    + ProgramSentences.surroundings(leases, releases.log()),
+            leases.isEmpty() ? "" : ran(leases.getFirst(), releases),
             inputs.isEmpty() ? ", without input files" : Sentences.with("input", inputs));
   }
 

@@ -2,8 +2,6 @@ package io.mycelium.cli.bundle;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.cli.image.ImageSource;
-import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.TextFile;
@@ -28,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,16 +39,13 @@ import org.jspecify.annotations.Nullable;
  * @param fileCount the number of files that the bundle holds
  * @param notes warnings to show the author before signing, safe for a terminal
  * @param packs the temporary folder of the packs; null if the bundle has none
- * @param images its image and conda environment, on whose releases the bundle must yet be made to
- *     depend
  */
 public record ProgramFolder(
     PreparedBundle bundle,
     boolean hasVersion,
     int fileCount,
     List<String> notes,
-    @Nullable Path packs,
-    List<ImageSource> images)
+    @Nullable Path packs)
     implements AutoCloseable {
   /** The name of the file that describes a program. */
   public static final String FILE = "component.yaml";
@@ -71,14 +65,8 @@ public record ProgramFolder(
           "network",
           "retention",
           "env",
-          "image",
-          "conda",
-          "user",
-          "folders",
-          "devices",
           "operations");
-  private static final List<String> OPERATION_FIELDS =
-      List.of("command", "description", "health", "workdir");
+  private static final List<String> OPERATION_FIELDS = List.of("command", "description", "health");
   private static final List<String> HEALTH_FIELDS =
       List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
 
@@ -96,21 +84,12 @@ public record ProgramFolder(
         .orElse(folder.resolve(FILE));
   }
 
-  /** How images are opened; {@code status} receives the current step. */
-  public record ImageAccess(RegistryOptions registry, Consumer<String> status) {}
-
-  /** Reads a program that has no image. */
-  public static ProgramFolder read(Path folder, @Nullable String platform) throws IOException {
-    return read(folder, platform, null);
-  }
-
   /**
    * Reads the description and lists the files.
    *
    * @param platform replaces the platform of the file; null to keep it
    */
-  public static ProgramFolder read(
-      Path folder, @Nullable String platform, @Nullable ImageAccess access) throws IOException {
+  public static ProgramFolder read(Path folder, @Nullable String platform) throws IOException {
     Path file = description(folder);
     if (!Files.isRegularFile(file) || Files.size(file) > BundleLimits.MAX_MANIFEST_BYTES) {
       throw new RefusedException(
@@ -119,10 +98,7 @@ public record ProgramFolder(
     YamlField root = YamlField.parse(file, TextFile.read(file));
     Map<String, YamlField> fields = root.fields(FIELDS);
     ComponentId component = root.required("component").as(ComponentId::new);
-    String written = read(fields, "platform", Platform::require, Declaration.ANY_PLATFORM);
-    SandboxFields sandbox =
-        new SandboxFields(fields, folder, platform == null ? written : platform, access);
-    ProgramFiles content = ProgramFiles.read(folder, sandbox.leftOut());
+    ProgramFiles content = ProgramFiles.read(folder);
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
     Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
@@ -132,21 +108,30 @@ public record ProgramFolder(
       String description = read(field.fields(OPERATION_FIELDS), "description", String::strip, "");
       descriptions.put(
           field.checked(() -> Declaration.checkOperation(each.getKey(), description)), description);
-      Optional<List<String>> inImage = sandbox.commandInImage(each.getKey(), field);
-      List<String> command =
-          inImage.isPresent() ? inImage.get() : command(field.required("command"), folder, content);
-      operations.put(each.getKey(), operation(field, command, env, folder, content));
+      operations.put(each.getKey(), operation(field, env, folder, content));
     }
     if (operations.isEmpty()) {
       throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");
     }
-    Program program = program(root, operations, env, sandbox);
-
+    if (!read(fields, "network", ProgramFolder::flag, true)
+        && operations.values().stream().anyMatch(each -> each.health() != null)) {
+      throw root.required("network")
+          .refusal(
+              "an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
+    }
+    Program program =
+        new Program(
+            operations,
+            env,
+            read(fields, "network", ProgramFolder::flag, false),
+            Set.of(),
+            Map.of());
+    String written = read(fields, "platform", Platform::require, Declaration.ANY_PLATFORM);
     Declaration declaration =
         Declaration.ofProgram(
             component,
             read(fields, "version", Version::parse, FIRST_VERSION),
-            sandbox.platform(),
+            platform == null ? written : platform,
             read(fields, "memory", MemorySize::parse, 0L),
             descriptions,
             program);
@@ -156,55 +141,27 @@ public record ProgramFolder(
             "retention",
             text -> declaration.withRetention(Retention.parse(text)),
             declaration);
-    return bundled(kept, new VariableUse(program), content, fields.containsKey("version"), sandbox);
-  }
-
-  private static Program program(
-      YamlField root,
-      Map<String, Program.Operation> operations,
-      Map<String, String> env,
-      SandboxFields sandbox) {
-    boolean listens = operations.values().stream().anyMatch(each -> each.health() != null);
-    if (listens && !read(root.fields(), "network", ProgramFolder::flag, true)) {
-      throw root.required("network")
-          .refusal(
-              "an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
-    }
-    return new Program(
-        operations,
-        sandbox.env(env, listens),
-        read(root.fields(), "network", ProgramFolder::flag, false),
-        Set.of(),
-        Map.of(),
-        false,
-        sandbox.spec());
+    return bundled(kept, new VariableUse(program), content, fields.containsKey("version"));
   }
 
   private static ProgramFolder bundled(
-      Declaration declared,
-      VariableUse variables,
-      ProgramFiles content,
-      boolean hasVersion,
-      SandboxFields sandbox)
+      Declaration declared, VariableUse variables, ProgramFiles content, boolean hasVersion)
       throws IOException {
     ProgramTree tree = content.tree();
     List<String> notes =
-        Stream.of(FolderNotes.of(content), variables.notes(), sandbox.notes())
-            .flatMap(List::stream)
+        Stream.concat(FolderNotes.of(content).stream(), variables.notes().stream())
             .map(TerminalText::line)
             .toList();
     Optional<PreparedBundle> plain =
         variables.needsPacks() ? Optional.empty() : PreparedBundle.ofPlainFiles(declared, tree);
     if (plain.isPresent()) {
-      return new ProgramFolder(
-          plain.get(), hasVersion, tree.files().size(), notes, null, sandbox.sources());
+      return new ProgramFolder(plain.get(), hasVersion, tree.files().size(), notes, null);
     }
     Path packs = Files.createTempDirectory("mycelium-packs");
     packs.toFile().deleteOnExit();
     try {
       PreparedBundle packed = PackWriter.pack(declared, tree, BundleAttestations.FILES, packs);
-      return new ProgramFolder(
-          packed, hasVersion, tree.files().size(), notes, packs, sandbox.sources());
+      return new ProgramFolder(packed, hasVersion, tree.files().size(), notes, packs);
     } catch (IOException | RuntimeException e) {
       FileTree.delete(packs);
       throw e;
@@ -219,12 +176,9 @@ public record ProgramFolder(
   }
 
   private static Program.Operation operation(
-      YamlField field,
-      List<String> command,
-      Map<String, String> env,
-      Path folder,
-      ProgramFiles content)
+      YamlField field, Map<String, String> env, Path folder, ProgramFiles content)
       throws IOException {
+    List<String> command = command(field.required("command"), folder, content);
     if (field.fields().containsKey("health")) {
       return new Program.Operation(command, health(field.required("health"), folder, content));
     }

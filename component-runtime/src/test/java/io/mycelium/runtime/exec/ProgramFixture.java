@@ -153,8 +153,7 @@ final class ProgramFixture implements AutoCloseable {
             memoryBytes,
             List.of(),
             List.of(),
-            program,
-            List.of()));
+            program));
   }
 
   LoadedSlot script(String script) throws IOException {

@@ -42,9 +42,6 @@ final class Inventory {
   /** The sizes of unpacked copies. An unload removes its entry without the lock of the cache. */
   private final Map<Object, Long> copies = new ConcurrentHashMap<>();
 
-  /** The sizes of the finished trees of each bundle, by their keys. */
-  private final Map<Digest, Map<Digest, Long>> trees = new HashMap<>();
-
   // Read on demand: the envelopes of a full cache are megabytes, too much to read at a start.
   private final Map<Digest, Optional<ContentRelease>> claims = new HashMap<>();
 
@@ -88,20 +85,6 @@ final class Inventory {
   void remove(Digest root) {
     bundles.remove(root);
     claims.remove(root);
-    trees.remove(root);
-  }
-
-  /** Counts a tree as a part of its bundle. */
-  void addTree(Digest root, Digest key, long bytes) {
-    trees.computeIfAbsent(root, _ -> new HashMap<>()).put(key, bytes);
-  }
-
-  boolean hasTree(Digest root, Digest key) {
-    return trees.getOrDefault(root, Map.of()).containsKey(key);
-  }
-
-  long treeBytes(Digest root) {
-    return trees.getOrDefault(root, Map.of()).values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Counts an unpacked copy until the result is run. */
@@ -127,7 +110,6 @@ final class Inventory {
   long usedBytes(List<Extent> here) {
     long bytes =
         here.stream().mapToLong(Extent::bytes).sum()
-            + trees.keySet().stream().mapToLong(this::treeBytes).sum()
             + copies.values().stream().mapToLong(Long::longValue).sum();
     ExtentCounts counts = new ExtentCounts(here);
     for (Summary each : bundles.values()) {
@@ -157,7 +139,7 @@ final class Inventory {
     }
     ExtentCounts counts = new ExtentCounts(here);
     bundles.values().forEach(each -> counts.add(each.contentBytes(), each.extents()));
-    return treeBytes(root) + counts.remove(summary.contentBytes(), summary.extents());
+    return counts.remove(summary.contentBytes(), summary.extents());
   }
 
   /**
@@ -242,7 +224,7 @@ final class Inventory {
       Digest root = holding.root();
       stored.add(
           new StoredBundle(
-              holding.plus(treeBytes(root)),
+              holding,
               releases(root),
               keeping.loaded().test(root),
               fetching.test(root),

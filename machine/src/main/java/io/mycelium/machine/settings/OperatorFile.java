@@ -25,8 +25,6 @@ public final class OperatorFile {
   /** The file over the settings that the machine received when it joined, unresolved. */
   static Config parse(Path file) {
     return SettingsFile.parse(file)
-        .withFallback(
-            HostOfferSettings.without(
-                SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS))));
+        .withFallback(SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS)));
   }
 }

@@ -158,7 +158,7 @@ public final class WardenProgram {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> end(warden, finished)));
       launcher.closeSoon();
-      HeapShrinker.start(journal::dropCache);
+      HeapShrinker.startForWarden();
       warden.awaitStopped();
       removeState(fleet);
     }

@@ -62,10 +62,7 @@ public final class CapabilityWiring {
     Supplier<NodeDisk> measured =
         () ->
             new NodeDisk(
-                folder.getUsableSpace(),
-                folder.getTotalSpace(),
-                limits.get().keepFreeBytes(),
-                context.settings().cache().maxBytes());
+                folder.getUsableSpace(), folder.getTotalSpace(), limits.get().keepFreeBytes());
     AtomicReference<NodeDisk> latest = new AtomicReference<>(measured.get());
     context.repeatBlocking(
         "measuring the disk",

@@ -1,5 +1,0 @@
-component: numpy
-conda: environment.yml
-operations:
-  solve:
-    command: [python3, solve.py]
