@@ -52,6 +52,11 @@ public final class ServedJournal implements AutoCloseable {
             () -> JournalServer.backup(fleet.journal(), file));
   }
 
+  /** Frees the memory of an embedded journal's cache. */
+  public void dropCache() {
+    server.ifPresent(JournalServer::dropCache);
+  }
+
   @Override
   public void close() {
     // A method reference would load H2, which a worker's archive lacks.

@@ -11,7 +11,7 @@ import java.util.Objects;
 
 /**
  * Returns to the system the heap that a burst of work has left. The serial collector shrinks its
- * heap only in a full collection, and a quiet process never needs one.
+ * heap only in a full collection, which it puts off until the heap is at its limit.
  */
 public final class HeapShrinker {
   private static final Duration PERIOD = Duration.ofSeconds(20);
@@ -25,6 +25,11 @@ public final class HeapShrinker {
   private static final long MIN_GAIN_BYTES = 16L << 20;
   private static final long SMALL_HEAP_BYTES = 96L << 20;
 
+  private static final int QUIET_FREE_PERCENT = 20;
+
+  /** The JVM's own 70 % would leave a heap of five times the live data. */
+  private static final int BUSY_FREE_PERCENT = 40;
+
   private HeapShrinker() {}
 
   /**
@@ -36,48 +41,52 @@ public final class HeapShrinker {
    * @param collections how many collections there have been
    */
   record Heap(long size, long used, long live, long collections) {
-    /** Whether the heap has grown beyond its size after the last shrinking, and is quiet now. */
-    boolean shouldShrink(Heap periodAgo, long shrunkSize) {
-      return collections - periodAgo.collections <= 2
-          && size - shrunkSize > Math.max(MIN_GAIN_BYTES, shrunkSize / 4)
-          && live <= MAX_LIVE_BYTES
-          && used <= MAX_USED_BYTES;
+    boolean isQuiet(Heap periodAgo) {
+      return collections - periodAgo.collections <= 2;
     }
 
-    /** Whether most of the heap has filled since a full collection, which would be short. */
-    boolean shouldCollect() {
-      return used > Math.max(SMALL_HEAP_BYTES, 2 * live) && used <= MAX_USED_BYTES;
+    /** Whether the heap has grown beyond its size after the last shrinking, and is quiet now. */
+    boolean shouldShrink(Heap periodAgo, long shrunkSize) {
+      return isQuiet(periodAgo) && canReturnTo(shrunkSize);
+    }
+
+    /** Whether the heap is larger than even a busy process needs. */
+    boolean shouldCollect(long shrunkSize) {
+      return size > Math.max(SMALL_HEAP_BYTES, 3 * live) && canReturnTo(shrunkSize);
+    }
+
+    private boolean canReturnTo(long shrunkSize) {
+      return size - shrunkSize > Math.max(MIN_GAIN_BYTES, shrunkSize / 4)
+          && live <= MAX_LIVE_BYTES
+          && used <= MAX_USED_BYTES;
     }
   }
 
   /** Watches the heap of this process until the process ends. */
   public static void start() {
-    startThread(false);
+    start(() -> {});
   }
 
-  /**
-   * Like {@link #start}, and also collects under load. The pages that pass through the journal's
-   * cache would otherwise grow the heap to its limit.
-   */
-  static void startForWarden() {
-    startThread(true);
-  }
-
-  private static void startThread(boolean underLoad) {
+  /** The same; {@code dropCaches} runs before the heap of the quiet process is shrunk. */
+  static void start(Runnable dropCaches) {
     long initialSize = Runtime.getRuntime().totalMemory();
-    Thread.ofPlatform().daemon().name("heap-shrinker").start(() -> watch(initialSize, underLoad));
+    Thread.ofPlatform().daemon().name("heap-shrinker").start(() -> watch(initialSize, dropCaches));
   }
 
-  private static void watch(long initialSize, boolean underLoad) {
+  private static void watch(long initialSize, Runnable dropCaches) {
     long shrunkSize = initialSize;
     Heap before = new Heap(initialSize, 0, 0, 0);
     try {
       while (true) {
         Deadline.pause(PERIOD);
-        if (heap().shouldShrink(before, shrunkSize)) {
-          shrunkSize = shrink();
-        } else if (underLoad && heap().shouldCollect()) {
-          System.gc();
+        Heap now = heap();
+        if (now.shouldShrink(before, shrunkSize)) {
+          dropCaches.run();
+          shrunkSize = shrink(QUIET_FREE_PERCENT);
+        } else if (!now.isQuiet(before) && now.shouldCollect(initialSize)) {
+          // The work on the event log that follows a burst keeps a process busy for minutes.
+          var _ = shrink(BUSY_FREE_PERCENT);
+          shrunkSize = initialSize;
         }
         before = heap();
       }
@@ -101,14 +110,14 @@ public final class HeapShrinker {
             .sum());
   }
 
-  /** Collects, leaves less free space than a busy process should have, and returns the new size. */
-  static long shrink() {
+  /** Collects, leaves at most this much of the old generation free, and returns the new size. */
+  static long shrink(int freePercent) {
     HotSpotDiagnosticMXBean jvm =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     String min = jvm.getVMOption("MinHeapFreeRatio").getValue();
     String max = jvm.getVMOption("MaxHeapFreeRatio").getValue();
     jvm.setVMOption("MinHeapFreeRatio", "0");
-    jvm.setVMOption("MaxHeapFreeRatio", "20");
+    jvm.setVMOption("MaxHeapFreeRatio", Integer.toString(freePercent));
     System.gc();
     jvm.setVMOption("MaxHeapFreeRatio", max);
     jvm.setVMOption("MinHeapFreeRatio", min);

@@ -158,7 +158,7 @@ public final class WardenProgram {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> end(warden, finished)));
       launcher.closeSoon();
-      HeapShrinker.startForWarden();
+      HeapShrinker.start(journal::dropCache);
       warden.awaitStopped();
       removeState(fleet);
     }

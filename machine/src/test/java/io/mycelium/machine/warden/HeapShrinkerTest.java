@@ -36,14 +36,15 @@ final class HeapShrinkerTest {
     assertThat(burst).hasSize(150);
     burst = List.of();
 
-    assertThat(HeapShrinker.shrink()).as("with %s", burst).isLessThan(grown - 50 * MB);
+    assertThat(HeapShrinker.shrink(20)).as("with %s", burst).isLessThan(grown - 50 * MB);
   }
 
   @Test
-  void heap_underLoad_isCollectedOnceItHasDoubled_unlessItIsSmallOrHuge() {
-    assertThat(new Heap(200 * MB, 150 * MB, 40 * MB, 0).shouldCollect()).isTrue();
-    assertThat(new Heap(200 * MB, 150 * MB, 80 * MB, 0).shouldCollect()).isFalse();
-    assertThat(new Heap(200 * MB, 90 * MB, 10 * MB, 0).shouldCollect()).isFalse();
-    assertThat(new Heap(900 * MB, 800 * MB, 40 * MB, 0).shouldCollect()).isFalse();
+  void heap_underLoad_isCollectedAtThreeTimesItsLiveData_unlessItIsSmallOrHuge() {
+    assertThat(new Heap(350 * MB, 90 * MB, 70 * MB, 0).shouldCollect(64 * MB)).isTrue();
+    assertThat(new Heap(350 * MB, 90 * MB, 70 * MB, 0).shouldCollect(350 * MB)).isFalse();
+    assertThat(new Heap(200 * MB, 150 * MB, 80 * MB, 0).shouldCollect(64 * MB)).isFalse();
+    assertThat(new Heap(90 * MB, 90 * MB, 10 * MB, 0).shouldCollect(64 * MB)).isFalse();
+    assertThat(new Heap(900 * MB, 800 * MB, 40 * MB, 0).shouldCollect(64 * MB)).isFalse();
   }
 }

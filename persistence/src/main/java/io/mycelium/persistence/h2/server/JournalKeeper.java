@@ -55,6 +55,10 @@ final class JournalKeeper implements AutoCloseable {
     return journal.force().counts();
   }
 
+  void dropCache() {
+    journal.dropCache();
+  }
+
   /** While this is held, the file is neither compacted nor reopened. */
   Lock maintenance() {
     return maintenance;

@@ -120,6 +120,11 @@ public final class JournalServer implements AutoCloseable {
     return keeper;
   }
 
+  /** Frees the memory of the page cache, which fills again with use. */
+  public void dropCache() {
+    keeper.dropCache();
+  }
+
   /** The counts of requested and performed forces. */
   public Forces forces() {
     return keeper.forces();

@@ -62,6 +62,11 @@ final class OpenJournal implements AutoCloseable {
     return compaction;
   }
 
+  /** H2 empties its cache whenever the size is set. */
+  void dropCache() {
+    store.getFileStore().setCacheSize(store.getFileStore().getCacheSize());
+  }
+
   /** Why H2 has given up the file; it does so for good after the first failed write. */
   Optional<String> failure() {
     Throwable panic = store.getPanicException();

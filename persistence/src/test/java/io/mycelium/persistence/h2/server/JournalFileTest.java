@@ -109,6 +109,28 @@ class JournalFileTest {
   }
 
   @Test
+  void dropCache_freesThePages_andKeepsTheLimit() throws Exception {
+    int rows = 3_000;
+    try (OpenJournal journal = OpenJournal.open(directory, Secrets.in(directory));
+        Connection connection = connect(directory)) {
+      MVStore store = storeOf(connection);
+      for (int row = 0; row < rows; row++) {
+        insert(connection, row);
+      }
+      journal.force().force();
+      int limit = store.getFileStore().getCacheSize();
+      assertThat(store.getFileStore().getCacheSizeUsed()).isPositive();
+
+      journal.dropCache();
+
+      assertThat(store.getFileStore().getCacheSizeUsed()).isZero();
+      assertThat(store.getFileStore().getCacheSize()).isEqualTo(limit);
+      insert(connection, rows);
+    }
+    assertThat(count(directory)).isEqualTo(rows + 1);
+  }
+
+  @Test
   void file_underLoad_staysWithinASmallMultipleOfItsContent() throws Exception {
     int rows = 3_000;
     try (OpenJournal journal = OpenJournal.open(directory, Secrets.in(directory));
