@@ -15,6 +15,7 @@ import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.TasksApi;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,13 +34,27 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class BatchesEndToEnd {
   private static final Duration LIMIT = Duration.ofSeconds(45);
 
+  /** Its mount point lies in the temporary folder of each sandbox. */
+  private static final Path VISIBLE = Path.of("/tmp/mycelium-" + ProcessHandle.current().pid());
+
   @RegisterExtension
   static final FleetExtension FLEET =
       FleetExtension.of(
           FleetPlan.aFleet()
               .withNodes(1)
               .withSetting("mycelium.programs.sandbox", "required")
+              .withSetting("mycelium.programs.visible-paths.0", emptyFile(VISIBLE.resolve("file")))
               .withSetting("mycelium.programs.stop-grace", "500ms"));
+
+  private static String emptyFile(Path file) {
+    try {
+      Files.createDirectories(VISIBLE).toFile().deleteOnExit();
+      Files.writeString(file, "").toFile().deleteOnExit();
+      return file.toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   @BeforeAll
   static void publish() throws IOException {
@@ -109,6 +124,15 @@ final class BatchesEndToEnd {
     assertThat(refused("task retry job.line.2")).contains("job retry");
     assertThat(refused("task retry job.line.1-2")).contains("job retry");
     assertThat(refused("run script main --after job.line.1-2")).contains("is a batch");
+  }
+
+  @Test
+  void fileBesideAMountPoint_doesNotReachTheNextItem() throws IOException {
+    done(
+        items("beside", List.of("touch " + VISIBLE + "/left", "ls " + VISIBLE + " >seen"))
+            + " --batch 2 --output-dir WORK/besides");
+
+    assertThat(work("besides/02.sh/seen")).hasContent("file");
   }
 
   @Test

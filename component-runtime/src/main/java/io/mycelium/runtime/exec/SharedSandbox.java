@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.runtime.TaskInvocation;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,10 +15,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,12 +125,25 @@ final class SharedSandbox implements AutoCloseable {
     }
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folders.temporary())) {
       for (Path file : files) {
-        // Fails for a folder with content: a running sandbox could replace it by a link.
-        Files.delete(file);
+        if (!hasOnlyMountPoints(file)) {
+          // Fails for a folder with content: a running sandbox could replace it by a link.
+          Files.delete(file);
+        }
       }
       return modes(folders).equals(modes);
-    } catch (IOException | DirectoryIteratorException e) {
+    } catch (IOException | DirectoryIteratorException | UncheckedIOException e) {
       return false;
+    }
+  }
+
+  /** Bubblewrap makes the folders that lead to a visible path below {@code /tmp}. */
+  private boolean hasOnlyMountPoints(Path entry) throws IOException {
+    List<Path> visible = Objects.requireNonNull(slot.sandbox()).visible();
+    try (Stream<Path> below = Files.walk(entry)) {
+      return below
+          .map(folders.temporary()::relativize)
+          .map(ProgramFolders.SANDBOXED.temporary()::resolve)
+          .allMatch(seen -> visible.stream().anyMatch(each -> each.startsWith(seen)));
     }
   }
 
