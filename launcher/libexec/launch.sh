@@ -77,12 +77,14 @@ describe_terminal() {
 # A node removes the shutdown hooks of a component, which needs --add-opens.
 # Warnings of the JVM go to standard error, apart from the output of commands.
 # AES and GCM are fast only once C2 has compiled their callers, which the start-up cache would delay by gigabytes.
+# JDK 25 mixes up some adapters in a start-up cache, and then warns at every start.
 flags=(
   -Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
   -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -XX:MarkSweepDeadRatio=0 -Xlog:disable -Xlog:all=warning:stderr
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01'
+  -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
 )
 if [[ "${MYCELIUM_HEAP:-}" =~ ^([1-8][0-9]|90)%$ ]]; then
   # The JVM takes the share of its control group's limit (v1 or v2), or else of the machine's memory.
@@ -195,7 +197,7 @@ launch() {
       # A command neither compiles at once all that was hot in the training run, nor relocates its cache.
       # Wardens and nodes listen on the network, so theirs is at a random address.
       if [[ "$role" == command ]]; then
-        java+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0)
+        java+=(-XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0)
       fi
     fi
   fi
