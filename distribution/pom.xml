@@ -59,7 +59,7 @@
   </build>
 
   <profiles>
-    <!-- Fuzzes beside whatever else the build does; fuzz/verdict waits for it and says what was found. -->
+    <!-- Prepares fuzz/run, which follows the build. -->
     <profile>
       <id>fuzz</id>
       <build>
@@ -80,23 +80,12 @@
                   <outputDirectory>${project.build.directory}/fuzz/lib</outputDirectory>
                 </configuration>
               </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
               <execution>
-                <id>fuzz</id>
+                <id>fuzzed</id>
                 <phase>process-test-classes</phase>
-                <goals><goal>run</goal></goals>
+                <goals><goal>build-classpath</goal></goals>
                 <configuration>
-                  <target>
-                    <property name="fuzzed" refid="maven.test.classpath"/>
-                    <exec executable="${project.basedir}/fuzz/start" spawn="true">
-                      <arg value="${fuzzed}"/>
-                    </exec>
-                  </target>
+                  <outputFile>${project.build.directory}/fuzz/class-path</outputFile>
                 </configuration>
               </execution>
             </executions>
