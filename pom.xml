@@ -29,6 +29,7 @@
     <module>components/distributed-ram-contract</module>
     <module>components/distributed-ram</module>
     <module>components/empty</module>
+    <module>components/image-tools</module>
     <module>components/network-services</module>
     <module>components/security-services</module>
     <module>components/storage-management</module>
@@ -182,6 +183,10 @@
       </dependency>
       <dependency>
         <groupId>io.mycelium</groupId><artifactId>empty</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>image-tools</artifactId><version>0.1.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>

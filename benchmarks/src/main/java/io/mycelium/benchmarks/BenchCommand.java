@@ -37,6 +37,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new DashboardBench(program))
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new ProgramBench(program))
+        .addSubcommand(new ImageBench(program))
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new JobsBench(program))
         .addSubcommand(new FilesBench())

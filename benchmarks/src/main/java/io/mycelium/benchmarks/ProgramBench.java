@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class ProgramBench implements Callable<Integer> {
   private static final String BENCH = "program";
-  private static final String COMPONENT = "bench-program";
+  static final String COMPONENT = "bench-program";
   private static final String DESCRIPTION =
       """
       component: %s
@@ -104,7 +104,7 @@ final class ProgramBench implements Callable<Integer> {
   }
 
   /** Publishes the program, and returns a client of the first node. */
-  private static FleetClient prepare(TemporaryFleet fleet) throws IOException {
+  static FleetClient prepare(TemporaryFleet fleet) throws IOException {
     Path folder = Files.createDirectory(fleet.file(COMPONENT));
     Files.writeString(folder.resolve(ProgramFolder.FILE), DESCRIPTION);
     fleet.run("publish", folder.toString());
@@ -212,7 +212,7 @@ final class ProgramBench implements Callable<Integer> {
     }
   }
 
-  private static TaskId newId() {
+  static TaskId newId() {
     return new TaskId("bench-" + UUID.randomUUID());
   }
 
@@ -220,11 +220,11 @@ final class ProgramBench implements Callable<Integer> {
     return TaskSubmission.of(newId(), component, operation, new byte[0]);
   }
 
-  private static String run(FleetClient client, TaskSubmission task) {
+  static String run(FleetClient client, TaskSubmission task) {
     return new String(client.run(task, LIMIT).result(), StandardCharsets.UTF_8);
   }
 
-  private static void execute(String... command) throws InterruptedException {
+  static void execute(String... command) throws InterruptedException {
     int exit;
     try {
       exit =
@@ -241,11 +241,11 @@ final class ProgramBench implements Callable<Integer> {
     }
   }
 
-  private interface Step {
+  interface Step {
     void run() throws InterruptedException;
   }
 
-  private static double millis(Step step) throws InterruptedException {
+  static double millis(Step step) throws InterruptedException {
     long begun = System.nanoTime();
     step.run();
     return (System.nanoTime() - begun) / 1e6;

@@ -3,6 +3,7 @@ package io.mycelium.runtime;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.services.Contract;
 import io.mycelium.runtime.services.ServiceEndpoint;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param provides the services that it may offer to other components
  * @param requires the services of other components that must be there
  * @param program how the files are run, if the component is a program
+ * @param dependencies for a program, its images
  */
 public record LoadRequest(
     ComponentId component,
@@ -41,13 +43,15 @@ public record LoadRequest(
     long memoryBytes,
     List<Contract> provides,
     List<Contract> requires,
-    @Nullable Program program) {
+    @Nullable Program program,
+    List<Dependency> dependencies) {
   /** The most jars of one component. */
   public static final int MAX_JARS = 256;
 
   /** Refuses no jars and too many. */
   public LoadRequest {
     jars = List.copyOf(jars);
+    dependencies = List.copyOf(dependencies);
     provides = List.copyOf(provides);
     requires = List.copyOf(requires);
     if (jars.isEmpty() || jars.size() > MAX_JARS) {
@@ -82,7 +86,8 @@ public record LoadRequest(
         memoryBytes,
         provides,
         requires,
-        null);
+        null,
+        List.of());
   }
 
   /** A request that says nothing about memory, and of a component without services. */

@@ -33,6 +33,8 @@ final class ComponentNamesTest {
           "Protocol.java",
           "PolicyCommand.java",
           "SecurityApi.java",
+          // The unpacker that publish writes into the manifest of an image.
+          "ImageReleases.java",
           // Fleets that run the bundled components.
           "demo",
           "EmptyBundle.java");

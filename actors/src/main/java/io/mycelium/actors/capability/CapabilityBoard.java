@@ -2,6 +2,7 @@ package io.mycelium.actors.capability;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.exec.HostOffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,11 @@ public final class CapabilityBoard {
     return known.stream()
         .filter(capability -> capability.name().equals(name))
         .findFirst()
-        .orElse(new Capability(name, "not a probed one: declare it in mycelium.capabilities"));
+        .orElseGet(
+            () ->
+                new Capability(
+                    name,
+                    HostOffer.remedyFor(name)
+                        .orElse("not a probed one: declare it in mycelium.capabilities")));
   }
 }

@@ -20,6 +20,7 @@ import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.runtime.exec.HostOffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -218,9 +219,10 @@ public final class ComponentRegistry implements Releases {
         manifest.component(),
         manifest.version(),
         manifest.root(),
-        manifest.contentBytes(),
+        manifest.contentBytes() + manifest.treeBytes(),
         manifest.slotMemoryBytes(),
-        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN));
+        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN),
+        HostOffer.neededBy(manifest));
   }
 
   @Override

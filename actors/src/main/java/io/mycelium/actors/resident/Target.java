@@ -66,9 +66,16 @@ public sealed interface Target {
   private static Target of(NodeId node, FleetView.ReleaseFacts release, FleetView view) {
     Optional<String> lack = view.noBundle(node, release);
     if (lack.isEmpty()) {
+
+      Optional<String> unmet = view.capabilities().lack(node, release.capabilities());
       return view.noModule(node, release)
           .<Target>map(Skipped::new)
-          .orElseGet(() -> new Wanted(release.version()));
+          .orElseGet(
+              () ->
+                  unmet
+                      .<Target>map(
+                          view.capabilities().of(node).isEmpty() ? Undecided::new : Skipped::new)
+                      .orElse(new Wanted(release.version())));
     }
     return view.capabilities().platformOf(node).stream()
             .allMatch(platform -> view.releases().runsOn(release.component(), platform))

@@ -1,6 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.capability.CapabilityBoard;
+import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -56,6 +57,28 @@ public record FleetView(
   /** Why a release does not run on a node, by {@link #noBundle} or {@link #noModule}. */
   Optional<String> cannotRun(NodeId node, ReleaseFacts release) {
     return noBundle(node, release).or(() -> noModule(node, release));
+  }
+
+  /** Why a node is not set up for the images, folders and devices of these releases; else empty. */
+  Optional<String> notSetUp(NodeId node, List<ReleaseFacts> loaded) {
+    List<String> needed =
+        loaded.stream().flatMap(each -> each.capabilities().stream()).distinct().toList();
+    if (needed.isEmpty()) {
+      return Optional.empty();
+    }
+    long bytes = loaded.stream().mapToLong(ReleaseFacts::contentBytes).sum();
+    return capabilities
+        .lack(node, needed)
+        .or(
+            () ->
+                capabilities
+                    .diskOf(node)
+                    .map(NodeDisk::cacheBytes)
+                    .filter(limit -> limit > 0 && limit < bytes)
+                    .map(
+                        limit ->
+                            "its cache holds %d bytes, needed are %d: raise mycelium.cache.max-bytes"
+                                .formatted(limit, bytes)));
   }
 
   /** The same view without the workers. */
@@ -228,6 +251,8 @@ public record FleetView(
    *
    * @param keepsData whether it declares the operation {@value #DRAIN}, and so serves its data also
    *     on a drained node
+   * @param contentBytes with the unpacked tree of an image
+   * @param capabilities those that its node must have
    */
   public record ReleaseFacts(
       ComponentId component,
@@ -235,9 +260,21 @@ public record FleetView(
       Digest root,
       long contentBytes,
       long memoryBytes,
-      boolean keepsData) {
+      boolean keepsData,
+      List<String> capabilities) {
     /** The operation by which a component says that it keeps data on nodes. */
     public static final String DRAIN = "mycelium.drain";
+
+    /** A release that needs no capability. */
+    public ReleaseFacts(
+        ComponentId component,
+        Version version,
+        Digest root,
+        long contentBytes,
+        long memoryBytes,
+        boolean keepsData) {
+      this(component, version, root, contentBytes, memoryBytes, keepsData, List.of());
+    }
 
     /** A release that keeps no data on nodes. */
     public ReleaseFacts(

@@ -147,7 +147,11 @@ public sealed interface Placement {
             elsewhere = true;
           }
           case Loads.These loads -> {
-            reason = noRoom(node, body.work().requirements(), loads.releases());
+            Optional<String> lack = view.notSetUp(node.node(), loads.releases());
+            reason =
+                lack.isPresent()
+                    ? lack.get()
+                    : noRoom(node, body.work().requirements(), loads.releases());
             elsewhere = true;
             FleetView.Usage usage =
                 view.load().on(node.node(), releases.getFirst().component(), options.milliCpus());
@@ -156,7 +160,9 @@ public sealed interface Placement {
             } else if (reason == null) {
               reason = whyFull(options);
               full.add(node.node());
-            } else if (usage.hasRoom() && fitsIfLoaded(node, body, loads.releases())) {
+            } else if (lack.isEmpty()
+                && usage.hasRoom()
+                && fitsIfLoaded(node, body, loads.releases())) {
               mayHaveLoaded.add(new Loads.Fit(node, loads, usage));
             }
           }

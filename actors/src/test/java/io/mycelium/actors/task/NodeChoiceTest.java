@@ -6,6 +6,7 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.TaskFile;
@@ -18,6 +19,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,5 +130,34 @@ final class NodeChoiceTest {
     assertThat(chosen(bound, two)).containsExactly(node(1));
     assertThat(chosen(any, alone)).containsExactly(node(1));
     assertThat(chosen(Tasks.search(), alone)).isEmpty();
+  }
+
+  @Test
+  void image_skipsNodesWithoutASandboxOrRoomInTheirCache() {
+    FleetView.ReleaseFacts image =
+        new FleetView.ReleaseFacts(
+            new ComponentId("a.image"),
+            Tasks.ONE,
+            Digest.of(new byte[0]),
+            GIB,
+            0,
+            false,
+            List.of("sandbox"));
+    FleetView view =
+        Tasks.fleet(
+            List.of(Tasks.facts(node(1)), Tasks.facts(node(2))),
+            Map.of(Tasks.SEARCH, new FleetView.Besides.Found(List.of(image))),
+            Tasks.SEARCH);
+    view.capabilities().put(node(1), List.of(new Capability("sandbox", "install bubblewrap")));
+    view.capabilities().put(node(2), List.of(new Capability("sandbox", "")));
+    view.capabilities()
+        .putOffer(
+            node(2),
+            new NodeOffer(List.of(), 1_000, 0, new NodeDisk(9 * GIB, 9 * GIB, 0, GIB), GIB));
+
+    assertThat(Placement.of(Tasks.TASK, Tasks.search(), view, Set.of()))
+        .isInstanceOf(Placement.Nowhere.class)
+        .asString()
+        .contains("install bubblewrap", "raise mycelium.cache.max-bytes");
   }
 }

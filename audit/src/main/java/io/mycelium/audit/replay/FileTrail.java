@@ -186,7 +186,10 @@ final class FileTrail {
             number == 0 ? "" : "item %d in ".formatted(number),
             attempt,
             origin.task(),
-            leases.isEmpty() ? "" : ran(leases.getFirst(), releases),
+            leases.isEmpty()
+                ? ""
+                : ran(leases.getFirst(), releases)
+                    + ProgramSentences.surroundings(leases, releases.log()),
             inputs.isEmpty() ? ", without input files" : Sentences.with("input", inputs));
   }
 

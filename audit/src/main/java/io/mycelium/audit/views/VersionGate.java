@@ -33,7 +33,9 @@ public final class VersionGate {
   /** The first version that reads a manifest with an extension or a program. */
   private static final Version EXTENSIONS = Version.parse("0.2.0");
 
-  /** The first version that reads a manifest of version 3. */
+  /**
+   * The first version that reads a manifest of version 3, or of a program that needs the sandbox.
+   */
   private static final Version ARCHIVES = Version.parse("0.3.0");
 
   /** For each version of the component API, the first version of the program that has it. */
@@ -120,7 +122,8 @@ public final class VersionGate {
           case ACROSS_ENTRIES, AT_LARGE_ENTRIES -> plain ? FIRST : EXTENSIONS;
           case EACH_ENTRY -> ARCHIVES;
         };
-    return Collections.max(List.of(form, since(manifest.api())));
+    return Collections.max(
+        List.of(form, manifest.needsSandbox() ? ARCHIVES : FIRST, since(manifest.api())));
   }
 
   /** The first program version with this API. An unknown API passes, as no upgrade would help. */

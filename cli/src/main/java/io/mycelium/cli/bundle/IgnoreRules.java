@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -35,6 +37,8 @@ public final class IgnoreRules {
   private final String name;
   private final Map<Path, List<IgnorePattern>> patterns = new HashMap<>();
 
+  private final Set<Path> leftOut = new HashSet<>();
+
   private IgnoreRules(Path top, String name) {
     this.top = top;
     this.name = name;
@@ -43,6 +47,12 @@ public final class IgnoreRules {
   /** The rules of a program's folder for its bundle. Paths must begin with this one. */
   public static IgnoreRules ofProgram(Path top) {
     return new IgnoreRules(top, FILE);
+  }
+
+  /** Also leaves out these paths. */
+  IgnoreRules and(Set<Path> paths) {
+    leftOut.addAll(paths);
+    return this;
   }
 
   /** Git's rules for a folder, from the files of the repository around it, if there is one. */
@@ -69,7 +79,7 @@ public final class IgnoreRules {
       return false;
     }
     if (name.equals(FILE)) {
-      if (isLeftOut(file) || file.endsWith(FILE)) {
+      if (isLeftOut(file) || leftOut.contains(file) || file.endsWith(FILE)) {
         return true;
       }
       if (ProgramFolder.FILES.stream().map(top::resolve).anyMatch(file::equals)) {

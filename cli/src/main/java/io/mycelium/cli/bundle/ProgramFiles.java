@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -33,11 +34,11 @@ record ProgramFiles(Path top, ProgramTree tree) {
   private static final String OR_IGNORE = "or list it in " + IgnoreRules.FILE;
 
   /** Lists a folder; refuses files that a bundle can't hold. */
-  static ProgramFiles read(Path folder) throws IOException {
+  static ProgramFiles read(Path folder, Set<Path> leftOut) throws IOException {
     Path top = folder.toRealPath();
     ProgramFiles found =
         new ProgramFiles(top, new ProgramTree(new TreeMap<>(), new TreeSet<>(), new TreeMap<>()));
-    var _ = found.addAll(top, IgnoreRules.ofProgram(top), 0);
+    var _ = found.addAll(top, IgnoreRules.ofProgram(top).and(leftOut), 0);
     return found;
   }
 

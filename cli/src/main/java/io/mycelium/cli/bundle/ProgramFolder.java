@@ -2,6 +2,8 @@ package io.mycelium.cli.bundle;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.cli.image.ImageSource;
+import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.TextFile;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +42,16 @@ import org.jspecify.annotations.Nullable;
  * @param fileCount the number of files that the bundle holds
  * @param notes warnings to show the author before signing, safe for a terminal
  * @param packs the temporary folder of the packs; null if the bundle has none
+ * @param images its image and conda environment, on whose releases the bundle must yet be made to
+ *     depend
  */
 public record ProgramFolder(
     PreparedBundle bundle,
     boolean hasVersion,
     int fileCount,
     List<String> notes,
-    @Nullable Path packs)
+    @Nullable Path packs,
+    List<ImageSource> images)
     implements AutoCloseable {
   /** The name of the file that describes a program. */
   public static final String FILE = "component.yaml";
@@ -65,8 +71,14 @@ public record ProgramFolder(
           "network",
           "retention",
           "env",
+          "image",
+          "conda",
+          "user",
+          "folders",
+          "devices",
           "operations");
-  private static final List<String> OPERATION_FIELDS = List.of("command", "description", "health");
+  private static final List<String> OPERATION_FIELDS =
+      List.of("command", "description", "health", "workdir");
   private static final List<String> HEALTH_FIELDS =
       List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
 
@@ -84,12 +96,21 @@ public record ProgramFolder(
         .orElse(folder.resolve(FILE));
   }
 
+  /** How images are opened; {@code status} receives the current step. */
+  public record ImageAccess(RegistryOptions registry, Consumer<String> status) {}
+
+  /** Reads a program that has no image. */
+  public static ProgramFolder read(Path folder, @Nullable String platform) throws IOException {
+    return read(folder, platform, null);
+  }
+
   /**
    * Reads the description and lists the files.
    *
    * @param platform replaces the platform of the file; null to keep it
    */
-  public static ProgramFolder read(Path folder, @Nullable String platform) throws IOException {
+  public static ProgramFolder read(
+      Path folder, @Nullable String platform, @Nullable ImageAccess access) throws IOException {
     Path file = description(folder);
     if (!Files.isRegularFile(file) || Files.size(file) > BundleLimits.MAX_MANIFEST_BYTES) {
       throw new RefusedException(
@@ -98,7 +119,10 @@ public record ProgramFolder(
     YamlField root = YamlField.parse(file, TextFile.read(file));
     Map<String, YamlField> fields = root.fields(FIELDS);
     ComponentId component = root.required("component").as(ComponentId::new);
-    ProgramFiles content = ProgramFiles.read(folder);
+    String written = read(fields, "platform", Platform::require, Declaration.ANY_PLATFORM);
+    SandboxFields sandbox =
+        new SandboxFields(fields, folder, platform == null ? written : platform, access);
+    ProgramFiles content = ProgramFiles.read(folder, sandbox.leftOut());
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
     Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
@@ -108,30 +132,21 @@ public record ProgramFolder(
       String description = read(field.fields(OPERATION_FIELDS), "description", String::strip, "");
       descriptions.put(
           field.checked(() -> Declaration.checkOperation(each.getKey(), description)), description);
-      operations.put(each.getKey(), operation(field, env, folder, content));
+      Optional<List<String>> inImage = sandbox.commandInImage(each.getKey(), field);
+      List<String> command =
+          inImage.isPresent() ? inImage.get() : command(field.required("command"), folder, content);
+      operations.put(each.getKey(), operation(field, command, env, folder, content));
     }
     if (operations.isEmpty()) {
       throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");
     }
-    if (!read(fields, "network", ProgramFolder::flag, true)
-        && operations.values().stream().anyMatch(each -> each.health() != null)) {
-      throw root.required("network")
-          .refusal(
-              "an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
-    }
-    Program program =
-        new Program(
-            operations,
-            env,
-            read(fields, "network", ProgramFolder::flag, false),
-            Set.of(),
-            Map.of());
-    String written = read(fields, "platform", Platform::require, Declaration.ANY_PLATFORM);
+    Program program = program(root, operations, env, sandbox);
+
     Declaration declaration =
         Declaration.ofProgram(
             component,
             read(fields, "version", Version::parse, FIRST_VERSION),
-            platform == null ? written : platform,
+            sandbox.platform(),
             read(fields, "memory", MemorySize::parse, 0L),
             descriptions,
             program);
@@ -141,27 +156,55 @@ public record ProgramFolder(
             "retention",
             text -> declaration.withRetention(Retention.parse(text)),
             declaration);
-    return bundled(kept, new VariableUse(program), content, fields.containsKey("version"));
+    return bundled(kept, new VariableUse(program), content, fields.containsKey("version"), sandbox);
+  }
+
+  private static Program program(
+      YamlField root,
+      Map<String, Program.Operation> operations,
+      Map<String, String> env,
+      SandboxFields sandbox) {
+    boolean listens = operations.values().stream().anyMatch(each -> each.health() != null);
+    if (listens && !read(root.fields(), "network", ProgramFolder::flag, true)) {
+      throw root.required("network")
+          .refusal(
+              "an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
+    }
+    return new Program(
+        operations,
+        sandbox.env(env, listens),
+        read(root.fields(), "network", ProgramFolder::flag, false),
+        Set.of(),
+        Map.of(),
+        false,
+        sandbox.spec());
   }
 
   private static ProgramFolder bundled(
-      Declaration declared, VariableUse variables, ProgramFiles content, boolean hasVersion)
+      Declaration declared,
+      VariableUse variables,
+      ProgramFiles content,
+      boolean hasVersion,
+      SandboxFields sandbox)
       throws IOException {
     ProgramTree tree = content.tree();
     List<String> notes =
-        Stream.concat(FolderNotes.of(content).stream(), variables.notes().stream())
+        Stream.of(FolderNotes.of(content), variables.notes(), sandbox.notes())
+            .flatMap(List::stream)
             .map(TerminalText::line)
             .toList();
     Optional<PreparedBundle> plain =
         variables.needsPacks() ? Optional.empty() : PreparedBundle.ofPlainFiles(declared, tree);
     if (plain.isPresent()) {
-      return new ProgramFolder(plain.get(), hasVersion, tree.files().size(), notes, null);
+      return new ProgramFolder(
+          plain.get(), hasVersion, tree.files().size(), notes, null, sandbox.sources());
     }
     Path packs = Files.createTempDirectory("mycelium-packs");
     packs.toFile().deleteOnExit();
     try {
       PreparedBundle packed = PackWriter.pack(declared, tree, BundleAttestations.FILES, packs);
-      return new ProgramFolder(packed, hasVersion, tree.files().size(), notes, packs);
+      return new ProgramFolder(
+          packed, hasVersion, tree.files().size(), notes, packs, sandbox.sources());
     } catch (IOException | RuntimeException e) {
       FileTree.delete(packs);
       throw e;
@@ -176,9 +219,12 @@ public record ProgramFolder(
   }
 
   private static Program.Operation operation(
-      YamlField field, Map<String, String> env, Path folder, ProgramFiles content)
+      YamlField field,
+      List<String> command,
+      Map<String, String> env,
+      Path folder,
+      ProgramFiles content)
       throws IOException {
-    List<String> command = command(field.required("command"), folder, content);
     if (field.fields().containsKey("health")) {
       return new Program.Operation(command, health(field.required("health"), folder, content));
     }

@@ -4,7 +4,9 @@ import io.mycelium.cli.Verbs;
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.publish.MavenBuild;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -38,6 +40,7 @@ public final class DevCommand extends BaseCommand {
   private final Set<String> noted = new HashSet<>();
 
   @Mixin private final FleetOptions options = new FleetOptions();
+  @Mixin private final RegistryOptions registry = new RegistryOptions();
 
   @Parameters(
       paramLabel = "DIR",
@@ -73,8 +76,8 @@ public final class DevCommand extends BaseCommand {
     Path folder = module.toAbsolutePath().normalize();
     boolean isProgram = ProgramFolder.isProgram(folder);
     MavenBuild maven = new MavenBuild(folder, mavenArguments, this::print);
-    Build build = isProgram ? use -> program(folder, use) : use -> use.accept(maven.run());
     DevFleet fleet = new DevFleet(options, new Verbs(program, options.data()), this::print);
+    Build build = isProgram ? use -> program(folder, fleet, use) : use -> use.accept(maven.run());
     Runtime.getRuntime().addShutdownHook(new Thread(maven::cancel));
     if (once) {
       build.run(bundle -> publish(bundle, fleet));
@@ -91,12 +94,14 @@ public final class DevCommand extends BaseCommand {
     void run(Consumer<PreparedBundle> use);
   }
 
-  private void program(Path folder, Consumer<PreparedBundle> use) {
+  private void program(Path folder, DevFleet fleet, Consumer<PreparedBundle> use) {
+    Consumer<String> status = new ProgressLines(err(), "image: ");
     try {
       ProgramFolder.refuseSecrets(folder, options.data());
-      try (ProgramFolder read = ProgramFolder.read(folder, null)) {
+      try (ProgramFolder read =
+          ProgramFolder.read(folder, null, new ProgramFolder.ImageAccess(registry, status))) {
         read.notes().stream().filter(noted::add).forEach(this::print);
-        use.accept(read.bundle());
+        use.accept(fleet.withImages(read, replace, status));
       }
     } catch (IOException e) {
       throw Refusals.cannotBe("read", folder, e);

@@ -3,8 +3,10 @@ package io.mycelium.cli.dev;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.Verbs;
+import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.publish.LocalKey;
 import io.mycelium.cli.publish.NextVersion;
@@ -56,7 +58,7 @@ final class DevFleet {
    *
    * @param replace whether a component of other publishers may be taken over
    */
-  void publish(PreparedBundle build, boolean replace) throws IOException {
+  Version publish(PreparedBundle build, boolean replace) throws IOException {
     startUnlessRunning();
     ComponentId component = build.declaration().component();
     ReleaseLog log = Statements.log(fleet);
@@ -82,6 +84,17 @@ final class DevFleet {
     withdraw(earlier, key.id());
     lines.accept("published %s %s".formatted(component, version));
     reportHold(component, version);
+    return version;
+  }
+
+  /** Publishes the images of a program unless the fleet has them, and returns its bundle. */
+  PreparedBundle withImages(ProgramFolder program, boolean replace, Consumer<String> status)
+      throws IOException {
+    if (!program.images().isEmpty()) {
+      startUnlessRunning();
+    }
+    return new ImageReleases(fleet, status, lines)
+        .attach(program.bundle(), program.images(), image -> publish(image, replace));
   }
 
   /** Stops the fleet if this command started it. */

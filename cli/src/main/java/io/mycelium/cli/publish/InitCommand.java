@@ -5,6 +5,7 @@ import io.mycelium.cli.base.OutputCommand;
 import io.mycelium.cli.bundle.IgnoreRules;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.image.ContainerImage;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
@@ -41,6 +42,18 @@ public final class InitCommand extends OutputCommand {
           command: [sh, main.sh]
       """;
 
+  private static final String IN_IMAGE =
+      """
+      image: '%s'
+      # user: nobody     # for a server that would otherwise change its user
+      # network: true
+      memory: 256 MiB    # for each attempt
+      operations:
+        main:
+          description: Runs the entry point of the image
+          # command: [python3, main.py]   # instead runs a file of this folder
+      """;
+
   private static final String SCRIPT =
       """
       # Standard output is the result, standard error is the log, and exit status 0 is success.
@@ -75,6 +88,13 @@ public final class InitCommand extends OutputCommand {
       description = "The name of the component (default: that of the folder).")
   private @Nullable String name;
 
+  @Option(
+      names = "--image",
+      paramLabel = "REF",
+      description =
+          "Writes a program that runs a container image: a registry reference, oci:FOLDER:TAG or docker-archive:FILE.")
+  private @Nullable String image;
+
   @Override
   public Integer call() {
     ComponentId component = component();
@@ -84,14 +104,17 @@ public final class InitCommand extends OutputCommand {
           "%s exists, and nothing was written: edit it, or name another folder"
               .formatted(description));
     }
+    String fields = fields();
     List<String> others = new ArrayList<>();
     try {
       Files.createDirectories(folder.toAbsolutePath());
-      writeIfAbsent(folder.resolve("main.sh"), SCRIPT, others);
+      if (image == null) {
+        writeIfAbsent(folder.resolve("main.sh"), SCRIPT, others);
+      }
       writeIfAbsent(folder.resolve(IgnoreRules.FILE), IGNORED, others);
       Files.writeString(
           description,
-          "component: %s\n%s".formatted(component, DESCRIPTION),
+          "component: %s\n%s".formatted(component, fields),
           StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
       throw Refusals.cannotBe("written", folder, e);
@@ -107,6 +130,16 @@ public final class InitCommand extends OutputCommand {
                 component);
     Resource written = new Resource(component.value(), Map.of("folder", folder.toString()));
     return done(written, sentence);
+  }
+
+  private String fields() {
+    try {
+      return image == null
+          ? DESCRIPTION
+          : IN_IMAGE.formatted(ContainerImage.seenFrom(folder, image).replace("'", "''"));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException("--image: " + e.getMessage(), e);
+    }
   }
 
   private static void writeIfAbsent(Path file, String text, List<String> written)

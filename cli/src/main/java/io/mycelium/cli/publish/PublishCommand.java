@@ -2,10 +2,14 @@ package io.mycelium.cli.publish;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.UnconfinedNodes;
+import io.mycelium.cli.image.ImageReleases;
+import io.mycelium.cli.image.ImageSource;
+import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.SigningOptions;
 import io.mycelium.cli.keys.Statements;
@@ -38,6 +42,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -77,6 +82,8 @@ public final class PublishCommand extends FleetCommand {
       description = "Without --key: also takes over a component that other keys have published.")
   private boolean replace;
 
+  @Mixin private final RegistryOptions registry = new RegistryOptions();
+
   /** Reads private keys through these. */
   public PublishCommand(PrivateKeys keys) {
     this.keys = keys;
@@ -103,13 +110,19 @@ public final class PublishCommand extends FleetCommand {
         folder, fleet.data(), Objects.requireNonNullElse(key, fleet.data()));
     String chosen = platform == null ? null : Platform.require(platform);
     try (ProgramFolder program =
-        during("reading the files", _ -> ProgramFolder.read(folder, chosen))) {
-      PreparedBundle bundle = program.bundle();
+        during(
+            "reading the files",
+            status ->
+                ProgramFolder.read(
+                    folder, chosen, new ProgramFolder.ImageAccess(registry, status)))) {
+
       ReleaseLog log = Statements.log(fleet);
       program.notes().forEach(this::note);
+      Layout layout = layout(program.bundle());
+      SigningKey publisher = publisher(log, program.bundle().declaration().component());
+      PreparedBundle bundle =
+          program.images().isEmpty() ? program.bundle() : withImages(program, publisher, log);
       Declaration declared = bundle.declaration();
-      Layout layout = layout(bundle);
-      SigningKey publisher = publisher(log, declared.component());
       if (!program.hasVersion()) {
         bundle =
             bundle.withVersion(
@@ -122,6 +135,39 @@ public final class PublishCommand extends FleetCommand {
       publish(new Build(bundle, layout, program.fileCount(), versionFile), publisher, log);
       UnconfinedNodes.warning(fleet).ifPresent(warning -> note("warning: " + warning));
     }
+  }
+
+  private PreparedBundle withImages(ProgramFolder program, SigningKey publisher, ReleaseLog log)
+      throws IOException {
+    for (ImageSource source : program.images()) {
+      ComponentId name = source.image().componentFor(program.bundle().declaration().component());
+      if (key == null) {
+        var _ = publisher(log, name);
+      } else if (!log.trust().allows(publisher.id(), name)) {
+        throw new RefusedException(
+            "%1$s becomes the component %2$s, which your key may not publish: where the root key is, run 'mycelium release delegate %2$s KEY.pub'"
+                .formatted(source.image().source(), name));
+      }
+    }
+    return during(
+        "reading the image",
+        status ->
+            new ImageReleases(fleet, status, this::note)
+                .attach(
+                    program.bundle(),
+                    program.images(),
+                    image -> {
+                      status.accept("signing the image");
+                      Declaration declared = image.declaration();
+                      Version version =
+                          NextVersion.of(
+                              declared,
+                              image.layout(),
+                              publisher.id(),
+                              log.releases(declared.component()));
+                      var _ = send(image.withVersion(version), publisher, status);
+                      return version;
+                    }));
   }
 
   private void publishModule() throws IOException {

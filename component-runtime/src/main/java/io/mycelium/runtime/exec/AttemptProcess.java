@@ -91,7 +91,7 @@ final class AttemptProcess {
   /** The same with another command, and this file as its standard input. */
   static AttemptProcess start(
       ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Line line, Path input)
-      throws IOException {
+      throws AttemptException, IOException {
     String node = slot.node().owner();
     long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
@@ -145,12 +145,21 @@ final class AttemptProcess {
     String path = slot.program().env().getOrDefault("PATH", slot.node().programs().path());
     Map<String, String> declared =
         new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
+    ImageTree root = slot.root().orElse(null);
+    if (root != null) {
+      variables.remove("MYCELIUM_JAVA");
+      declared.put("HOME", root.user(slot.program().sandbox().user()).home());
+    }
     declared.putAll(slot.program().env());
     if (attempt.port() != 0) {
       declared.put("PORT", Integer.toString(attempt.port()));
     }
     List<String> command = AttemptCommand.of(slot.program(), operation, attempt, variables);
-    command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
+    command.set(
+        0,
+        slot.images().isEmpty()
+            ? new Executables(slot.files(), path, sandbox).resolve(command.getFirst())
+            : SandboxMounts.executable(slot, attempt.operation(), command.getFirst()));
     return new Line(command, variables, declared);
   }
 
@@ -161,7 +170,7 @@ final class AttemptProcess {
       ProgramFolders folders,
       Line line,
       Map<String, String> environment)
-      throws IOException {
+      throws AttemptException, IOException {
     Sandbox.Working sandbox = slot.sandbox();
     environment.clear();
     environment.putAll(line.variables());
@@ -174,7 +183,11 @@ final class AttemptProcess {
         line.words(),
         line.declared(),
         folders,
-        new Sandbox.Options(slot.names(), network, linger(slot, attempt)));
+        new Sandbox.Options(
+            slot.names(),
+            network,
+            linger(slot, attempt),
+            SandboxMounts.of(slot, attempt.operation(), folders)));
   }
 
   static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {
@@ -267,7 +280,9 @@ final class AttemptProcess {
     List<ProcessHandle> own =
         slot.sandbox() == null
             ? List.copyOf(tree.living(Optional.of(root)).values())
-            : root.children().flatMap(ProcessHandle::descendants).toList();
+            : slot.isProcessOne()
+                ? root.descendants().toList()
+                : root.children().flatMap(ProcessHandle::descendants).toList();
     // Parents first, so that a script does not run its next command when a child ends.
     own.stream()
         .sorted(Comparator.comparing(each -> each.pid() != root.pid()))

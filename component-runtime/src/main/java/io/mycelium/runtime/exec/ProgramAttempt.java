@@ -45,6 +45,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile List<Long> left = List.of();
   private volatile boolean waited;
   private volatile boolean started;
+  private volatile int exitStatus = -1;
   private boolean hasSecrets;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
@@ -108,7 +109,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (!invocation.isCheck()) {
         writeSecrets(folders.secrets());
       }
-      return invocation.listener().isBatched() && slot.sandbox() != null && invocation.port() == 0
+      return invocation.listener().isBatched()
+              && slot.root().isEmpty()
+              && slot.sandbox() != null
+              && invocation.port() == 0
           ? superviseBatch(folders)
           : supervise(AttemptProcess.start(slot, invocation, folders), folders);
     } catch (AttemptException e) {
@@ -118,6 +122,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
       throw e;
     } finally {
       FileTree.delete(folders.secrets());
+      if (slot.root().isPresent()) {
+        FileTree.delete(folders.overlay());
+      }
     }
   }
 
@@ -158,7 +165,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     AttemptLimits measured =
         new AttemptLimits(
             slot,
-            List.of(folders.outputs(), folders.temporary(), stdout.path()),
+            List.of(folders.outputs(), folders.temporary(), stdout.path(), folders.overlay()),
             invocation.listener()::outOfRoom);
     AttemptOutput output = null;
     boolean drained;
@@ -200,6 +207,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     // A sandbox that was killed with its helpers does not have the program's status.
     int status = onlyHelpers ? 0 : child.process().waitFor();
+    exitStatus = status;
     if (status == 0) {
       return new TaskOutcome.Succeeded(output.result());
     }
@@ -252,6 +260,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       text.append(" (signal %d)".formatted(status - SIGNALS));
     }
     text.append(measured.hint(status, lastLine));
+    slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLine)));
     // The reason is stored in an event, and the line might show a secret.
     if (!lastLine.isEmpty() && !hasSecrets) {
       text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));
@@ -263,6 +272,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
   long memoryBytes() {
     AttemptLimits measured = limits;
     return measured == null ? 0 : measured.memoryBytes();
+  }
+
+  boolean hasExitedWith(int status) {
+    return exitStatus == status;
   }
 
   /** The processes that did not end when they were killed. */

@@ -39,6 +39,11 @@ record ProgramFolders(
         createPrivate(root.resolve("tmp")));
   }
 
+  /** Takes the attempt's changes to its image; exists only if it has one. */
+  Path overlay() {
+    return temporary.resolveSibling("overlay");
+  }
+
   private static Path createPrivate(Path folder) throws IOException {
     return Files.createDirectory(
         folder.toAbsolutePath(),

@@ -15,6 +15,7 @@ import java.util.List;
  * @param sandbox whether bubblewrap is used
  * @param path the {@code PATH} of programs
  * @param visiblePaths the paths that the sandbox shows besides the system's files, read-only
+ * @param offers the folders and devices that programs may ask for
  */
 public record ProgramSettings(
     int maxRunning,
@@ -24,7 +25,8 @@ public record ProgramSettings(
     Duration stopGrace,
     Mode sandbox,
     String path,
-    List<Path> visiblePaths) {
+    List<Path> visiblePaths,
+    List<HostOffer> offers) {
   /** Must end well before a task stops waiting for a cancelled attempt. */
   private static final Duration MAX_STOP_GRACE = Duration.ofSeconds(25);
 
@@ -53,6 +55,8 @@ public record ProgramSettings(
   /** Refuses a wrong value with its key. */
   public ProgramSettings {
     visiblePaths = List.copyOf(visiblePaths);
+    offers = List.copyOf(offers);
+    requireNotNested(offers);
     if (maxRunning < 1) {
       throw wrong("max-running", maxRunning, "at least 1");
     }
@@ -64,6 +68,43 @@ public record ProgramSettings(
     }
     if (!visiblePaths.stream().allMatch(each -> each.isAbsolute() && each.getNameCount() > 0)) {
       throw wrong("visible-paths", visiblePaths, "a list of absolute paths other than /");
+    }
+  }
+
+  /** Settings without offers. */
+  public ProgramSettings(
+      int maxRunning,
+      long totalMemoryBytes,
+      long defaultMemoryBytes,
+      long maxDiskBytes,
+      Duration stopGrace,
+      Mode sandbox,
+      String path,
+      List<Path> visiblePaths) {
+    this(
+        maxRunning,
+        totalMemoryBytes,
+        defaultMemoryBytes,
+        maxDiskBytes,
+        stopGrace,
+        sandbox,
+        path,
+        visiblePaths,
+        List.of());
+  }
+
+  /** A program could replace the inner path with a link to any file of the machine. */
+  private static void requireNotNested(List<HostOffer> offers) {
+    for (HostOffer outer : offers) {
+      for (HostOffer inner : offers) {
+        if (outer.writable()
+            && inner.path().startsWith(outer.path())
+            && !inner.path().equals(outer.path())) {
+          throw new IllegalArgumentException(
+              "%s lies inside the writable %s: offer folders that are side by side"
+                  .formatted(inner.setting(), outer.setting()));
+        }
+      }
     }
   }
 

@@ -1,9 +1,11 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
-import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.UnloadOutcome;
@@ -19,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The verified files of a program, and its attempts that wait or run. */
@@ -30,6 +34,7 @@ final class ProgramSlot implements LoadedSlot {
    * @param memoryBytes the limit of each attempt
    * @param sandbox null if attempts run without one
    * @param state watches the quota of the component's state folder
+   * @param images those of one attempt
    */
   record Parts(
       ProgramTier.Settings node,
@@ -41,7 +46,23 @@ final class ProgramSlot implements LoadedSlot {
       SandboxNames names,
       QuotaWatch state,
       ProgramQueue queue,
-      Executor threads) {
+      Executor threads,
+      List<ImageTree> images) {
+    /** The image that is the attempt's root. */
+    Optional<ImageTree> root() {
+      return images.stream().filter(image -> !image.conda()).findFirst();
+    }
+
+    /** Whether the program is process 1 of its sandbox, for lack of a shell. */
+    boolean isProcessOne() {
+      return root().filter(image -> !image.hasShell()).isPresent();
+    }
+
+    Parts with(List<ImageTree> trees) {
+      return new Parts(
+          node, request, program, files, memoryBytes, sandbox, names, state, queue, threads, trees);
+    }
+
     /** A copy with the node's sandbox, which may have begun to work since the load. */
     Parts withCurrentSandbox() {
       return new Parts(
@@ -54,7 +75,8 @@ final class ProgramSlot implements LoadedSlot {
           names,
           state,
           queue,
-          threads);
+          threads,
+          images);
     }
   }
 
@@ -62,11 +84,34 @@ final class ProgramSlot implements LoadedSlot {
   private final String whyNoSandbox;
   private final Set<ProgramAttempt> attempts = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<UnloadOutcome> unloaded = new CompletableFuture<>();
-  private boolean unloading;
+  private final @Nullable ImageTree tree;
+  private final Function<Dependency, ProgramSlot> others;
 
-  ProgramSlot(Parts parts, String whyNoSandbox) {
+  /** The attempts of other slots that run in this image, and so end before it is unloaded. */
+  private final Set<ProgramAttempt> users = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean unloading;
+
+  /** The slot of a program, or with a tree that of an image; {@code others} finds loaded slots. */
+  ProgramSlot(
+      Parts parts,
+      String whyNoSandbox,
+      @Nullable ImageTree tree,
+      Function<Dependency, ProgramSlot> others) {
     this.parts = parts;
     this.whyNoSandbox = whyNoSandbox;
+    this.tree = tree;
+    this.others = others;
+  }
+
+  LoadRequest request() {
+    return parts.request();
+  }
+
+  boolean meets(Dependency wanted) {
+    return !unloading
+        && wanted.component().equals(request().component())
+        && wanted.range().contains(request().version());
   }
 
   @Override
@@ -76,6 +121,10 @@ final class ProgramSlot implements LoadedSlot {
 
   @Override
   public Optional<String> confinement() {
+    if (tree != null) {
+      return Optional.of(
+          tree.writable() ? "unpacked; each attempt gets an overlay" : "unpacked; read-only");
+    }
     return Optional.of(
         "%s; %s and %d processes for each attempt; control groups: %s"
             .formatted(
@@ -117,18 +166,42 @@ final class ProgramSlot implements LoadedSlot {
   }
 
   @Override
-  public synchronized RunningTask run(TaskInvocation invocation) {
+  public synchronized ProgramAttempt run(TaskInvocation invocation) {
     if (unloading) {
       throw SlotRefusedException.unloads(name());
     }
     if (parts.sandbox() == null) {
       parts = parts.withCurrentSandbox();
     }
-    ProgramAttempt attempt = new ProgramAttempt(parts, invocation);
+    List<ProgramSlot> images = request().dependencies().stream().map(others).toList();
+    ProgramAttempt attempt =
+        new ProgramAttempt(
+            parts.with(images.stream().map(image -> image.treeFor(request().component())).toList()),
+            invocation);
+    images.forEach(image -> image.addUser(attempt));
     attempts.add(attempt);
     var _ = attempt.outcome().thenRun(() -> attempts.remove(attempt));
     attempt.enqueue();
     return attempt;
+  }
+
+  /** A program gets only its own images, since those of others may be restricted. */
+  private ImageTree treeFor(ComponentId program) {
+    Image image = parts.program().sandbox().image();
+    if (tree == null
+        || image == null
+        || !image.componentFor(program).equals(request().component())) {
+      throw new IllegalArgumentException("%s is no image of %s".formatted(name(), program));
+    }
+    return tree;
+  }
+
+  private synchronized void addUser(ProgramAttempt attempt) {
+    users.add(attempt);
+    var _ = attempt.outcome().thenRun(() -> users.remove(attempt));
+    if (unloading) {
+      attempt.cancelWithin(Duration.ZERO);
+    }
   }
 
   @Override
@@ -138,7 +211,7 @@ final class ProgramSlot implements LoadedSlot {
 
   @Override
   public synchronized CompletableFuture<UnloadOutcome> unload(Duration deadline) {
-    List<ProgramAttempt> open = List.copyOf(attempts);
+    List<ProgramAttempt> open = Stream.concat(attempts.stream(), users.stream()).toList();
     open.forEach(attempt -> attempt.cancelWithin(deadline.dividedBy(2)));
     if (!unloading) {
       unloading = true;

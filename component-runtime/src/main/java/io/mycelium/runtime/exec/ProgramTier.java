@@ -2,9 +2,14 @@ package io.mycelium.runtime.exec;
 
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
+import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
+import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.SlotStorage;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.confinement.Confinement;
@@ -15,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,15 +73,26 @@ public final class ProgramTier implements Tier {
   public LoadedSlot load(LoadRequest request) {
     long memoryBytes = memoryBytes(request);
     String remedy = settings.sandbox().remedy();
+    Program program = Objects.requireNonNull(request.program());
+    if (!request.dependencies().isEmpty() || !program.sandbox().equals(SandboxSpec.NONE)) {
+      requireSandbox();
+    }
     if (!remedy.isEmpty() && settings.programs().sandbox() == ProgramSettings.Mode.REQUIRED) {
       throw new LoadException(
           LoadException.Reason.PROCESS_FAILED, request.slotName() + ": " + remedy);
     }
     Path files = request.jars().getFirst().toAbsolutePath();
     SlotStorage storage = request.storage();
-    try (Stream<Path> all = Files.walk(files)) {
-      all.filter(file -> !Files.isSymbolicLink(file))
-          .forEach(file -> file.toFile().setWritable(false, false));
+    Image image = program.sandbox().image();
+    ImageTree tree = null;
+    try {
+      if (image == null) {
+        makeReadOnly(files);
+      } else {
+        tree =
+            ImageTree.prepare(
+                files, image, settings.sandbox().hasOverlays(files, storage.scratch()));
+      }
       Files.createDirectories(storage.data());
     } catch (IOException e) {
       throw new LoadException(
@@ -88,18 +106,54 @@ public final class ProgramTier implements Tier {
             new ProgramSlot.Parts(
                 settings,
                 request,
-                Objects.requireNonNull(request.program()),
+                program,
                 files,
                 memoryBytes,
                 remedy.isEmpty() ? settings.sandbox().working() : null,
                 new SandboxNames(Path.of("/"), storage.scratch()),
                 state,
                 queue,
-                threads),
-            remedy);
+                threads,
+                List.of()),
+            remedy,
+            tree,
+            this::loaded);
     slots.add(slot);
     var _ = slot.unloaded().thenRun(() -> slots.remove(slot));
     return slot;
+  }
+
+  private static void makeReadOnly(Path files) throws IOException {
+    try (Stream<Path> all = Files.walk(files)) {
+      all.filter(file -> !Files.isSymbolicLink(file))
+          .forEach(file -> file.toFile().setWritable(false, false));
+    }
+  }
+
+  private void requireSandbox() {
+    String remedy = settings.sandbox().remedy();
+    if (!remedy.isEmpty()) {
+      throw new LoadException(
+          LoadException.Reason.PROCESS_FAILED,
+          "images, folders and devices need the sandbox: " + remedy);
+    }
+  }
+
+  /**
+   * The dependency of an image.
+   *
+   * @throws SlotRefusedException if it is no longer loaded
+   */
+  public ImageUnpacker unpacker(Dependency wanted) {
+    requireSandbox();
+    return new ImageUnpacker(loaded(wanted));
+  }
+
+  private ProgramSlot loaded(Dependency wanted) {
+    return slots.stream()
+        .filter(slot -> slot.meets(wanted))
+        .max(Comparator.comparing(slot -> slot.request().version()))
+        .orElseThrow(() -> SlotRefusedException.unloads(wanted.component().value()));
   }
 
   private long memoryBytes(LoadRequest request) {

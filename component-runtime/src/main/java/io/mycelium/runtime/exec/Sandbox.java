@@ -1,5 +1,6 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.distribution.FileTree;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LimitedProcess;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ public final class Sandbox {
 
   static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
+  private static final boolean IS_ROOT =
+      ProcFile.value(ProcFile.read(Path.of("/proc/self/status")), "Uid:").equals("0");
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
 
   private static final double STEP_SECONDS = AttemptProcess.LINGER_STEP.toMillis() / 1000.0;
@@ -42,7 +46,7 @@ public final class Sandbox {
    * The script that process 1 becomes after a success, by which the node recognizes the success.
    */
   private static final String AWAIT_OTHERS =
-      "while kill -s 0 -- -1; do command -p sleep %s; done; exit 0".formatted(STEP_SECONDS);
+      "while kill -0 -1; do command -p sleep %s; done; exit 0".formatted(STEP_SECONDS);
 
   private static final List<String> SYSTEM =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
@@ -83,7 +87,8 @@ public final class Sandbox {
    *
    * @param linger how long other processes may outlast the command
    */
-  record Options(SandboxNames names, boolean network, AttemptProcess.Linger linger) {}
+  record Options(
+      SandboxNames names, boolean network, AttemptProcess.Linger linger, SandboxMounts mounts) {}
 
   /** The command line that all attempts share, and the paths that it shows. */
   record Working(Command start, List<Path> visible, Path hidden) {
@@ -104,18 +109,31 @@ public final class Sandbox {
         List<String> command, Map<String, String> variables, ProgramFolders node, Options options)
         throws IOException {
       ProgramFolders inside = ProgramFolders.SANDBOXED;
-      List<String> words = new ArrayList<>(start.words());
-      List<Path> opened = new ArrayList<>(start.opened());
-      // First, so that it covers no visible path below it.
+      SandboxMounts mounts = options.mounts();
+      ImageTree root = mounts.root();
+      List<String> words =
+          root == null ? new ArrayList<>(start.words()) : namespaces(start.words().getFirst());
+      List<Path> opened = new ArrayList<>(root == null ? start.opened() : List.of());
+      // Early, so that it covers no visible path below it.
       words.addAll(1, mount("--bind", node.temporary(), inside.temporary()));
+      words.addAll(1, mounts.first());
       if (options.network()) {
         words.add("--share-net");
-        NETWORK_SETTINGS.forEach(each -> words.addAll(List.of("--ro-bind-try", each, each)));
+        (root == null ? NETWORK_SETTINGS : ImageTree.NETWORK_FILES)
+            .forEach(each -> words.addAll(List.of("--ro-bind-try", each, each)));
       } else {
-        words.addAll(replaced("hosts", options.names().hosts(), opened));
+        Path hosts = options.names().hosts();
+        words.addAll(
+            root == null
+                ? replaced("hosts", hosts, opened)
+                : mount("--ro-bind", hosts, Path.of("/etc/hosts")));
       }
-      words.addAll(
-          replaced("passwd", options.names().passwd(variables.getOrDefault("HOME", "/")), opened));
+      if (root == null) {
+        words.addAll(
+            replaced(
+                "passwd", options.names().passwd(variables.getOrDefault("HOME", "/")), opened));
+      }
+      words.addAll(mounts.last());
       words.addAll(mount("--ro-bind", node.component(), inside.component()));
       words.addAll(mount("--ro-bind", node.inputs(), inside.inputs()));
       words.addAll(mount("--ro-bind", node.secrets(), inside.secrets()));
@@ -123,13 +141,16 @@ public final class Sandbox {
       words.addAll(mount("--bind", node.state(), inside.state()));
       // Writes to an in-memory file system would count towards no limit.
       words.addAll(mount("--bind", node.temporary(), Path.of("/dev/shm")));
-      words.addAll(List.of("--remount-ro", "/dev", "--remount-ro", "/"));
-      variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
-      words.addAll(List.of("--chdir", inside.component().toString(), "--"));
       words.addAll(
-          command.isEmpty()
-              ? List.of("/bin/sh", "-s")
-              : List.of("/bin/sh", "-c", init(options.linger()), "sh"));
+          List.of("--remount-ro", "/dev", "--remount-ro", root == null ? "/" : "/mycelium"));
+      variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
+      words.addAll(List.of("--chdir", mounts.workdir(), "--"));
+      if (root == null || root.hasShell()) {
+        words.addAll(
+            command.isEmpty()
+                ? List.of("/bin/sh", "-s")
+                : List.of("/bin/sh", "-c", init(options.linger()), "sh"));
+      }
       words.addAll(command);
       return new Command(words, opened);
     }
@@ -179,7 +200,7 @@ public final class Sandbox {
     }
     try {
       Working candidate = layout(bwrap.get());
-      Optional<String> failure = probe(candidate);
+      Optional<String> failure = probe(candidate.start());
       if (failure.isPresent()) {
         return "bubblewrap does not work here (%s); %s"
             .formatted(
@@ -201,15 +222,36 @@ public final class Sandbox {
     return working;
   }
 
-  private Working layout(Path bwrap) throws IOException {
-    List<String> words = new ArrayList<>(List.of(bwrap.toString(), "--unshare-all", "--as-pid-1"));
+  /** Whether an overlay with its changes in this folder can be put over a tree. Blocks. */
+  boolean hasOverlays(Path tree, Path changes) throws IOException {
+    Command start = Objects.requireNonNull(working).start();
+    try {
+      List<String> words = new ArrayList<>(start.words());
+      words.addAll(SandboxMounts.overlay(tree, changes.toAbsolutePath(), "/mycelium"));
+      return probe(new Command(words, start.opened())).isEmpty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the test of an overlay was interrupted", e);
+    } finally {
+      FileTree.delete(changes);
+    }
+  }
+
+  /** The beginning of every command line, without any file of the node. */
+  private static List<String> namespaces(String bwrap) {
+    List<String> words = new ArrayList<>(List.of(bwrap, "--unshare-all", "--as-pid-1"));
     words.addAll(List.of("--die-with-parent", "--new-session", "--cap-drop", "ALL"));
     words.addAll(List.of("--proc", "/proc", "--dev", "/dev"));
     // Root may change the kernel's settings without any capability, and bubblewrap leaves them
     // open.
-    if (ProcFile.value(ProcFile.read(Path.of("/proc/self/status")), "Uid:").equals("0")) {
+    if (IS_ROOT) {
       words.addAll(List.of("--ro-bind-try", "/proc/sys", "/proc/sys"));
     }
+    return words;
+  }
+
+  private Working layout(Path bwrap) throws IOException {
+    List<String> words = namespaces(bwrap.toString());
     List<Path> wanted = new ArrayList<>(SYSTEM.stream().map(Path::of).toList());
     try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/etc"), SETTINGS)) {
       files.forEach(wanted::add);
@@ -260,8 +302,8 @@ public final class Sandbox {
   static String ending(AttemptProcess.Linger linger) {
     return """
         steps=%d
-      if %b && [ $status = 0 ] && kill -s 0 -- -1; then exec /bin/sh -c '%s'; fi
-      while kill -s 0 -- -1; do
+      if %b && [ $status = 0 ] && kill -0 -1; then exec /bin/sh -c '%s'; fi
+      while kill -0 -1; do
         [ $((steps -= 1)) -ge 0 ] || { [ $status != 0 ] || echo "%s" >&3; break; }
         command -p sleep %s
       done
@@ -292,9 +334,8 @@ public final class Sandbox {
   }
 
   /** Why bubblewrap has failed; empty if it works. */
-  private static Optional<String> probe(Working candidate)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(candidate.start().words());
+  private static Optional<String> probe(Command start) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(start.words());
     // A virtual thread's carrier may end, and the probe would be killed with it.
     command.remove("--die-with-parent");
     command.addAll(List.of("--", "/bin/sh", "-c", ":"));
@@ -302,10 +343,7 @@ public final class Sandbox {
         LimitedProcess.start(
                 new ProcessBuilder(command).redirectErrorStream(true),
                 new LimitedProcess.Inherited(
-                    ProcessLimits.MIN_FILES,
-                    Path.of("/dev/null"),
-                    false,
-                    candidate.start().opened()),
+                    ProcessLimits.MIN_FILES, Path.of("/dev/null"), false, start.opened()),
                 pid -> Confinement.none("").hold("", pid, new Confinement.Limits(0, 0)))
             .process();
     try {

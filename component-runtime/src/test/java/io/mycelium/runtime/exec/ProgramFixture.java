@@ -153,7 +153,8 @@ final class ProgramFixture implements AutoCloseable {
             memoryBytes,
             List.of(),
             List.of(),
-            program));
+            program,
+            List.of()));
   }
 
   LoadedSlot script(String script) throws IOException {

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -216,6 +217,26 @@ public record Declaration(
         extras);
   }
 
+  /** The same with other dependencies. */
+  public Declaration withDependencies(List<Dependency> other) {
+    return new Declaration(
+        component,
+        version,
+        mainClass,
+        moduleName,
+        api,
+        platform,
+        other,
+        provides,
+        requires,
+        retention,
+        memoryBytes,
+        operations,
+        isolation,
+        restricted,
+        extras);
+  }
+
   /** The same with other extras. */
   public Declaration withExtras(Extras other) {
     return new Declaration(
@@ -321,6 +342,25 @@ public record Declaration(
         new Extras(0, 0, List.of(), Map.of(), "", program, null));
   }
 
+  /** The declaration of an image for this program. */
+  public Declaration ofImage(Image image, Version first, Unpacked size, Dependency unpacker) {
+    Program none =
+        new Program(
+            Map.of(),
+            Map.of(),
+            false,
+            Set.of(),
+            Map.of(),
+            false,
+            new SandboxSpec("", Map.of(), List.of(), List.of(), image));
+    Declaration plain =
+        ofProgram(image.componentFor(component), first, platform, 0, Map.of(), none);
+    return plain
+        .withExtras(plain.extras.withUnpacked(size))
+        .withRetention(retention)
+        .withDependencies(List.of(unpacker));
+  }
+
   /** Whether a node of this platform can run the bundle. */
   public boolean runsOn(String node) {
     return platform.equals(ANY_PLATFORM) || Platform.canonical(platform).equals(node);
@@ -353,6 +393,9 @@ public record Declaration(
     }
     if (runsOn(Platform.canonical(other.platform))) {
       return Optional.of("the version has a bundle for " + platform);
+    }
+    if (!dependencies.equals(other.dependencies)) {
+      return Optional.of("all bundles of a version need the same version of their image");
     }
     return restricted == other.restricted && operations.keySet().equals(other.operations.keySet())
         ? Optional.empty()

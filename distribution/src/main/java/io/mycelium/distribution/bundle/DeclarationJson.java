@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ final class DeclarationJson {
   private static final String PERMISSIONS = "permissions";
   private static final String INPUTS = "inputs";
   private static final String EXTENSION = "extension";
+  private static final String COMMANDS = "commands";
 
   private DeclarationJson() {}
 
@@ -73,6 +76,12 @@ final class DeclarationJson {
     }
     if (!extras.extension().isEmpty()) {
       fields.put(EXTENSION, Json.object(extras.extension().getBytes(UTF_8)));
+    }
+    Program program = extras.program();
+    if (program != null) {
+      Map<String, List<String>> commands = new TreeMap<>();
+      program.operations().forEach((name, operation) -> commands.put(name, operation.command()));
+      fields.put(COMMANDS, commands);
     }
     return Json.indented(fields);
   }
@@ -132,11 +141,23 @@ final class DeclarationJson {
                 fields.has(DATA) ? fields.number(DATA) : 0,
                 fields.has(SCRATCH) ? fields.number(SCRATCH) : 0,
                 fields.list(PERMISSIONS),
-                fields.has(INPUTS) ? fields.texts(INPUTS) : Map.of()));
+                fields.has(INPUTS) ? fields.texts(INPUTS) : Map.of(),
+                "",
+                fields.has(COMMANDS) ? program(fields.object(COMMANDS)) : null,
+                null));
 
     return fields.has(EXTENSION)
         ? declaration.withExtension(new String(Json.bytes(fields.object(EXTENSION)), UTF_8))
         : declaration;
+  }
+
+  private static Program program(Map<?, ?> commands) {
+    JsonFields lists = new JsonFields(commands);
+    Map<String, Program.Operation> operations = new TreeMap<>();
+    commands.keySet().stream()
+        .map(String::valueOf)
+        .forEach(name -> operations.put(name, new Program.Operation(lists.list(name))));
+    return new Program(operations, Map.of(), false, Set.of(), Map.of());
   }
 
   private static <L> List<L> links(

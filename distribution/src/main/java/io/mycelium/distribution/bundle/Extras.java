@@ -69,7 +69,13 @@ public record Extras(
     if (program != null && program.packed() != (unpacked != null)) {
       throw malformed("a program is packed if and only if its unpacked size is stated");
     }
-    if (program != null && unpacked != null && unpacked.paths() > Pack.MAX_PATHS) {
+    if (program != null && unpacked != null && program.sandbox().image() != null) {
+      if (unpacked.paths() > Image.MAX_PATHS || unpacked.bytes() > Image.MAX_BYTES) {
+        throw malformed(
+            "an image of %d paths and %d bytes; at most %d and %d are allowed"
+                .formatted(unpacked.paths(), unpacked.bytes(), Image.MAX_PATHS, Image.MAX_BYTES));
+      }
+    } else if (program != null && unpacked != null && unpacked.paths() > Pack.MAX_PATHS) {
       throw malformed(
           "a program of %d paths; at most %d are allowed"
               .formatted(unpacked.paths(), Pack.MAX_PATHS));
@@ -95,7 +101,8 @@ public record Extras(
                 program.network(),
                 program.executables(),
                 program.links(),
-                size != null);
+                size != null,
+                program.sandbox());
     return new Extras(dataBytes, scratchBytes, permissions, inputs, extension, run, size);
   }
 
@@ -103,7 +110,14 @@ public record Extras(
   Extras listing(ProgramTree tree) {
     Program run = Objects.requireNonNull(program);
     Program listed =
-        new Program(run.operations(), run.env(), run.network(), tree.executables(), tree.links());
+        new Program(
+            run.operations(),
+            run.env(),
+            run.network(),
+            tree.executables(),
+            tree.links(),
+            false,
+            run.sandbox());
     return new Extras(dataBytes, scratchBytes, permissions, inputs, extension, listed, null);
   }
 

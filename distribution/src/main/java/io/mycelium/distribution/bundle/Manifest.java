@@ -37,6 +37,12 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
       if (!program.operations().keySet().equals(declaration.operations().keySet())) {
         throw Extras.malformed("a program must have one command for each of its operations");
       }
+      if (program.sandbox().image() != null
+          && !(program.packed()
+              && program.operations().isEmpty()
+              && declaration.dependencies().size() == 1)) {
+        throw Extras.malformed("an image has an unpacked size, no operations and one dependency");
+      }
       // Refuses a version that is too long together with its platform.
       var _ = declaration.bundleVersion();
       program.checkAgainst(layout.entries().stream().map(Entry::path).collect(Collectors.toSet()));
@@ -46,6 +52,24 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
   /** How its files are run; present if and only if the isolation is {@link Isolation#PROGRAM}. */
   public Optional<Program> program() {
     return Optional.ofNullable(declaration.extras().program());
+  }
+
+  /** Present if the release is an image or a conda environment. */
+  public Optional<Image> image() {
+    return program().map(program -> program.sandbox().image());
+  }
+
+  /** The most disk space that the unpacked tree of an image takes; 0 for other releases. */
+  public long treeBytes() {
+    Unpacked size = declaration.extras().unpacked();
+    return size == null || image().isEmpty() ? 0 : size.diskBytes();
+  }
+
+  /** Whether it is or has an image, or asks for folders or devices of its node. */
+  public boolean needsSandbox() {
+    return program()
+        .filter(is -> !dependencies().isEmpty() || !is.sandbox().equals(SandboxSpec.NONE))
+        .isPresent();
   }
 
   /** Turns a folder with the verified entries of a program into its tree; leaves others alone. */

@@ -86,6 +86,11 @@ public record PreparedBundle(
     return new PreparedBundle(declaration.withVersion(version), files, counted);
   }
 
+  /** The same with other dependencies. */
+  public PreparedBundle withDependencies(List<Dependency> dependencies) {
+    return new PreparedBundle(declaration.withDependencies(dependencies), files, counted);
+  }
+
   /** Computes the layout of the content; reads all files. */
   public Layout layout() throws IOException {
     return BundleWriter.layout(Cutting.of(declaration), files);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     .} for the top itself
  * @param packed whether its manifest is of version 3: its files, executable bits and links are in
  *     {@link Pack packs}, and {@link ProgramVariables} replaces variables inside words
+ * @param sandbox what it needs of the sandbox
  */
 public record Program(
     Map<String, Operation> operations,
@@ -33,7 +34,8 @@ public record Program(
     boolean network,
     Set<String> executables,
     Map<String, String> links,
-    boolean packed) {
+    boolean packed,
+    SandboxSpec sandbox) {
   /** The most words of a command, and the most variables. */
   public static final int MAX_WORDS = 256;
 
@@ -82,6 +84,17 @@ public record Program(
     env = Collections.unmodifiableMap(new TreeMap<>(env));
     executables = Collections.unmodifiableSet(new TreeSet<>(executables));
     links = Collections.unmodifiableMap(new TreeMap<>(links));
+  }
+
+  /** A program that needs nothing of the sandbox. */
+  public Program(
+      Map<String, Operation> operations,
+      Map<String, String> env,
+      boolean network,
+      Set<String> executables,
+      Map<String, String> links,
+      boolean packed) {
+    this(operations, env, network, executables, links, packed, SandboxSpec.NONE);
   }
 
   /** A program whose files are the entries of its bundle. */

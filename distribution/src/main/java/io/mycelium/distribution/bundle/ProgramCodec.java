@@ -1,5 +1,6 @@
 package io.mycelium.distribution.bundle;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborReader;
 import io.mycelium.distribution.cbor.CborWriter;
 import io.mycelium.distribution.extension.HealthCheck;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link Program} of a manifest as CBOR. An operation is a map, so that it can gain keys. */
 final class ProgramCodec {
@@ -19,21 +21,28 @@ final class ProgramCodec {
   private static final int COMMAND_KEY = 0;
   private static final int HEALTH_KEY = 1;
   private static final int HEALTH_PARTS = 5;
+  private static final int SANDBOX_PARTS = 5;
+  private static final int IMAGE_PARTS = 3;
   private static final int MAX_TEXT_BYTES = 4 * Program.MAX_WORD_LENGTH;
 
   private ProgramCodec() {}
 
   static void write(CborWriter out, Program program) {
-    out.array(PARTS);
+    boolean plain = program.sandbox().equals(SandboxSpec.NONE);
+    out.array(plain ? PARTS : PARTS + 1);
     writeMap(out, program.operations(), operation -> writeOperation(out, operation));
     writeMap(out, program.env(), out::text);
     out.integer(program.network() ? 1 : 0);
     writeList(out, program.executables());
     writeMap(out, program.links(), out::text);
+    if (!plain) {
+      writeSandbox(out, program.sandbox());
+    }
   }
 
   static Program read(CborReader in) {
-    ManifestCodec.exactly(in.array(PARTS), PARTS, "parts of a program");
+    int parts = in.array(PARTS + 1);
+    ManifestCodec.exactly(Math.min(parts, PARTS), PARTS, "parts of a program");
     Map<String, Program.Operation> operations = readMap(in, () -> readOperation(in));
     Map<String, String> env = readMap(in, () -> in.text(MAX_TEXT_BYTES));
     boolean network = in.integer(0, 1) == 1;
@@ -43,7 +52,49 @@ final class ProgramCodec {
       throw Extras.malformed("the executable files of a program are not sorted");
     }
     return new Program(
-        operations, env, network, sorted, readMap(in, () -> in.text(MAX_TEXT_BYTES)));
+        operations,
+        env,
+        network,
+        sorted,
+        readMap(in, () -> in.text(MAX_TEXT_BYTES)),
+        false,
+        parts == PARTS ? SandboxSpec.NONE : readSandbox(in));
+  }
+
+  private static void writeSandbox(CborWriter out, SandboxSpec spec) {
+    writeMap(out.array(SANDBOX_PARTS).text(spec.user()), spec.workdirs(), out::text);
+    writeList(out, spec.folders());
+    writeList(out, spec.devices());
+    Image image = spec.image();
+    out.array(image == null ? 0 : IMAGE_PARTS);
+    if (image != null) {
+      out.text(image.source()).bytes(image.digest().bytes()).integer(image.conda() ? 1 : 0);
+    }
+  }
+
+  private static SandboxSpec readSandbox(CborReader in) {
+    ManifestCodec.exactly(in.array(SANDBOX_PARTS), SANDBOX_PARTS, "parts of a sandbox");
+    SandboxSpec spec =
+        new SandboxSpec(
+            in.text(MAX_TEXT_BYTES),
+            readMap(in, () -> in.text(MAX_TEXT_BYTES)),
+            readList(in),
+            readList(in),
+            readImage(in));
+    if (spec.equals(SandboxSpec.NONE)) {
+      throw Extras.malformed("an empty sandbox is written by leaving it out");
+    }
+    return spec;
+  }
+
+  private static @Nullable Image readImage(CborReader in) {
+    int parts = in.array(IMAGE_PARTS);
+    if (parts == 0) {
+      return null;
+    }
+    ManifestCodec.exactly(parts, IMAGE_PARTS, "parts of an image");
+    return new Image(
+        in.text(MAX_TEXT_BYTES), Digest.ofRaw(in.bytes(Digest.BYTES)), in.integer(0, 1) == 1);
   }
 
   private static Program.Operation readOperation(CborReader in) {

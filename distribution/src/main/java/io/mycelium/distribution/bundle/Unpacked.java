@@ -8,11 +8,18 @@ package io.mycelium.distribution.bundle;
  * @param paths the number of files, links and folders
  */
 public record Unpacked(long bytes, long paths) {
+  private static final int BLOCK_BYTES = 4_096;
+
   /** Refuses negative numbers. */
   public Unpacked {
     if (bytes < 0 || paths < 0) {
       throw Extras.malformed(
           "an unpacked size of %d bytes and %d paths: one is negative".formatted(bytes, paths));
     }
+  }
+
+  /** The bytes with one more block for each path. */
+  long diskBytes() {
+    return bytes + BLOCK_BYTES * paths;
   }
 }

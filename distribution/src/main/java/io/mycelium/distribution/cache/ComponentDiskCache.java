@@ -3,12 +3,15 @@ package io.mycelium.distribution.cache;
 import static io.mycelium.distribution.cache.CacheException.attempt;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import io.mycelium.distribution.delta.OlderContent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.BitSet;
@@ -105,6 +108,44 @@ public final class ComponentDiskCache implements AutoCloseable {
   public synchronized Runnable setAside(ContentLayout layout, long copyBytes) {
     return attempt(
         "make room for " + layout.name(), () -> downloads.room().makeForCopy(layout, copyBytes));
+  }
+
+  /** Makes a tree somewhere in an empty folder, and returns its path. */
+  @FunctionalInterface
+  public interface Unpacking {
+    Path into(Path draft) throws IOException;
+  }
+
+  /**
+   * A tree that is unpacked once, counts towards the limit, and is deleted with its bundle. The
+   * caller keeps the bundle loaded, and makes one call for a key at a time.
+   *
+   * @param key stands for everything but the bundle's content that the tree depends on
+   * @throws CacheException if the tree does not fit
+   */
+  public Path tree(ContentLayout layout, Digest key, long bytes, Unpacking unpacking)
+      throws IOException {
+    Path tree = directory.bundle(layout.root()).trees().resolve(key.hex());
+    synchronized (this) {
+      if (inventory.hasTree(layout.root(), key) && Files.isDirectory(tree)) {
+        return tree;
+      }
+    }
+    Path draft = Path.of(tree + AtomicFile.DRAFT_SUFFIX);
+    Runnable release = setAside(layout, bytes);
+    try {
+      FileTree.delete(draft);
+      FileTree.delete(tree);
+      AtomicFile.rename(unpacking.into(Files.createDirectories(draft)), tree);
+      synchronized (this) {
+        inventory.addTree(layout.root(), key, bytes);
+        release.run();
+      }
+      return tree;
+    } finally {
+      release.run();
+      FileTree.delete(draft);
+    }
   }
 
   /**

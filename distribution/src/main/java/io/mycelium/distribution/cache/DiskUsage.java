@@ -9,7 +9,7 @@ package io.mycelium.distribution.cache;
  * @param fileBytes the length of all their files: content, manifest and notes, each once
  * @param distinctBytes the content with each chunk counted once, however many bundles have it
  * @param setAsideBytes the space reserved for incomplete bundles, and the unpacked copies of loaded
- *     programs
+ *     programs and of images
  * @param limitBytes the most content of all bundles together
  */
 public record DiskUsage(

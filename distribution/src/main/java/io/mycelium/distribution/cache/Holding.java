@@ -24,4 +24,10 @@ public record Holding(
     boolean pinned,
     Optional<Instant> cleanupAt,
     Instant since,
-    Instant lastUsed) {}
+    Instant lastUsed) {
+  /** The same with the bytes of its unpacked trees, which an eviction frees too. */
+  Holding plus(long treeBytes) {
+    return new Holding(
+        root, name, contentBytes + treeBytes, complete, pinned, cleanupAt, since, lastUsed);
+  }
+}

@@ -42,6 +42,9 @@ final class Inventory {
   /** The sizes of unpacked copies. An unload removes its entry without the lock of the cache. */
   private final Map<Object, Long> copies = new ConcurrentHashMap<>();
 
+  /** The sizes of the finished trees of each bundle, by their keys. */
+  private final Map<Digest, Map<Digest, Long>> trees = new HashMap<>();
+
   // Read on demand: the envelopes of a full cache are megabytes, too much to read at a start.
   private final Map<Digest, Optional<ContentRelease>> claims = new HashMap<>();
 
@@ -85,6 +88,20 @@ final class Inventory {
   void remove(Digest root) {
     bundles.remove(root);
     claims.remove(root);
+    trees.remove(root);
+  }
+
+  /** Counts a tree as a part of its bundle. */
+  void addTree(Digest root, Digest key, long bytes) {
+    trees.computeIfAbsent(root, _ -> new HashMap<>()).put(key, bytes);
+  }
+
+  boolean hasTree(Digest root, Digest key) {
+    return trees.getOrDefault(root, Map.of()).containsKey(key);
+  }
+
+  long treeBytes(Digest root) {
+    return trees.getOrDefault(root, Map.of()).values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Counts an unpacked copy until the result is run. */
@@ -110,6 +127,7 @@ final class Inventory {
   long usedBytes(List<Extent> here) {
     long bytes =
         here.stream().mapToLong(Extent::bytes).sum()
+            + trees.keySet().stream().mapToLong(this::treeBytes).sum()
             + copies.values().stream().mapToLong(Long::longValue).sum();
     ExtentCounts counts = new ExtentCounts(here);
     for (Summary each : bundles.values()) {
@@ -139,7 +157,7 @@ final class Inventory {
     }
     ExtentCounts counts = new ExtentCounts(here);
     bundles.values().forEach(each -> counts.add(each.contentBytes(), each.extents()));
-    return counts.remove(summary.contentBytes(), summary.extents());
+    return treeBytes(root) + counts.remove(summary.contentBytes(), summary.extents());
   }
 
   /**
@@ -224,7 +242,7 @@ final class Inventory {
       Digest root = holding.root();
       stored.add(
           new StoredBundle(
-              holding,
+              holding.plus(treeBytes(root)),
               releases(root),
               keeping.loaded().test(root),
               fetching.test(root),

@@ -18,6 +18,9 @@ import java.util.function.Predicate;
  * itself is not in, or a server could make a node call machines that only the node can reach.
  */
 final class HostRules {
+  /** In place of a name, allows every host. The rules on networks and https still hold. */
+  static final String ANY = "*";
+
   /** Looks up the addresses of a host. */
   @FunctionalInterface
   interface Lookup {
@@ -97,10 +100,12 @@ final class HostRules {
 
   private boolean isNamed(String host) {
     String name = host.toLowerCase(Locale.ROOT);
-    return hosts.stream()
-        .map(each -> each.toLowerCase(Locale.ROOT))
-        .anyMatch(
-            each -> each.startsWith("*.") ? name.endsWith(each.substring(1)) : name.equals(each));
+    return hosts.contains(ANY)
+        || hosts.stream()
+            .map(each -> each.toLowerCase(Locale.ROOT))
+            .anyMatch(
+                each ->
+                    each.startsWith("*.") ? name.endsWith(each.substring(1)) : name.equals(each));
   }
 
   static boolean isWeb(URI address) {

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.Golden;
+import io.mycelium.distribution.cbor.CborReader;
+import io.mycelium.distribution.cbor.CborWriter;
 import io.mycelium.distribution.trust.GroupKey;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.ByteArrayOutputStream;
@@ -207,5 +211,22 @@ final class PackTest {
       }
     }
     return bytes.toByteArray();
+  }
+
+  @Test
+  void sandboxOfAProgram_keepsItsEncoding() throws IOException {
+    SandboxSpec spec =
+        new SandboxSpec(
+            "1:2",
+            Map.of("main", "/srv"),
+            List.of("data"),
+            List.of("meter"),
+            new Image("a:1", Digest.of(new byte[0]), true));
+    CborWriter out = new CborWriter();
+    ProgramCodec.write(
+        out, new Program(Map.of(), Map.of(), false, Set.of(), Map.of(), false, spec));
+
+    Golden.check("sandbox.cbor", out.toBytes());
+    assertThat(ProgramCodec.read(new CborReader(out.toBytes(), 1_000)).sandbox()).isEqualTo(spec);
   }
 }

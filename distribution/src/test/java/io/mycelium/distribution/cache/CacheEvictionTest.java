@@ -13,6 +13,7 @@ import io.mycelium.distribution.bundle.TestBundles;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import io.mycelium.distribution.trust.TestKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -335,5 +336,31 @@ class CacheEvictionTest {
     assertThat(usage.fileBytes()).isGreaterThan(20_000);
     assertThat(usage.setAsideBytes()).isEqualTo(10_000);
     assertThat(usage.limitBytes()).isEqualTo(30_000);
+  }
+
+  @Test
+  void tree_isMadeOnce_andCountsUntilItsBundleIsEvicted() throws IOException {
+    Digest root = first.layout().root();
+    loaded.addAll(List.of(root, third.layout().root()));
+    assertThatThrownBy(
+            () ->
+                cache.tree(
+                    first.layout(),
+                    root,
+                    9_000,
+                    draft -> Files.createDirectory(draft.resolve("half")).resolve("missing")))
+        .isInstanceOf(IOException.class);
+    assertThat(new DiskUsageTracker(cache).measure().setAsideBytes()).isZero();
+
+    Path tree = cache.tree(first.layout(), root, 9_000, draft -> draft);
+
+    assertThat(tree)
+        .isEmptyDirectory()
+        .isEqualTo(cache.tree(first.layout(), root, 9_000, draft -> draft.resolve("missing")));
+    assertThatThrownBy(() -> fourth.storeIn(cache)).hasMessageContaining("does not fit");
+    loaded.remove(root);
+    fourth.storeIn(cache);
+    assertThat(tree).doesNotExist();
+    assertThat(new DiskUsageTracker(cache).measure().setAsideBytes()).isZero();
   }
 }

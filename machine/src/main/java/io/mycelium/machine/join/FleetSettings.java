@@ -9,6 +9,7 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.settings.HostOfferSettings;
 import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
@@ -92,7 +93,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
   }
 
   private static FleetSettings of(Config set, String journal, String password) throws IOException {
-    Config config = set;
+    Config config = HostOfferSettings.without(set);
     for (String path : OF_ONE_MACHINE) {
       config = config.withoutPath(path);
     }

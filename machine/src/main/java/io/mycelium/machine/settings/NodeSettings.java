@@ -102,7 +102,8 @@ public record NodeSettings(
         config.getDuration(PROGRAMS + ".stop-grace"),
         ProgramSettings.Mode.parse(config.getString(PROGRAMS + ".sandbox")),
         config.getString(PROGRAMS + ".path"),
-        config.getStringList(PROGRAMS + ".visible-paths").stream().map(Path::of).toList());
+        config.getStringList(PROGRAMS + ".visible-paths").stream().map(Path::of).toList(),
+        HostOfferSettings.from(config));
   }
 
   private static WasmLimits modules(Config config) {

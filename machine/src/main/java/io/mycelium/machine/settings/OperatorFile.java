@@ -25,6 +25,8 @@ public final class OperatorFile {
   /** The file over the settings that the machine received when it joined, unresolved. */
   static Config parse(Path file) {
     return SettingsFile.parse(file)
-        .withFallback(SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS)));
+        .withFallback(
+            HostOfferSettings.without(
+                SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS))));
   }
 }

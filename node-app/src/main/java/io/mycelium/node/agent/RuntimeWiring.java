@@ -21,6 +21,7 @@ import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.confinement.CgroupConfinement;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LeaseFiles;
+import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.exec.Sandbox;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -192,6 +193,10 @@ final class RuntimeWiring implements AutoCloseable {
     all.add(
         new Capability(
             Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
+    for (HostOffer offer : context.settings().programs().offers()) {
+      String problem = offer.problem(context.folders().fleet());
+      offer.capabilities().forEach(name -> all.add(new Capability(name, problem)));
+    }
     return all;
   }
 

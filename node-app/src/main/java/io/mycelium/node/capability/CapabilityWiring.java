@@ -62,7 +62,10 @@ public final class CapabilityWiring {
     Supplier<NodeDisk> measured =
         () ->
             new NodeDisk(
-                folder.getUsableSpace(), folder.getTotalSpace(), limits.get().keepFreeBytes());
+                folder.getUsableSpace(),
+                folder.getTotalSpace(),
+                limits.get().keepFreeBytes(),
+                context.settings().cache().maxBytes());
     AtomicReference<NodeDisk> latest = new AtomicReference<>(measured.get());
     context.repeatBlocking(
         "measuring the disk",

@@ -119,6 +119,20 @@ final class VersionGateTest {
   }
 
   @Test
+  void programWithAFolder_needsTheVersionThatReadsIt(@TempDir Path temp) throws IOException {
+    has("b", "up", Map.of("version", "0.2.0"));
+    Files.writeString(
+        temp.resolve("component.yaml"),
+        "{component: a, folders: [b], operations: {a: {command: [sh]}}}");
+
+    assertThat(
+            gate.refusal(publication(temp, ProgramFolder.read(temp, null).bundle()))
+                .orElseThrow()
+                .message())
+        .contains("needs version 0.3.0");
+  }
+
+  @Test
   void startName_recordsTheVersion_andThatOfAnOlderNodeNone() {
     UUID process = new UUID(1, 2);
 

@@ -33,6 +33,7 @@ import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.health.CheckedAttempt;
 import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.memory.MemoryFigure;
@@ -83,6 +84,7 @@ public final class RuntimeSlots implements Slots {
   private final Function<Wanted, Optional<VerifiedManifest>> releases;
   private final Function<Manifest, NodeFacilities> facilities;
   private final Folders folders;
+  private final ImageTrees images;
   private final MissingModules missingModules = new MissingModules();
 
   /**
@@ -103,6 +105,7 @@ public final class RuntimeSlots implements Slots {
     this.releases = releases;
     this.facilities = facilities;
     this.folders = folders;
+    this.images = new ImageTrees(cache);
     // Deletes the leftovers of a crash: none is loaded, and they may hold decrypted files.
     new UnpackedFolder(folders.unpacked()).delete();
   }
@@ -140,18 +143,9 @@ public final class RuntimeSlots implements Slots {
               .open(wanted.root())
               .orElseThrow(
                   () -> SlotException.passing("bundle %s is not on disk".formatted(wanted.root())));
-      unpacked.delete();
-      unpacked.countIn(cache, bundle, manifest.manifest());
-      List<Path> code =
-          extract(bundle, manifest, unpacked.path()).stream()
-              .filter(file -> file.toString().endsWith(choice.isolation().codeSuffix()))
-              .toList();
       boolean isProgram = choice.isolation() == Isolation.PROGRAM;
-      LoadedSlot loaded =
-          tiers
-              .tier(choice)
-              .load(
-                  request(wanted, manifest, isProgram ? List.of(unpacked.path()) : code, storage));
+      List<Path> code = code(bundle, manifest, choice, unpacked);
+      LoadedSlot loaded = tiers.tier(choice).load(request(wanted, manifest, code, storage));
       isInUse = true;
       return new Working(
           loaded,
@@ -199,6 +193,26 @@ public final class RuntimeSlots implements Slots {
   /** The bundles that need a JDK module which this node lacks, as missing capabilities. */
   public List<Capability> capabilities() {
     return missingModules.capabilities();
+  }
+
+  /** What the tier loads: jars, a module, the folder of a program, or the tree of an image. */
+  private List<Path> code(
+      CachedBundle bundle,
+      VerifiedManifest manifest,
+      IsolationPolicy.Choice choice,
+      UnpackedFolder unpacked) {
+    if (manifest.manifest().image().isPresent()
+        && tiers.tier(choice) instanceof ProgramTier programs) {
+      return List.of(images.of(bundle, manifest, programs));
+    }
+    unpacked.delete();
+    unpacked.countIn(cache, bundle, manifest.manifest());
+    List<Path> files = extract(bundle, manifest, unpacked.path());
+    return choice.isolation() == Isolation.PROGRAM
+        ? List.of(unpacked.path())
+        : files.stream()
+            .filter(file -> file.toString().endsWith(choice.isolation().codeSuffix()))
+            .toList();
   }
 
   /** The files of a bundle; those that are encrypted are deciphered here and nowhere else. */
@@ -288,7 +302,8 @@ public final class RuntimeSlots implements Slots {
         manifest.manifest().memoryBytes(),
         contracts(manifest.manifest().provides()),
         contracts(manifest.manifest().requires()),
-        manifest.manifest().program().orElse(null));
+        manifest.manifest().program().orElse(null),
+        manifest.manifest().dependencies());
   }
 
   /** A process counts at most with its declared heap: the node's limit is a share of a heap too. */

@@ -1,0 +1,184 @@
+package io.mycelium.cli.bundle;
+
+import io.mycelium.cli.image.CondaEnvironment;
+import io.mycelium.cli.image.ContainerImage;
+import io.mycelium.cli.image.ImageSource;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of a program's file that need the sandbox, with the images that they name opened. */
+final class SandboxFields {
+  private static final String USUAL_PATH =
+      "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  private final Map<String, YamlField> fields;
+  private final String platform;
+  private final @Nullable ContainerImage image;
+  private final List<ImageSource> sources = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+  private final Map<String, String> workdirs = new TreeMap<>();
+
+  private interface Opener<T> {
+    T open(String text, ProgramFolder.ImageAccess access) throws IOException;
+  }
+
+  /** Without access, an image is refused. With one, {@code any} means Linux on this processor. */
+  SandboxFields(
+      Map<String, YamlField> fields,
+      Path folder,
+      String asked,
+      ProgramFolder.@Nullable ImageAccess access) {
+    this.fields = fields;
+    String chosen =
+        asked.equals(Declaration.ANY_PLATFORM)
+            ? Platform.of("linux", System.getProperty("os.arch"))
+            : asked;
+    this.image =
+        open(
+            "image",
+            access,
+            (text, given) -> new ContainerImage(text, folder, chosen, given.registry()));
+    var _ =
+        open(
+            "conda",
+            access,
+            (text, given) ->
+                new CondaEnvironment(folder.resolve(text), chosen, given.status(), notes::add));
+    this.platform = sources.isEmpty() ? asked : chosen;
+  }
+
+  private <T extends ImageSource> @Nullable T open(
+      String name, ProgramFolder.@Nullable ImageAccess access, Opener<T> opener) {
+    YamlField field = fields.get(name);
+    if (field == null) {
+      return null;
+    }
+    if (access == null) {
+      throw field.refusal(
+          "it becomes a release of its own, which a bundle file can't hold: use 'mycelium publish'");
+    }
+    try {
+      T source = opener.open(field.text(), access);
+      sources.add(source);
+      return source;
+    } catch (IOException e) {
+      throw field.refusal(RefusedException.reason(e));
+    } catch (SourceException | IllegalArgumentException e) {
+      throw field.refusal(String.valueOf(e.getMessage()));
+    }
+  }
+
+  String platform() {
+    return platform;
+  }
+
+  List<ImageSource> sources() {
+    return List.copyOf(sources);
+  }
+
+  List<String> notes() {
+    return notes;
+  }
+
+  /** The real paths of the local images. */
+  Set<Path> leftOut() throws IOException {
+    Set<Path> paths = new HashSet<>();
+    for (Path each : sources.stream().flatMap(source -> source.local().stream()).toList()) {
+      paths.add(each.toRealPath());
+      paths.add(
+          each.toAbsolutePath()
+              .resolveSibling("")
+              .toRealPath()
+              .resolve(String.valueOf(each.getFileName())));
+    }
+    return paths;
+  }
+
+  /**
+   * The command of an operation that does not run in the component's folder; notes where it runs.
+   */
+  Optional<List<String>> commandInImage(String name, YamlField operation) {
+    YamlField command = operation.fields().get("command");
+    YamlField workdir = needingImage(operation.fields().get("workdir"));
+    if (image == null || (command != null && workdir == null)) {
+      return Optional.empty();
+    }
+    if (command == null && image.command().isEmpty()) {
+      throw operation.refusal(
+          "the image has no entry point, so add a command, like 'command: [sh, main.sh]'");
+    }
+    workdirs.put(name, workdir == null ? image.workdir() : workdir.as(SandboxSpec::checkWorkdir));
+    List<String> words = command == null ? image.command() : command.list("[sh, count.sh]");
+    return Optional.of(operation.checked(() -> new Program.Operation(words)).command());
+  }
+
+  /** The component's variables over those of its images. The node chooses the port of a server. */
+  Map<String, String> env(Map<String, String> own, boolean listens) {
+    Map<String, String> all = new TreeMap<>();
+    if (image != null) {
+      all.put("PATH", USUAL_PATH);
+      image
+          .env()
+          .forEach(
+              (name, value) -> {
+                try {
+                  all.put(name, Program.checkVariable(name, value));
+                } catch (VerificationException e) {
+                  notes.add("warning: a variable of the image is left out: " + e.getMessage());
+                }
+              });
+    }
+    if (listens) {
+      all.remove("PORT");
+    }
+    all.putAll(own);
+    if (fields.containsKey("conda")) {
+      all.put("PATH", Image.CONDA_PREFIX + "/bin:" + all.getOrDefault("PATH", USUAL_PATH));
+      all.put("CONDA_PREFIX", Image.CONDA_PREFIX);
+    }
+    return all;
+  }
+
+  /** To be called after all operations were read. */
+  SandboxSpec spec() {
+    YamlField user = needingImage(fields.get("user"));
+    String usual = image == null ? "" : image.user();
+    return new SandboxSpec(
+        user == null ? usual : user.as(SandboxSpec::checkUser),
+        workdirs,
+        names("folders"),
+        names("devices"),
+        null);
+  }
+
+  private @Nullable YamlField needingImage(@Nullable YamlField field) {
+    if (field != null && image == null) {
+      throw field.refusal("it applies only in an image: add 'image', or remove this line");
+    }
+    return field;
+  }
+
+  private List<String> names(String name) {
+    YamlField field = fields.get(name);
+    return field == null
+        ? List.of()
+        : field.checked(
+            () ->
+                SandboxSpec.checkNames(field.list("[name]").stream().distinct().sorted().toList()));
+  }
+}

@@ -1,0 +1,56 @@
+package io.mycelium.cli.image;
+
+import io.airlift.compress.v3.zstd.ZstdInputStream;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/** Reads archives that are plain or compressed with gzip or Zstandard, and writes gzip. */
+final class Compression {
+  static final int BUFFER_BYTES = 64 << 10;
+  private static final String GZIP = "1f8b";
+  private static final String ZSTANDARD = "28b52ffd";
+
+  private Compression() {}
+
+  static InputStream open(Path file) throws IOException {
+    String magic = magic(file);
+    InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+    if (magic.startsWith(GZIP)) {
+      return new GZIPInputStream(in, BUFFER_BYTES);
+    }
+    return magic.equals(ZSTANDARD) ? new ZstdInputStream(in) : in;
+  }
+
+  /** The file if it is gzipped; else the target, to which it is converted. */
+  static Path gzipped(Path file, Path target) throws IOException {
+    if (magic(file).startsWith(GZIP)) {
+      return file;
+    }
+    try (InputStream in = open(file);
+        OutputStream out = new FastGzip(Files.newOutputStream(target))) {
+      in.transferTo(out);
+    }
+    return target;
+  }
+
+  private static String magic(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return HexFormat.of().formatHex(in.readNBytes(4));
+    }
+  }
+
+  private static final class FastGzip extends GZIPOutputStream {
+    FastGzip(OutputStream out) throws IOException {
+      super(out, BUFFER_BYTES);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.mycelium.cli.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.TextFile;
+import io.mycelium.distribution.bundle.Image;
+import io.mycelium.fleet.api.Json;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The packages of an explicit lock file, which the author's micromamba installs into one layer. */
+public final class CondaEnvironment implements ImageSource {
+  private static final String EXPLICIT = "@EXPLICIT";
+  private static final int MAX_FILE_BYTES = 1 << 20;
+  private static final Map<String, String> SUBDIRS =
+      Map.of(
+          "linux-x86_64",
+          "linux-64",
+          "linux-aarch64",
+          "linux-aarch64",
+          "linux-ppc64le",
+          "linux-ppc64le",
+          "linux-s390x",
+          "linux-s390x");
+  private static final Pattern PACKAGE =
+      Pattern.compile("\\w+://.*/([^/]+)/[^/]+\\.(?:conda|tar\\.bz2)(?:#.*)?");
+  private static final Pattern PIP = Pattern.compile("(?m)^[^#\n]*\\bpip[\"']?\\s*:|^# pip ");
+
+  private final String subdir;
+  private final Path lock;
+  private final String packages;
+
+  /** Reads a lock file. For an {@code environment.yml}, it first writes one if that has changed. */
+  public CondaEnvironment(
+      Path file, String platform, Consumer<String> status, Consumer<String> notes)
+      throws IOException {
+    this.subdir =
+        Optional.ofNullable(SUBDIRS.get(platform))
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "conda has no packages for %s: use one of %s"
+                            .formatted(platform, new TreeSet<>(SUBDIRS.keySet()))));
+    this.lock = Path.of(file.toString().replaceFirst("\\.ya?ml$", "." + subdir + ".lock"));
+    if (!lock.equals(file)) {
+      String wanted = read(file);
+      String header =
+          "# Solved by 'mycelium publish' for the input %s. Delete this file to solve again.\n"
+              .formatted(Digest.of(wanted.getBytes(UTF_8)).shortForm());
+      if (Files.notExists(lock) || !read(lock).startsWith(header)) {
+        status.accept("solving " + file.getFileName());
+        String solved = header + solve(wanted);
+        AtomicFile.replaceShared(lock, draft -> Files.writeString(draft, solved));
+        notes.accept("wrote %s: keep it with your sources".formatted(lock));
+      }
+    }
+    this.packages = packages(read(lock));
+  }
+
+  private static String read(Path file) throws IOException {
+    if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
+      throw new IOException(
+          "%s must be a file of at most %d bytes".formatted(file, MAX_FILE_BYTES));
+    }
+    String text = TextFile.read(file);
+    if (PIP.matcher(text).find()) {
+      throw new IOException(
+          "%s lists packages for pip, which a conda lock does not cover: use their conda packages, or run 'pip install --target vendor' in the folder and add 'env: {PYTHONPATH: vendor}', or use an image"
+              .formatted(file));
+    }
+    return text;
+  }
+
+  /** The lock without its comments. */
+  private String packages(String text) throws IOException {
+    List<String> lines =
+        text.lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+            .toList();
+    if (lines.size() < 2 || !lines.getFirst().equals(EXPLICIT)) {
+      throw new IOException(
+          "%s has no line %s with packages below it: name an environment.yml that has dependencies, or the output of 'micromamba env export --explicit'"
+              .formatted(lock, EXPLICIT));
+    }
+    for (String line : lines.subList(1, lines.size())) {
+      Matcher url = PACKAGE.matcher(line);
+      if (!url.matches() || !List.of(subdir, "noarch").contains(url.group(1))) {
+        throw new IOException(
+            "'%.200s' in %s is no URL of a package for %s: lock the environment for that, or pass --platform"
+                .formatted(withoutLogins(line), lock, subdir));
+      }
+    }
+    return String.join("\n", lines) + "\n";
+  }
+
+  private String solve(String environment) throws IOException {
+    try (WorkFolder work = new WorkFolder()) {
+      String plan =
+          create(
+              work,
+              Files.writeString(work.path().resolve("environment.yml"), environment),
+              "--dry-run",
+              "--json");
+      return Json.MAPPER
+          .readTree(plan)
+          .at("/actions/LINK")
+          .valueStream()
+          .map(
+              each ->
+                  withoutLogins(each.path("url").asText())
+                      + "#"
+                      + each.path(each.path("sha256").asText("").isEmpty() ? "md5" : "sha256")
+                          .asText())
+          .collect(Collectors.joining("\n", EXPLICIT + "\n", "\n"));
+    }
+  }
+
+  private String create(WorkFolder work, Path file, String... options) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                System.getenv().getOrDefault("MAMBA_EXE", "micromamba"),
+                "create",
+                "--yes",
+                "--quiet"));
+    command.addAll(
+        List.of(
+            "--platform",
+            subdir,
+            "--prefix",
+            work.path().resolve("env").toString(),
+            "--file",
+            file.toString()));
+    command.addAll(List.of(options));
+    return work.run(command);
+  }
+
+  /** A channel's URL may have a password, or a token in its path. */
+  static String withoutLogins(String text) {
+    return text.replaceAll("://[^/\\s]*@", "://").replaceAll("(://[^/\\s]+)/t/[^/\\s]+", "$1");
+  }
+
+  @Override
+  public Image image() {
+    return new Image(
+        String.valueOf(lock.getFileName()),
+        Digest.of(withoutLogins(packages).getBytes(UTF_8)),
+        true);
+  }
+
+  @Override
+  public Optional<Path> local() {
+    return Optional.of(lock);
+  }
+
+  @Override
+  public List<Layer> layers(Path folder, Consumer<String> status) throws IOException {
+    Path layer = folder.resolve("environment.tar");
+    try (WorkFolder work = new WorkFolder()) {
+      status.accept(
+          "installing %d packages with micromamba".formatted(packages.lines().count() - 1));
+      var _ =
+          create(
+              work,
+              Files.writeString(work.path().resolve("lock.txt"), packages),
+              "--relocate-prefix",
+              Image.CONDA_PREFIX,
+              "--no-allow-softlinks");
+      Path env = work.path().resolve("env");
+      try (DirectoryStream<Path> records =
+          Files.newDirectoryStream(env.resolve("conda-meta"), Files::isRegularFile)) {
+        for (Path record : records) {
+          Files.writeString(record, withoutLogins(Files.readString(record)));
+        }
+      }
+      status.accept("packing the environment");
+      var _ = work.run(List.of("tar", "-cf", layer.toString(), "-C", env.toString(), "."));
+    }
+    return List.of(new Layer(layer, null));
+  }
+}

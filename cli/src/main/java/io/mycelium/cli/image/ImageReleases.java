@@ -1,0 +1,111 @@
+package io.mycelium.cli.image;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Gives the images of a program their releases.
+ *
+ * @param status receives the current step
+ * @param notes receives what the author should know afterwards
+ */
+public record ImageReleases(FleetOptions fleet, Consumer<String> status, Consumer<String> notes) {
+  private static final Dependency UNPACKER =
+      new Dependency(new ComponentId("image-tools"), VersionRange.parse("[0.1.0,1.0.0)"));
+  private static final Version FIRST_VERSION = Version.parse("0.1.0");
+
+  /** Signs and publishes a bundle, and returns the version that it has chosen. */
+  @FunctionalInterface
+  public interface Publisher {
+    Version publish(PreparedBundle image) throws IOException;
+  }
+
+  /** Publishes the images that the fleet lacks, and returns the program that depends on them. */
+  public PreparedBundle attach(
+      PreparedBundle program, List<ImageSource> sources, Publisher publisher) throws IOException {
+    List<Dependency> images = new ArrayList<>();
+    for (ImageSource source : sources) {
+      FleetReleases releases = new FleetReleases(fleet, status);
+      ReleaseLog log = releases.log();
+      requireUnpacker(log);
+      Declaration declared = program.declaration();
+      ComponentId name = source.image().componentFor(declared.component());
+      Optional<Release> newest =
+          log.releases(name).reversed().stream()
+              .findFirst()
+              .flatMap(is -> is.bundleFor(declared.platform()));
+      Optional<Digest> before =
+          newest.flatMap(is -> is.verified().manifest().image()).map(Image::digest);
+      boolean same = before.equals(Optional.of(source.image().digest()));
+      Optional<Release> reused =
+          newest.filter(
+              is ->
+                  same
+                      && is.isUsable()
+                      && is.declaration().retention().equals(declared.retention())
+                      && releases.has(is, _ -> {}));
+      Version version =
+          reused.isPresent()
+              ? reused.get().declaration().version()
+              : publish(declared, source, publisher);
+      notes.accept(
+          "%s %s %s %s%s"
+              .formatted(
+                  name,
+                  version,
+                  reused.isPresent() ? "already has" : "has",
+                  source.image(),
+                  before
+                      .filter(_ -> !same)
+                      .map(old -> "; before, it was sha256:" + old.shortForm())
+                      .orElse("")));
+      images.add(new Dependency(name, VersionRange.exactly(version)));
+    }
+    return program.withDependencies(images);
+  }
+
+  private Version publish(Declaration program, ImageSource source, Publisher publisher) {
+    try (WorkFolder work = new WorkFolder()) {
+      ImageContent content =
+          new ImageContent(source.layers(work.path(), status), work.path(), status);
+      return publisher.publish(
+          new PreparedBundle(
+              program.ofImage(source.image(), FIRST_VERSION, content.size(), UNPACKER),
+              content.files()));
+    } catch (IOException | SourceException e) {
+      throw new RefusedException(
+          "%s can't be published: %s"
+              .formatted(
+                  source.image().source(),
+                  e instanceof IOException io ? RefusedException.reason(io) : e.getMessage()),
+          e);
+    }
+  }
+
+  private static void requireUnpacker(ReleaseLog log) {
+    if (log.releases(UNPACKER.component()).stream()
+        .noneMatch(is -> is.isUsable() && UNPACKER.range().contains(is.declaration().version()))) {
+      throw new RefusedException(
+          "the fleet lacks the component %1$s, which unpacks images and conda environments: where the root key is, run 'mycelium release install-bundled %1$s'. That needs components-%2$s.tar.gz unpacked into the installation"
+              .formatted(UNPACKER.component(), ProgramVersion.CURRENT));
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.mycelium.cli.image;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Image;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A container image or a conda environment whose digest is fixed. */
+public interface ImageSource {
+  /** Its origin and digest. */
+  Image image();
+
+  /** The file or folder that it is read from, which stays out of the program's bundle. */
+  Optional<Path> local();
+
+  /** Fetches or builds its layers, lowest first, with an empty folder for their files. */
+  List<Layer> layers(Path work, Consumer<String> status) throws IOException;
+
+  /**
+   * A tar archive, plain or compressed.
+   *
+   * @param content the digest that the plain archive must have; null for any
+   */
+  record Layer(Path file, @Nullable Digest content) {}
+}

@@ -1,0 +1,49 @@
+package io.mycelium.cli.image;
+
+import io.mycelium.distribution.source.access.Environment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** How the author reaches the registry of an image. */
+public final class RegistryOptions {
+  @Option(
+      names = "--registry-login",
+      paramLabel = "FILE",
+      description =
+          "A file with USER:PASSWORD for the registry of an image (default: the logins of Podman, skopeo and Docker).")
+  private @Nullable Path login;
+
+  @Option(
+      names = "--registry-ca",
+      paramLabel = "FILE",
+      description = "CA certificates for verifying that registry, in PEM (default: the system's).")
+  private @Nullable Path ca;
+
+  Optional<Path> ca() {
+    return Optional.ofNullable(ca);
+  }
+
+  /** The files that may hold a login, in the order of precedence. */
+  List<Path> logins() {
+    return login != null
+        ? List.of(login)
+        : Stream.of(
+                below("REGISTRY_AUTH_FILE", ""),
+                below("XDG_RUNTIME_DIR", "containers/auth.json"),
+                below("HOME", ".config/containers/auth.json"),
+                below("DOCKER_CONFIG", "config.json")
+                    .or(() -> below("HOME", ".docker/config.json")))
+            .flatMap(Optional::stream)
+            .filter(Files::isReadable)
+            .toList();
+  }
+
+  private static Optional<Path> below(String variable, String file) {
+    return Environment.SYSTEM.find(variable).map(folder -> Path.of(folder, file));
+  }
+}

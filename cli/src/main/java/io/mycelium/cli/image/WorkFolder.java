@@ -1,0 +1,79 @@
+package io.mycelium.cli.image;
+
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.TextFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A temporary folder, and the programs that work in it. Both also end with an interrupted command.
+ */
+final class WorkFolder implements AutoCloseable {
+  private static final int MAX_QUOTED_LENGTH = 2_000;
+  private final Path path = Files.createTempDirectory("mycelium-image");
+  private final Thread hook = new Thread(this::delete);
+  private volatile @Nullable Process running;
+
+  WorkFolder() throws IOException {
+    Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  Path path() {
+    return path;
+  }
+
+  /** Runs a program of the author's machine, and returns its standard output. */
+  String run(List<String> command) throws IOException {
+    Path out = path.resolve("stdout");
+    Path err = path.resolve("stderr");
+    Process process;
+    try {
+      process =
+          new ProcessBuilder(command)
+              .redirectOutput(out.toFile())
+              .redirectError(err.toFile())
+              .start();
+    } catch (IOException e) {
+      throw new IOException(
+          "%s can't be started: install it on this machine, in a folder of the PATH; the nodes do not need it"
+              .formatted(command.getFirst()),
+          e);
+    }
+    running = process;
+    process.getOutputStream().close();
+    int status = process.onExit().join().exitValue();
+    String output = TextFile.lenient(Files.readAllBytes(out));
+    if (status != 0) {
+      String said =
+          CondaEnvironment.withoutLogins(output + TextFile.lenient(Files.readAllBytes(err)))
+              .strip();
+      throw new IOException(
+          "%s failed with status %d:%n%s"
+              .formatted(
+                  command.getFirst(),
+                  status,
+                  said.substring(Math.max(0, said.length() - MAX_QUOTED_LENGTH))));
+    }
+    return output;
+  }
+
+  private void delete() {
+    Optional.ofNullable(running).ifPresent(process -> process.destroyForcibly().onExit().join());
+    try {
+      FileTree.delete(path);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    delete();
+    Runtime.getRuntime().removeShutdownHook(hook);
+  }
+}

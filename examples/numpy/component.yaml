@@ -1,0 +1,5 @@
+component: numpy
+conda: environment.yml
+operations:
+  solve:
+    command: [python3, solve.py]

@@ -1,0 +1,50 @@
+package io.mycelium.machine.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.runtime.exec.HostOffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class HostOfferSettingsTest {
+  @Test
+  void offers_comeOnlyFromTheMachinesOwnFile(@TempDir Path fleet) throws IOException {
+    String offer = "programs.folders.%s { path = /srv, components = [a] }\n";
+    Files.writeString(
+        fleet.resolve(FleetDirectory.FLEET_SETTINGS),
+        "mycelium." + offer.formatted("all") + "mycelium.nodes.n." + offer.formatted("one"));
+    Path own =
+        Files.writeString(
+            fleet.resolve(FleetDirectory.OPERATOR_FILE), "mycelium." + offer.formatted("own"));
+    assertThat(HostOfferSettings.from(MemberSettings.forNode("n", OperatorFile.read(own))))
+        .extracting(HostOffer::name)
+        .containsExactly("own");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a { path = srv, components = [a] } | absolute path",
+        "a { path = /srv } | components",
+        "a = /srv | write it like",
+        "a { path = /srv, components = [a], writeable = true } | is unknown",
+        "a { path = /srv, components = [a], writable = true }, b { path = /srv/b, components = [a] } | inside the writable"
+      })
+  void wrongOffer_isRefusedWithItsKey(String offers, String reason) {
+    Config config =
+        ConfigFactory.parseString("mycelium.programs.folders { " + offers + " }")
+            .withFallback(ConfigFactory.load());
+    assertThatThrownBy(() -> NodeSettings.from(config))
+        .hasMessageContainingAll("mycelium.programs.folders.a", reason);
+  }
+}
