@@ -90,10 +90,11 @@ final class DevFleet {
   /** Publishes the images of a program unless the fleet has them, and returns its bundle. */
   PreparedBundle withImages(ProgramFolder program, boolean replace, Consumer<String> status)
       throws IOException {
-    if (!program.images().isEmpty()) {
-      startUnlessRunning();
+    if (program.images().isEmpty()) {
+      return program.bundle();
     }
-    return new ImageReleases(fleet, status, lines)
+    startUnlessRunning();
+    return new ImageReleases(fleet, own.key().id(), own::signed, status, lines)
         .attach(program.bundle(), program.images(), image -> publish(image, replace));
   }
 

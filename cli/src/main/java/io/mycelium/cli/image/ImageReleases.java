@@ -13,6 +13,7 @@ import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
@@ -20,14 +21,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Gives the images of a program their releases.
  *
+ * @param key the key that signs the program; releases of others are never reused
+ * @param isDevelopment whether a release is a build of {@code dev}
  * @param status receives the current step
  * @param notes receives what the author should know afterwards
  */
-public record ImageReleases(FleetOptions fleet, Consumer<String> status, Consumer<String> notes) {
+public record ImageReleases(
+    FleetOptions fleet,
+    KeyId key,
+    Predicate<Release> isDevelopment,
+    Consumer<String> status,
+    Consumer<String> notes) {
   private static final Dependency UNPACKER =
       new Dependency(new ComponentId("image-tools"), VersionRange.parse("[0.1.0,1.0.0)"));
   private static final Version FIRST_VERSION = Version.parse("0.1.0");
@@ -49,7 +58,7 @@ public record ImageReleases(FleetOptions fleet, Consumer<String> status, Consume
       Declaration declared = program.declaration();
       ComponentId name = source.image().componentFor(declared.component());
       Optional<Release> newest =
-          log.releases(name).reversed().stream()
+          signedBy(key, log.releases(name)).reversed().stream()
               .findFirst()
               .flatMap(is -> is.bundleFor(declared.platform()));
       Optional<Digest> before =
@@ -65,7 +74,7 @@ public record ImageReleases(FleetOptions fleet, Consumer<String> status, Consume
       Version version =
           reused.isPresent()
               ? reused.get().declaration().version()
-              : publish(declared, source, publisher);
+              : publish(declared, source, WithdrawnImages.of(log, name, isDevelopment), publisher);
       notes.accept(
           "%s %s %s %s%s"
               .formatted(
@@ -82,14 +91,25 @@ public record ImageReleases(FleetOptions fleet, Consumer<String> status, Consume
     return program.withDependencies(images);
   }
 
-  private Version publish(Declaration program, ImageSource source, Publisher publisher) {
+  /** The releases of which a key has signed every bundle. */
+  public static List<Release> signedBy(KeyId key, List<Release> releases) {
+    return releases.stream()
+        .filter(release -> release.bundles().allMatch(is -> is.verified().signers().contains(key)))
+        .toList();
+  }
+
+  private Version publish(
+      Declaration program, ImageSource source, WithdrawnImages withdrawn, Publisher publisher) {
     try (WorkFolder work = new WorkFolder()) {
+      withdrawn.refuseDigestOf(source.image());
       ImageContent content =
           new ImageContent(source.layers(work.path(), status), work.path(), status);
-      return publisher.publish(
+      PreparedBundle image =
           new PreparedBundle(
               program.ofImage(source.image(), FIRST_VERSION, content.size(), UNPACKER),
-              content.files()));
+              content.files());
+      withdrawn.refuseFilesOf(image);
+      return publisher.publish(image);
     } catch (IOException | SourceException e) {
       throw new RefusedException(
           "%s can't be published: %s"

@@ -62,7 +62,7 @@ public final class LocalKey {
   }
 
   /** Whether the key exists and has signed a release. */
-  boolean signed(Release release) {
+  public boolean signed(Release release) {
     return Files.exists(publicFile())
         && release.verified().signers().contains(PublicKeys.read(publicFile()).id());
   }

@@ -1,6 +1,7 @@
 package io.mycelium.cli.publish;
 
 import io.mycelium.api.Version;
+import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Layout;
 import io.mycelium.distribution.release.Release;
@@ -21,6 +22,16 @@ public final class NextVersion {
         .filter(highest -> highest.compareTo(wanted) >= 0)
         .map(highest -> new Version(highest.major(), highest.minor(), highest.patch() + 1, ""))
         .orElse(wanted);
+  }
+
+  /** The version for an image. A further platform joins only a release of the same key. */
+  static Version ofImage(
+      Declaration image, Layout layout, KeyId publisher, List<Release> releases) {
+    List<Release> own = ImageReleases.signedBy(publisher, releases);
+    Version wanted = of(image, layout, publisher, own);
+    return own.stream().anyMatch(is -> is.declaration().version().equals(wanted))
+        ? wanted
+        : next(wanted, releases.stream().map(is -> is.declaration().version()).toList());
   }
 
   /**

@@ -115,7 +115,6 @@ public final class PublishCommand extends FleetCommand {
             status ->
                 ProgramFolder.read(
                     folder, chosen, new ProgramFolder.ImageAccess(registry, status)))) {
-
       ReleaseLog log = Statements.log(fleet);
       program.notes().forEach(this::note);
       Layout layout = layout(program.bundle());
@@ -152,7 +151,12 @@ public final class PublishCommand extends FleetCommand {
     return during(
         "reading the image",
         status ->
-            new ImageReleases(fleet, status, this::note)
+            new ImageReleases(
+                    fleet,
+                    publisher.id(),
+                    LocalKey.development(fleet.data())::signed,
+                    status,
+                    this::note)
                 .attach(
                     program.bundle(),
                     program.images(),
@@ -160,7 +164,7 @@ public final class PublishCommand extends FleetCommand {
                       status.accept("signing the image");
                       Declaration declared = image.declaration();
                       Version version =
-                          NextVersion.of(
+                          NextVersion.ofImage(
                               declared,
                               image.layout(),
                               publisher.id(),
