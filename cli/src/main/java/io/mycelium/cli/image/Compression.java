@@ -15,23 +15,21 @@ import java.util.zip.GZIPOutputStream;
 /** Reads archives that are plain or compressed with gzip or Zstandard, and writes gzip. */
 final class Compression {
   static final int BUFFER_BYTES = 64 << 10;
-  private static final String GZIP = "1f8b";
-  private static final String ZSTANDARD = "28b52ffd";
 
   private Compression() {}
 
   static InputStream open(Path file) throws IOException {
-    String magic = magic(file);
+    byte[] magic = magic(file);
     InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
-    if (magic.startsWith(GZIP)) {
+    if (isGzip(magic)) {
       return new GZIPInputStream(in, BUFFER_BYTES);
     }
-    return magic.equals(ZSTANDARD) ? new ZstdInputStream(in) : in;
+    return ZstdFrames.isMagic(magic) ? new ZstdInputStream(new ZstdFrames(in)) : in;
   }
 
   /** The file if it is gzipped; else the target, to which it is converted. */
   static Path gzipped(Path file, Path target) throws IOException {
-    if (magic(file).startsWith(GZIP)) {
+    if (isGzip(magic(file))) {
       return file;
     }
     try (InputStream in = open(file);
@@ -41,9 +39,13 @@ final class Compression {
     return target;
   }
 
-  private static String magic(Path file) throws IOException {
+  private static boolean isGzip(byte[] magic) {
+    return HexFormat.of().formatHex(magic).startsWith("1f8b");
+  }
+
+  private static byte[] magic(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return HexFormat.of().formatHex(in.readNBytes(4));
+      return in.readNBytes(4);
     }
   }
 

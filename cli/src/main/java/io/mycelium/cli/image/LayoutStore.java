@@ -23,9 +23,16 @@ record LayoutStore(Path folder, String tag) implements ImageStore {
           "%s does not exist: name the folder of an OCI layout, from that of component.yaml"
               .formatted(index));
     }
-    JsonNode all = Json.MAPPER.readTree(document(index)).path("manifests");
+    byte[] top = document(index);
+    JsonNode all = Json.MAPPER.readTree(top).path("manifests");
     List<JsonNode> named =
         all.valueStream().filter(each -> tag.isEmpty() || tagOf(each).equals(tag)).toList();
+    if (named.size() > 1
+        && all.valueStream()
+            .allMatch(each -> each.has("platform") && tagOf(each).equals(tagOf(all.get(0))))) {
+      // The layout's own index lists the platforms of one image.
+      return top;
+    }
     if (named.size() != 1) {
       throw new IOException(
           "name one of its tags %s, as in oci:FOLDER:TAG"

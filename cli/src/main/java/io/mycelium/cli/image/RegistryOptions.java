@@ -1,6 +1,7 @@
 package io.mycelium.cli.image;
 
 import io.mycelium.distribution.source.access.Environment;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,13 +35,24 @@ public final class RegistryOptions {
         ? List.of(login)
         : Stream.of(
                 below("REGISTRY_AUTH_FILE", ""),
-                below("XDG_RUNTIME_DIR", "containers/auth.json"),
+                below("XDG_RUNTIME_DIR", "containers/auth.json")
+                    .or(RegistryOptions::withoutSession),
                 below("HOME", ".config/containers/auth.json"),
                 below("DOCKER_CONFIG", "config.json")
                     .or(() -> below("HOME", ".docker/config.json")))
             .flatMap(Optional::stream)
             .filter(Files::isReadable)
             .toList();
+  }
+
+  /** Where Podman and skopeo keep the logins of a user who has no session, as in CI. */
+  private static Optional<Path> withoutSession() {
+    try {
+      Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+      return Optional.of(Path.of("/run/containers", user.toString(), "auth.json"));
+    } catch (IOException notLinux) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<Path> below(String variable, String file) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Lists a tar archive in the ustar, pax or GNU format. It creates no files. */
 final class TarReader {
   private static final int BLOCK = 512;
+  private static final char SPARSE = 'S';
   private static final int MAX_EXTENSION_BYTES = 1 << 20;
   private static final int MAX_EXTENSIONS = 16;
 
@@ -29,6 +30,7 @@ final class TarReader {
    * One file, link or folder.
    *
    * @param path without a leading or trailing slash, and without {@code .} segments
+   * @param bytes with the holes of a sparse file, whose content this reader does not give
    */
   record Member(String path, char type, long bytes, String target) {
     boolean isFile() {
@@ -82,14 +84,22 @@ final class TarReader {
   private Member member(byte[] header, Map<String, String> extended) throws IOException {
     String prefix = text(header, 257, 6).equals("ustar") ? text(header, 345, 155) : "";
     String path = clean(extended.getOrDefault("path", prefix + "/" + text(header, 0, 100)));
-    if (header[156] == 'S'
-        || extended.keySet().stream().anyMatch(key -> key.startsWith("GNU.sparse."))) {
-      throw new IOException(
-          "'%.200s' is stored as a sparse file: pack it without --sparse".formatted(path));
-    }
     String size = extended.get("size");
     if (size != null) {
       expect(parse(size, 10));
+    }
+    if (header[156] == SPARSE) {
+      // The list of the file's parts goes on in further blocks, each of which says if another
+      // follows.
+      for (boolean more = header[482] != 0; more; ) {
+        more = Arrays.copyOf(in.readNBytes(BLOCK), BLOCK)[504] != 0;
+      }
+      return new Member(path, SPARSE, number(header, 483, 12), "");
+    }
+    String sparse = extended.getOrDefault("GNU.sparse.realsize", extended.get("GNU.sparse.size"));
+    if (sparse != null) {
+      return new Member(
+          clean(extended.getOrDefault("GNU.sparse.name", path)), SPARSE, parse(sparse, 10), "");
     }
     return new Member(
         path,

@@ -38,6 +38,9 @@ final class Tree {
   /** What the current layer has written, and the folders above that. Its whiteouts spare them. */
   private final Set<UUID> written = new HashSet<>();
 
+  /** The places of devices and pipes. Hard links to them are dropped too. */
+  private final Set<UUID> dropped = new HashSet<>();
+
   private int impliedFolders;
 
   Tree(Path root) {
@@ -83,20 +86,20 @@ final class Tree {
       folderTimes.put(place, entry.getLastModifiedTime());
       return;
     }
+    if (entry.isLink() && paths.place(entry.getLinkName()).equals(place)) {
+      // GNU tar writes such a link for a file that is named twice.
+      return;
+    }
     // Writing into the old file would change its hard links too.
     delete(place);
     if (entry.isLink()) {
-      Path target = paths.place(entry.getLinkName());
-      if (!Files.exists(target, NOFOLLOW_LINKS) || Files.isDirectory(target, NOFOLLOW_LINKS)) {
-        throw new IOException(
-            "the target of the hard link, '%.100s', is no file of the image"
-                .formatted(entry.getLinkName()));
-      }
-      Files.createLink(place, target);
+      link(place, entry.getLinkName());
     } else if (entry.isSymbolicLink()) {
       Files.createSymbolicLink(place, TreePaths.of(entry.getLinkName()));
       setTime(place, entry.getLastModifiedTime());
-    } else if (!entry.isCharacterDevice() && !entry.isBlockDevice() && !entry.isFIFO()) {
+    } else if (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isFIFO()) {
+      dropped.add(TreePaths.key(place));
+    } else {
       try (OutputStream out = Files.newOutputStream(place, StandardOpenOption.CREATE_NEW)) {
         for (int count = content.read(buffer); count >= 0; count = content.read(buffer)) {
           out.write(buffer, 0, count);
@@ -104,6 +107,18 @@ final class Tree {
       }
       setMode(place, entry.getMode() | 0600 | ((entry.getMode() & 0111) == 0 ? 0 : 0100));
       setTime(place, entry.getLastModifiedTime());
+    }
+  }
+
+  private void link(Path place, String name) throws IOException {
+    Path target = paths.place(name);
+    if (Files.exists(target, NOFOLLOW_LINKS) && !Files.isDirectory(target, NOFOLLOW_LINKS)) {
+      Files.createLink(place, target);
+    } else if (dropped.contains(TreePaths.key(target))) {
+      dropped.add(TreePaths.key(place));
+    } else {
+      throw new IOException(
+          "the target of the hard link, '%.100s', is no file of the image".formatted(name));
     }
   }
 

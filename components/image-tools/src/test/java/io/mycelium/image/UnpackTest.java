@@ -22,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Layers are separated by {@code ;}, and have {@code folder/}, {@code file=text}, {@code
- * link>target} and {@code hard+target}.
+ * link>target}, {@code hard+target} and {@code device!}.
  */
 final class UnpackTest {
   private final Path temp;
@@ -43,6 +44,8 @@ final class UnpackTest {
     "a=1; a=2 .wh.a, a=2",
     "a=1 b+a; a=2, a=2 b=1",
     "a/x=1; a=2, a=2",
+    "a=1 b=2; d! b+d c+b; e+d, a=1",
+    "a=1 a+a, a=1",
     "b/ a>b; a/ a/x=1, a/ a/x=1 b/",
     "a>../../b a/x=1, a>../../b b/ b/x=1",
     "b/x=1 a>/b; a/.wh.x, a>/b b/",
@@ -127,6 +130,24 @@ final class UnpackTest {
     assertThat(compared).isGreaterThan(75);
   }
 
+  @ParameterizedTest
+  @Tag("images")
+  @ValueSource(strings = {"gnu", "posix"})
+  void sparseFile_withALongName_getsItsContent(String format) throws Exception {
+    String name = "n".repeat(120);
+    String script =
+        "for at in $(seq 30); do echo x | dd of=$0 bs=64k seek=$at status=none; done; tar -S -H $1 -czf layer $0";
+    assertThat(
+            new ProcessBuilder("sh", "-ec", script, name, format)
+                .directory(temp.toFile())
+                .start()
+                .waitFor())
+        .isZero();
+    Path tree = Files.createTempDirectory(temp, "tree");
+    Unpack.unpack(List.of(temp.resolve("layer")), tree, Files.size(temp.resolve(name)), 1);
+    assertThat(tree.resolve(name)).hasSameBinaryContentAs(temp.resolve(name));
+  }
+
   private static String entry(SplittableRandom random) {
     String folder = List.of("", "a/", "b/", "a/b/", "l/").get(random.nextInt(5));
     String name = List.of("x", "y", "ü").get(random.nextInt(3));
@@ -166,9 +187,13 @@ final class UnpackTest {
         new TarArchiveOutputStream(Files.newOutputStream(file), UTF_8.name())) {
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
       for (String word : layer.split(" ", -1)) {
-        String[] parts = word.split("[=>+]", 2);
+        String[] parts = word.split("[=>+!]", 2);
         char type =
-            word.contains(">") ? '2' : word.contains("+") ? '1' : word.endsWith("/") ? '5' : '0';
+            word.contains(">")
+                ? '2'
+                : word.contains("+")
+                    ? '1'
+                    : word.endsWith("/") ? '5' : word.endsWith("!") ? '3' : '0';
         byte[] content = word.contains("=") ? parts[1].getBytes(UTF_8) : new byte[0];
         TarArchiveEntry entry = new TarArchiveEntry(parts[0], (byte) type, true);
         entry.setLinkName(type == '1' || type == '2' ? parts[1] : "");
