@@ -31,6 +31,15 @@ final class FolderNotes {
       Pattern.compile(
           "-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----(\\s|\\\\[rn]){1,40}([A-Za-z0-9+/]{32}|[A-Z][\\w-]+: )");
 
+  /** The files in which package managers keep the addresses of private channels. */
+  private static final Pattern CHANNELS =
+      Pattern.compile(
+          "(.*/)?(\\.(conda|mamba)rc|(environment|conda)[^/]*\\.ya?ml|requirements[^/]*\\.txt|[^/]+\\.lock)");
+
+  /** An address with a password or a conda token, other than a variable that stands for one. */
+  private static final Pattern LOGIN =
+      Pattern.compile("https?://([^/\\s:@]*:[^/\\s$]+@|[^\\s\"]+/t/[\\w-]+/)");
+
   /** Libraries are public, and many have keys for their tests. */
   private static final Pattern LIBRARY = Pattern.compile("(^|/)(node_modules|site-packages)/");
 
@@ -43,7 +52,7 @@ final class FolderNotes {
     for (Map.Entry<String, Path> file : content.tree().files().entrySet()) {
       String path = file.getKey();
       if (!LIBRARY.matcher(path).find()
-          && (SECRET_NAME.matcher(path).matches() || holdsKey(file.getValue()))) {
+          && (SECRET_NAME.matcher(path).matches() || holdsSecret(path, file.getValue()))) {
         secrets.add(path);
       }
       if (!Normalizer.isNormalized(path, Normalizer.Form.NFC)) {
@@ -92,10 +101,11 @@ final class FolderNotes {
     return names;
   }
 
-  private static boolean holdsKey(Path file) throws IOException {
+  private static boolean holdsSecret(String path, Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       String start = new String(in.readNBytes(MAX_SEARCHED_BYTES), ISO_8859_1);
-      return start.contains(PRIVATE_KEY) && KEY.matcher(start).find();
+      return (start.contains(PRIVATE_KEY) && KEY.matcher(start).find())
+          || (CHANNELS.matcher(path).matches() && LOGIN.matcher(start).find());
     }
   }
 

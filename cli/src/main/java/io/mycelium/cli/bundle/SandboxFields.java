@@ -98,7 +98,11 @@ final class SandboxFields {
   /** The real paths of the local images. */
   Set<Path> leftOut() throws IOException {
     Set<Path> paths = new HashSet<>();
-    for (Path each : sources.stream().flatMap(source -> source.local().stream()).toList()) {
+    List<Path> local = new ArrayList<>();
+    for (ImageSource source : sources) {
+      local.addAll(source.local());
+    }
+    for (Path each : local) {
       paths.add(each.toRealPath());
       paths.add(
           each.toAbsolutePath()

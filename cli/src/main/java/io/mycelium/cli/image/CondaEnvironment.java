@@ -8,6 +8,7 @@ import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 public final class CondaEnvironment implements ImageSource {
   private static final String EXPLICIT = "@EXPLICIT";
   private static final int MAX_FILE_BYTES = 1 << 20;
+  private static final int MAX_COMMENT_BYTES = 16 << 10;
   private static final Map<String, String> SUBDIRS =
       Map.of(
           "linux-x86_64",
@@ -39,6 +41,9 @@ public final class CondaEnvironment implements ImageSource {
       Pattern.compile("\\w+://.*/([^/]+)/[^/]+\\.(?:conda|tar\\.bz2)(?:#.*)?");
   private static final Pattern PIP = Pattern.compile("(?m)^[^#\n]*\\bpip[\"']?\\s*:|^# pip ");
 
+  private static final Pattern URL = Pattern.compile("\\w+://[^\\s\"',\\]]+");
+
+  private final Path file;
   private final String subdir;
   private final Path lock;
   private final String packages;
@@ -47,6 +52,7 @@ public final class CondaEnvironment implements ImageSource {
   public CondaEnvironment(
       Path file, String platform, Consumer<String> status, Consumer<String> notes)
       throws IOException {
+    this.file = file;
     this.subdir =
         Optional.ofNullable(SUBDIRS.get(platform))
             .orElseThrow(
@@ -57,12 +63,13 @@ public final class CondaEnvironment implements ImageSource {
     this.lock = Path.of(file.toString().replaceFirst("\\.ya?ml$", "." + subdir + ".lock"));
     if (!lock.equals(file)) {
       String wanted = read(file);
+      String input = withoutLogins(String.join("\n", wanted.lines().toList()));
       String header =
-          "# Solved by 'mycelium publish' for the input %s. Delete this file to solve again.\n"
-              .formatted(Digest.of(wanted.getBytes(UTF_8)).shortForm());
+          "# Solved by 'mycelium publish' for the input %s. Delete this file to solve again."
+              .formatted(Digest.of(input.getBytes(UTF_8)).shortForm());
       if (Files.notExists(lock) || !read(lock).startsWith(header)) {
         status.accept("solving " + file.getFileName());
-        String solved = header + solve(wanted);
+        String solved = header + "\n" + solve(wanted);
         AtomicFile.replaceShared(lock, draft -> Files.writeString(draft, solved));
         notes.accept("wrote %s: keep it with your sources".formatted(lock));
       }
@@ -151,7 +158,19 @@ public final class CondaEnvironment implements ImageSource {
 
   /** A channel's URL may have a password, or a token in its path. */
   static String withoutLogins(String text) {
-    return text.replaceAll("://[^/\\s]*@", "://").replaceAll("(://[^/\\s]+)/t/[^/\\s]+", "$1");
+    return text.replaceAll("://[^/\\s\"]*@", "://")
+        .replaceAll("(://[^\\s\"]+?)/t/[^/\\s\"]+", "$1");
+  }
+
+  /** A lock that was solved here has no logins, so the download takes those of the channels. */
+  private String packagesWithLogins() throws IOException {
+    String all = packages;
+    Matcher channels = URL.matcher(lock.equals(file) ? "" : read(file));
+    while (channels.find()) {
+      String channel = channels.group().replaceFirst("/*$", "/");
+      all = all.replace(withoutLogins(channel), channel);
+    }
+    return all;
   }
 
   @Override
@@ -162,9 +181,27 @@ public final class CondaEnvironment implements ImageSource {
         true);
   }
 
+  /** Also the other locks and the {@code environment.yml} beside it, since any may have logins. */
   @Override
-  public Optional<Path> local() {
-    return Optional.of(lock);
+  public List<Path> local() throws IOException {
+    List<Path> found = new ArrayList<>(List.of(file, lock));
+    try (DirectoryStream<Path> others =
+        Files.newDirectoryStream(
+            file.toAbsolutePath().resolveSibling(""),
+            "{*.lock,*.txt,environment.yml,environment.yaml}")) {
+      for (Path other : others) {
+        if (Files.isRegularFile(other) && (other.toString().endsWith("ml") || isLock(other))) {
+          found.add(other);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static boolean isLock(Path other) throws IOException {
+    try (InputStream in = Files.newInputStream(other)) {
+      return TextFile.lenient(in.readNBytes(MAX_COMMENT_BYTES)).lines().anyMatch(EXPLICIT::equals);
+    }
   }
 
   @Override
@@ -176,7 +213,7 @@ public final class CondaEnvironment implements ImageSource {
       var _ =
           create(
               work,
-              Files.writeString(work.path().resolve("lock.txt"), packages),
+              Files.writeString(work.path().resolve("lock.txt"), packagesWithLogins()),
               "--relocate-prefix",
               Image.CONDA_PREFIX,
               "--no-allow-softlinks");

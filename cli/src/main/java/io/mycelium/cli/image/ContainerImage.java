@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,11 @@ public final class ContainerImage implements ImageSource {
   private static final Pattern LOCAL = Pattern.compile("(oci|docker-archive):(?!//)([^:]+):?(.*)");
   private static final int MAX_LAYERS = 256;
   private static final int MAX_NESTING = 4;
+
+  /** Entries that name the platform come first, and of those the variant that needs the least. */
+  private static final Comparator<JsonNode> PREFERRED =
+      Comparator.comparing((JsonNode each) -> !each.has("platform"))
+          .thenComparing(each -> each.at("/platform/variant").asText());
 
   private final Supplier<ImageStore> stores;
   private final Optional<Path> local;
@@ -99,7 +105,7 @@ public final class ContainerImage implements ImageSource {
                       each ->
                           !each.has("platform")
                               || platformOf(each.path("platform")).equals(platform))
-                  .findFirst()
+                  .min(PREFERRED)
                   .orElseThrow(
                       () ->
                           wrongPlatform(
@@ -190,8 +196,8 @@ public final class ContainerImage implements ImageSource {
   }
 
   @Override
-  public Optional<Path> local() {
-    return local;
+  public List<Path> local() {
+    return local.stream().toList();
   }
 
   /** The configuration has the digest of each layer's content, so that of its blob adds nothing. */

@@ -5,7 +5,6 @@ import io.mycelium.distribution.bundle.Image;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +13,8 @@ public interface ImageSource {
   /** Its origin and digest. */
   Image image();
 
-  /** The file or folder that it is read from, which stays out of the program's bundle. */
-  Optional<Path> local();
+  /** The files or folders that it is made from, which stay out of the program's bundle. */
+  List<Path> local() throws IOException;
 
   /** Fetches or builds its layers, lowest first, with an empty folder for their files. */
   List<Layer> layers(Path work, Consumer<String> status) throws IOException;
