@@ -42,18 +42,6 @@ public final class InitCommand extends OutputCommand {
           command: [sh, main.sh]
       """;
 
-  private static final String IN_IMAGE =
-      """
-      image: '%s'
-      # user: nobody     # for a server that would otherwise change its user
-      # network: true
-      memory: 256 MiB    # for each attempt
-      operations:
-        main:
-          description: Runs the entry point of the image
-          # command: [python3, main.py]   # instead runs a file of this folder
-      """;
-
   private static final String SCRIPT =
       """
       # Standard output is the result, standard error is the log, and exit status 0 is success.
@@ -136,7 +124,17 @@ public final class InitCommand extends OutputCommand {
     try {
       return image == null
           ? DESCRIPTION
-          : IN_IMAGE.formatted(ContainerImage.seenFrom(folder, image).replace("'", "''"));
+          : """
+          image: '%s'
+          # user: nobody     # for a server that would otherwise change its user
+          # network: true
+          memory: 256 MiB    # for each attempt
+          operations:
+            main:
+              description: Runs the entry point of the image
+              # command: [python3, main.py]   # instead runs a file of this folder
+          """
+              .formatted(ContainerImage.seenFrom(folder, image).replace("'", "''"));
     } catch (IllegalArgumentException e) {
       throw new RefusedException("--image: " + e.getMessage(), e);
     }
