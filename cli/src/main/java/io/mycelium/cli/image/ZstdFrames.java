@@ -16,7 +16,11 @@ final class ZstdFrames extends InputStream {
   private static final int FRAME = 0xFD2FB528;
   private static final int SKIPPABLE = 0x184D2A50;
   private static final int RUN_BLOCK = 1;
-  private static final int MAX_WINDOW_BYTES = 8 << 20;
+  private static final int MAX_WINDOW_BYTES = 32 << 20;
+  private static final int MAX_DECLARED_WINDOW_BYTES = 8 << 20;
+  private static final int CHECKSUM = 0x04;
+  private static final int SINGLE_SEGMENT = 0x20;
+  private static final int SIZE_IN_FOUR_BYTES = 0x80;
 
   private final InputStream in;
   private InputStream part = nullInputStream();
@@ -65,7 +69,7 @@ final class ZstdFrames extends InputStream {
     }
     byte[] start = extended(magic, 5 - magic.length);
     int flags = Byte.toUnsignedInt(start[4]);
-    boolean hasWindow = (flags & 0x20) == 0;
+    boolean hasWindow = (flags & SINGLE_SEGMENT) == 0;
     int dictionaryBytes = (1 << (flags & 3)) >> 1;
     int sizeBytes = hasWindow && flags >> 6 == 0 ? 0 : 1 << (flags >> 6);
     byte[] header = extended(start, (hasWindow ? 1 : 0) + dictionaryBytes + sizeBytes);
@@ -75,9 +79,19 @@ final class ZstdFrames extends InputStream {
           "its Zstandard window has %d bytes, the limit is %d: convert the image with 'skopeo copy --dest-compress-format gzip'"
               .formatted(window, MAX_WINDOW_BYTES));
     }
-    checksumBytes = (flags & 4) == 0 ? 0 : 4;
+    checksumBytes = (flags & CHECKSUM) == 0 ? 0 : 4;
     inFrame = true;
-    return header;
+    if (window <= MAX_DECLARED_WINDOW_BYTES) {
+      return header;
+    }
+    // The decompressor refuses the window that Podman 4 declares. For a single segment, it keeps as
+    // many bytes as the content's size says, and does not compare that with the content.
+    return ByteBuffer.allocate(9)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .put(magic)
+        .put((byte) (SIZE_IN_FOUR_BYTES | SINGLE_SEGMENT | (flags & CHECKSUM)))
+        .putInt((int) window)
+        .array();
   }
 
   /** The last block of a frame comes with the frame's checksum. */
