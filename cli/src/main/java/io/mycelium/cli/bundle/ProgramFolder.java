@@ -172,7 +172,7 @@ public record ProgramFolder(
     }
     return new Program(
         operations,
-        sandbox.env(env, listens),
+        sandbox.env(env),
         read(root.fields(), "network", ProgramFolder::flag, false),
         Set.of(),
         Map.of(),

@@ -9,7 +9,6 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.source.SourceException;
-import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -131,24 +130,15 @@ final class SandboxFields {
     return Optional.of(operation.checked(() -> new Program.Operation(words)).command());
   }
 
-  /** The component's variables over those of its images. The node chooses the port of a server. */
-  Map<String, String> env(Map<String, String> own, boolean listens) {
+  /** The variables for the manifest. Of those of the image, it has only the {@code PATH}. */
+  Map<String, String> env(Map<String, String> own) {
     Map<String, String> all = new TreeMap<>();
     if (image != null) {
-      all.put("PATH", USUAL_PATH);
-      image
-          .env()
-          .forEach(
-              (name, value) -> {
-                try {
-                  all.put(name, Program.checkVariable(name, value));
-                } catch (VerificationException e) {
-                  notes.add("warning: a variable of the image is left out: " + e.getMessage());
-                }
-              });
-    }
-    if (listens) {
-      all.remove("PORT");
+      all.put(
+          "PATH",
+          image
+              .env(why -> notes.add("warning: a variable of the image is left out: " + why))
+              .getOrDefault("PATH", USUAL_PATH));
     }
     all.putAll(own);
     if (fields.containsKey("conda")) {

@@ -7,7 +7,9 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleLimits;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.source.ImageRegistry;
+import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.FileTransfers;
 import java.io.ByteArrayOutputStream;
@@ -167,13 +169,24 @@ public final class ContainerImage implements ImageSource {
     return Stream.concat(texts("Entrypoint"), texts("Cmd")).toList();
   }
 
-  /** {@code ENV}. */
+  @Override
   public Map<String, String> env() {
-    return texts("Env")
-        .map(each -> each.split("=", 2))
-        .filter(pair -> pair.length == 2)
-        .collect(
-            Collectors.toMap(pair -> pair[0], pair -> pair[1], (_, last) -> last, TreeMap::new));
+    return env(_ -> {});
+  }
+
+  /** {@code ENV}; {@code leftOut} receives the reason for each variable that no program may set. */
+  public Map<String, String> env(Consumer<String> leftOut) {
+    Map<String, String> env = new TreeMap<>();
+    for (String[] pair : texts("Env").map(each -> each.split("=", 2)).toList()) {
+      try {
+        if (pair.length == 2) {
+          env.put(pair[0], Program.checkVariable(pair[0], pair[1]));
+        }
+      } catch (VerificationException e) {
+        leftOut.accept(String.valueOf(e.getMessage()));
+      }
+    }
+    return env;
   }
 
   /** {@code WORKDIR}. */

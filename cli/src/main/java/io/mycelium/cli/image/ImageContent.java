@@ -11,10 +11,13 @@ import io.mycelium.distribution.bundle.Unpacked;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,14 +32,14 @@ final class ImageContent {
   private static final int MAX_TRAILING_BYTES = 16 << 20;
   private final Map<String, Path> files = new TreeMap<>();
   private final Packages packages = new Packages();
+  private int layerCount;
   private long bytes;
   private long paths;
 
   ImageContent(List<ImageSource.Layer> layers, Path work, Consumer<String> status)
       throws IOException {
     for (ImageSource.Layer layer : layers) {
-      int number = files.size() + 1;
-      String which = "layer %d of %d".formatted(number, layers.size());
+      String which = "layer %d of %d".formatted(layerCount + 1, layers.size());
       status.accept("checking " + which);
       try {
         check(layer);
@@ -46,12 +49,46 @@ final class ImageContent {
         throw new IOException(which + ": " + e.getMessage(), e);
       }
       status.accept("compressing " + which);
-      String name = String.format(Locale.ROOT, "%03d", number);
-      files.put(Image.LAYERS + name, Compression.gzipped(layer.file(), work.resolve(name + ".gz")));
+      add(layer.file(), work);
     }
     if (!packages.isEmpty()) {
       files.put(Sboms.FILE, Files.write(work.resolve(Sboms.FILE), packages.sbom()));
     }
+  }
+
+  /** Adds a last layer with {@link Image#ENV_FILE}, unless there are no variables. */
+  void addEnv(Map<String, String> env, Path work) throws IOException {
+    if (env.isEmpty()) {
+      return;
+    }
+    StringBuilder lines = new StringBuilder();
+    env.forEach((name, value) -> lines.append(name).append('=').append(value).append('\0'));
+    byte[] text = lines.toString().getBytes(UTF_8);
+    Path file = work.resolve("env.tar");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      out.write(tarHeader(Image.ENV_FILE.replaceFirst("[^/]+$", ""), '5', 0));
+      out.write(tarHeader(Image.ENV_FILE, '0', text.length));
+      out.write(Arrays.copyOf(text, Math.ceilDiv(text.length, TarReader.BLOCK) * TarReader.BLOCK));
+    }
+    check(new ImageSource.Layer(file, null));
+    add(file, work);
+  }
+
+  /** The mode, the owner and the time are 0. */
+  private static byte[] tarHeader(String name, char type, int bytes) {
+    ByteBuffer header =
+        ByteBuffer.allocate(TarReader.BLOCK)
+            .put(name.getBytes(UTF_8))
+            .put(124, Integer.toOctalString(bytes).getBytes(UTF_8))
+            .put(156, (byte) type);
+    return header
+        .put(148, Long.toOctalString(TarReader.checksum(header.array())).getBytes(UTF_8))
+        .array();
+  }
+
+  private void add(Path layer, Path work) throws IOException {
+    String name = String.format(Locale.ROOT, "%03d", ++layerCount);
+    files.put(Image.LAYERS + name, Compression.gzipped(layer, work.resolve(name + ".gz")));
   }
 
   Map<String, Path> files() {

@@ -104,6 +104,7 @@ public record ImageReleases(
       withdrawn.refuseDigestOf(source.image());
       ImageContent content =
           new ImageContent(source.layers(work.path(), status), work.path(), status);
+      content.addEnv(source.env(), work.path());
       PreparedBundle image =
           new PreparedBundle(
               program.ofImage(source.image(), FIRST_VERSION, content.size(), UNPACKER),

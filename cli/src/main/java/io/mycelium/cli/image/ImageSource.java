@@ -5,6 +5,7 @@ import io.mycelium.distribution.bundle.Image;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ public interface ImageSource {
 
   /** The files or folders that it is made from, which stay out of the program's bundle. */
   List<Path> local() throws IOException;
+
+  /** The variables that it sets for its programs. */
+  default Map<String, String> env() {
+    return Map.of();
+  }
 
   /** Fetches or builds its layers, lowest first, with an empty folder for their files. */
   List<Layer> layers(Path work, Consumer<String> status) throws IOException;

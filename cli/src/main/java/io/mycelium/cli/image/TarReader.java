@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists a tar archive in the ustar, pax or GNU format. It creates no files. */
 final class TarReader {
-  private static final int BLOCK = 512;
+  static final int BLOCK = 512;
   private static final char SPARSE = 'S';
   private static final int MAX_EXTENSION_BYTES = 1 << 20;
   private static final int MAX_EXTENSIONS = 16;
@@ -89,12 +89,10 @@ final class TarReader {
       expect(parse(size, 10));
     }
     if (header[156] == SPARSE) {
-      // The list of the file's parts goes on in further blocks, each of which says if another
-      // follows.
-      for (boolean more = header[482] != 0; more; ) {
-        more = Arrays.copyOf(in.readNBytes(BLOCK), BLOCK)[504] != 0;
-      }
-      return new Member(path, SPARSE, number(header, 483, 12), "");
+      // The unpacker's library fails on some files in this format.
+      throw new IOException(
+          "'%.200s' is a sparse file in GNU's old format: pack it without --sparse, or with --format=posix"
+              .formatted(path));
     }
     String sparse = extended.getOrDefault("GNU.sparse.realsize", extended.get("GNU.sparse.size"));
     if (sparse != null) {
@@ -155,16 +153,17 @@ final class TarReader {
   }
 
   private static void requireChecksum(byte[] header) throws IOException {
-    if (header.length < BLOCK) {
+    if (header.length < BLOCK || checksum(header) != number(header, 148, 8)) {
       throw damaged();
     }
+  }
+
+  static long checksum(byte[] header) {
     long sum = 0;
     for (int i = 0; i < BLOCK; i++) {
       sum += i >= 148 && i < 156 ? ' ' : Byte.toUnsignedInt(header[i]);
     }
-    if (sum != number(header, 148, 8)) {
-      throw damaged();
-    }
+    return sum;
   }
 
   /** Octal digits, or a binary number after a set first bit. */
