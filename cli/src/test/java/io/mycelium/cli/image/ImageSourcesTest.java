@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.airlift.compress.v3.zstd.ZstdOutputStream;
 import io.mycelium.api.ComponentId;
@@ -15,6 +18,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.ManifestCodec;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
@@ -23,6 +27,7 @@ import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +45,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ImageSourcesTest {
   private static final String ARM = "linux-aarch64";
@@ -62,7 +70,7 @@ final class ImageSourcesTest {
       assertThat(read.bundle().files()).containsOnlyKeys("component.yaml");
       assertThat(program.operations())
           .containsEntry("main", new Program.Operation(List.of("run", "arm64")));
-      assertThat(program.env()).containsEntry("A", "1").containsEntry("B", "own");
+      assertThat(program.env()).containsOnlyKeys("B", "PATH").containsEntry("B", "own");
       assertThat(program.sandbox())
           .isEqualTo(
               new SandboxSpec("app", Map.of("main", "/srv"), List.of("data"), List.of(), null));
@@ -159,7 +167,8 @@ final class ImageSourcesTest {
   }
 
   @Test
-  void download_thatIsCut_isResumed_andOtherContentIsRefused() throws IOException {
+  void download_withATokenAndARedirect_isResumedIfCut_andOtherContentIsRefused()
+      throws IOException {
     Digest index = layout(tar("a", "1"));
     Path blobs = temp.resolve("image/blobs/sha256");
     HttpServer server =
@@ -167,6 +176,10 @@ final class ImageSourcesTest {
     server.createContext(
         "/",
         call -> {
+          if (asksForTokenOrRedirects(call)) {
+            call.close();
+            return;
+          }
           byte[] blob =
               Files.readAllBytes(
                   blobs.resolve(call.getRequestURI().getPath().replaceFirst(".*:", "")));
@@ -195,6 +208,25 @@ final class ImageSourcesTest {
     }
   }
 
+  /** Answers as a public registry does, unless the request is for a document or a stored blob. */
+  private static boolean asksForTokenOrRedirects(HttpExchange call) throws IOException {
+    String path = call.getRequestURI().getPath();
+    if (path.equals("/token")) {
+      call.sendResponseHeaders(200, 0);
+      call.getResponseBody().write(json(Map.of("token", "t")));
+    } else if (path.startsWith("/v2/")
+        && !"Bearer t".equals(call.getRequestHeaders().getFirst("Authorization"))) {
+      call.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"/token\",scope=\"pull\"");
+      call.sendResponseHeaders(401, -1);
+    } else if (path.startsWith("/v2/a/blobs/")) {
+      call.getResponseHeaders().set("Location", "/store" + path + "?signature=1");
+      call.sendResponseHeaders(307, -1);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   @Test
   void lock_isItsPackages_whateverItsCommentsLineEndsAndLogins() throws IOException {
     String plain = "@EXPLICIT\nhttps://conda.example/c/noarch/a-1-0.conda#00\n";
@@ -212,6 +244,145 @@ final class ImageSourcesTest {
     assertThatThrownBy(() -> lock("numpy==2\n")).hasMessageContaining("@EXPLICIT");
     assertThatThrownBy(() -> lock("dependencies:\n- pip:\n  - a\n"))
         .hasMessageContaining("pip install --target");
+  }
+
+  @Test
+  void condaFiles_ofAnyPlatform_stayOutOfTheBundle_andOtherLoginsAreNamed() throws IOException {
+    String url = "https://me:secret@conda.example/c";
+    for (String name : List.of("a.lock", "a.linux-64.lock", "spec-file.txt")) {
+      Files.writeString(
+          temp.resolve(name), "# note\r\n@EXPLICIT\r\n" + url + "/noarch/a-1-0.conda");
+    }
+    Files.writeString(temp.resolve("environment.yml"), "channels: [%s]".formatted(url));
+    Files.writeString(temp.resolve(".condarc"), "channels: [https://conda.example/t/secret/c]");
+    Files.writeString(temp.resolve("requirements.txt"), "--index-url " + url);
+    Files.writeString(temp.resolve("yarn.lock"), "resolved https://npm.example/@a/b");
+    Files.writeString(
+        temp.resolve("component.yaml"),
+        "component: a\nconda: a.lock\noperations: {main: {command: [a]}}");
+    try (ProgramFolder read =
+        ProgramFolder.read(
+            temp, ARM, new ProgramFolder.ImageAccess(new RegistryOptions(), _ -> {}))) {
+      assertThat(read.bundle().files())
+          .containsOnlyKeys("component.yaml", ".condarc", "requirements.txt", "yarn.lock");
+      assertThat(read.notes()).singleElement().asString().contains(": .condarc, requirements.txt.");
+    }
+  }
+
+  @Test
+  void withoutLogins_dropsATokenAtAnyDepth() {
+    assertThat(
+            CondaEnvironment.withoutLogins("\"https://me:p@ss@h/api/conda/t/secret/c\",\"a/t/b\""))
+        .isEqualTo("\"https://h/api/conda/c\",\"a/t/b\"");
+  }
+
+  @Test
+  void layer_inFramesWithSkippableOnes_isRead() throws IOException {
+    byte[] tar = tar("a", "1".repeat(300_000), "b", "2");
+    byte[] skippable = HexFormat.of().parseHex("5a2a4d1803000000010203");
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    frames.write(skippable);
+    frames.write(zstd(Arrays.copyOf(tar, 512)));
+    frames.write(zstd(Arrays.copyOfRange(tar, 512, 290_000)));
+    frames.write(skippable);
+    frames.write(zstd(Arrays.copyOfRange(tar, 290_000, tar.length)));
+    frames.write(skippable);
+    Path file = Files.write(temp.resolve("frames"), frames.toByteArray());
+    List<ImageSource.Layer> layers = List.of(new ImageSource.Layer(file, Digest.of(tar)));
+    assertThat(new ImageContent(layers, temp, _ -> {}).size()).isEqualTo(new Unpacked(300_001, 2));
+    Files.write(file, HexFormat.of().parseHex("28b52ffd0080"));
+    assertThatThrownBy(() -> new ImageContent(layers, temp, _ -> {}))
+        .hasMessageContainingAll("67108864 bytes", "--dest-compress-format gzip");
+    Files.write(file, Arrays.copyOf(frames.toByteArray(), frames.size() - 15));
+    assertThatThrownBy(() -> new ImageContent(layers, temp, _ -> {}))
+        .hasMessageContaining("cut off");
+  }
+
+  @Test
+  void layout_whoseOwnIndexListsPlatforms_givesThePlainOne_amongAttestations() throws IOException {
+    JsonNode index =
+        Json.MAPPER.readTree(
+            temp.resolve("image/blobs/sha256", layout(tar("a", "1")).hex()).toFile());
+    ArrayNode all = index.withArrayProperty("manifests");
+    all.insert(
+        0,
+        blob(json(Map.of()))
+            .putPOJO("platform", Map.of("os", "linux", "architecture", "amd64", "variant", "v3")));
+    all.insert(
+        0,
+        blob(json(Map.of()))
+            .putPOJO("platform", Map.of("os", "unknown", "architecture", "unknown")));
+    Files.write(temp.resolve("image/index.json"), json(index));
+    assertThat(open("oci:image", "linux-x86_64").command()).containsExactly("run", "amd64");
+    all.insert(0, blob(json(Map.of())));
+    Files.write(
+        temp.resolve("image/index.json"), json(Map.of("manifests", List.of(blob(json(index))))));
+    assertThat(open("oci:image", ARM).command()).containsExactly("run", "arm64");
+  }
+
+  @Test
+  void archive_ofTheOldOrNewDocker_givesItsImage() throws IOException {
+    String layer = new String(tar("a", "1"), UTF_8);
+    String id = "sha256:" + Digest.of(tar("a", "1"));
+    String config =
+        "{\"os\":\"linux\",\"architecture\":\"arm64\",\"rootfs\":{\"diff_ids\":[\"%s\"]}}"
+            .formatted(id);
+    for (String path : List.of("1/layer.tar", "blobs/sha256/1")) {
+      String manifest =
+          "[{\"Config\":\"c\",\"RepoTags\":[\"docker.io/library/a:1\"],\"Layers\":[\"%s\"]}]"
+              .formatted(path);
+      Files.write(temp.resolve("a.tar"), tar(path, layer, "c", config, "manifest.json", manifest));
+      ContainerImage image = open("docker-archive:a.tar:a:1", ARM);
+      assertThat(image.image().digest()).isEqualTo(Digest.of(config.getBytes(UTF_8)));
+      assertThat(content(image).size()).isEqualTo(new Unpacked(1, 1));
+    }
+    assertThatThrownBy(() -> open("docker-archive:a.tar:b:1", ARM))
+        .hasMessageContaining("docker.io/library/a:1");
+  }
+
+  @ParameterizedTest
+  @Tag("images")
+  @ValueSource(strings = {"0.0", "0.1", "1.0"})
+  void layers_ofTarAndSkopeo_withLongNamesAndSparseFiles_areMeasured(String version)
+      throws Exception {
+    String script =
+        """
+        mkdir root; name=root/$(printf %%0120d 0)
+        for at in $(seq 30); do echo x | dd of=$name bs=64k seek=$at status=none; done
+        truncate -s 3000000 $name; ln $name root/z; cp "$(command -v busybox)" root
+        tar --sparse --format=posix --sparse-version=%s -cf layer.tar root
+        tar --sparse --format=gnu -cf old.tar root
+        tar -b 1 -cf plain.tar root # For zstd:chunked, skopeo drops longer padding, and the digest breaks.
+        umoci init --layout made; umoci new --image made:x; umoci raw add-layer --image made:x plain.tar
+        skopeo copy -q --dest-compress-format zstd:chunked oci:made:x oci:chunked:x
+        """
+            .formatted(version);
+    try (WorkFolder work = new WorkFolder()) {
+      var _ = work.run(List.of("sh", "-ec", "cd \"$0\"\n" + script, temp.toString()));
+    }
+    Unpacked size = new Unpacked(3_000_000 + Files.size(temp.resolve("root/busybox")), 4);
+    assertThat(content(open("oci:chunked", Platform.HERE)).size()).isEqualTo(size);
+    List<ImageSource.Layer> sparse =
+        List.of(new ImageSource.Layer(temp.resolve("layer.tar"), null));
+    assertThat(new ImageContent(sparse, temp, _ -> {}).size()).isEqualTo(size);
+    List<ImageSource.Layer> old = List.of(new ImageSource.Layer(temp.resolve("old.tar"), null));
+    assertThatThrownBy(() -> new ImageContent(old, temp, _ -> {}))
+        .hasMessageContaining("--format=posix");
+  }
+
+  @Test
+  @Tag("images")
+  void zstandard_withMatchesFarBack_inAFrameLongerThanItsWindow_isRead() throws IOException {
+    String script =
+        "head -c 12000000 /dev/urandom >part; cat part part part part >all; zstd --long=25 <all >packed";
+    try (WorkFolder work = new WorkFolder()) {
+      var _ = work.run(List.of("sh", "-ec", "cd \"$0\"\n" + script, temp.toString()));
+    }
+    assertThat(Files.size(temp.resolve("packed"))).isLessThan(13_000_000);
+    try (InputStream in = Compression.open(temp.resolve("packed"))) {
+      assertThat(Digest.of(in.readAllBytes()))
+          .isEqualTo(Digest.of(Files.readAllBytes(temp.resolve("all"))));
+    }
   }
 
   private CondaEnvironment lock(String text) throws IOException {

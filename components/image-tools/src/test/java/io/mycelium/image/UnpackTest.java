@@ -132,13 +132,13 @@ final class UnpackTest {
 
   @ParameterizedTest
   @Tag("images")
-  @ValueSource(strings = {"gnu", "posix"})
-  void sparseFile_withALongName_getsItsContent(String format) throws Exception {
+  @ValueSource(strings = {"0.0", "0.1", "1.0"})
+  void sparseFile_withALongName_getsItsContent(String version) throws Exception {
     String name = "n".repeat(120);
     String script =
-        "for at in $(seq 30); do echo x | dd of=$0 bs=64k seek=$at status=none; done; tar -S -H $1 -czf layer $0";
+        "for at in $(seq 30); do echo x | dd of=$0 bs=64k seek=$at status=none; done; tar -S -H posix --sparse-version=$1 -czf layer $0";
     assertThat(
-            new ProcessBuilder("sh", "-ec", script, name, format)
+            new ProcessBuilder("sh", "-ec", script, name, version)
                 .directory(temp.toFile())
                 .start()
                 .waitFor())
