@@ -51,7 +51,7 @@ public final class HostOfferSettings {
         offer.getStringList("components").stream().map(ComponentId::new).toList());
   }
 
-  /** Settings that pass between machines, without the offers for all nodes or for single ones. */
+  /** Resolved settings that pass between machines, without the offers for any node. */
   public static Config without(Config config) {
     List<String> scopes = new ArrayList<>(List.of("mycelium"));
     if (config.root().get("mycelium") instanceof ConfigObject own

@@ -22,11 +22,11 @@ public final class OperatorFile {
     return parse(file).resolveWith(read(file));
   }
 
-  /** The file over the settings that the machine received when it joined, unresolved. */
+  /** The file, unresolved, over the settings that the machine received when it joined. */
   static Config parse(Path file) {
-    return SettingsFile.parse(file)
-        .withFallback(
-            HostOfferSettings.without(
-                SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS))));
+    // Resolved first, since a substitution could otherwise become an offer after their removal.
+    Config received =
+        SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS)).resolve();
+    return SettingsFile.parse(file).withFallback(HostOfferSettings.without(received));
   }
 }

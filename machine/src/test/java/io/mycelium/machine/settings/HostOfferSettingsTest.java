@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class HostOfferSettingsTest {
   @Test
@@ -28,6 +29,27 @@ final class HostOfferSettingsTest {
     assertThat(HostOfferSettings.from(MemberSettings.forNode("n", OperatorFile.read(own))))
         .extracting(HostOffer::name)
         .containsExactly("own");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mycelium.programs = ${pekko.x.programs}",
+        "mycelium.nodes.n = ${pekko.x}",
+        "mycelium = ${pekko.x}",
+        "mycelium.programs.folders = ${pekko.x.programs.folders}"
+      })
+  void substitution_inTheFleetsSettings_makesNoOffer(String line, @TempDir Path fleet)
+      throws IOException {
+    Files.writeString(
+        fleet.resolve(FleetDirectory.FLEET_SETTINGS),
+        "pekko.x.programs.folders.a { path = /srv, components = [a] }\n"
+            + line
+            + "\nmycelium.zone = here");
+    Path own = Files.writeString(fleet.resolve(FleetDirectory.OPERATOR_FILE), "");
+    Config config = MemberSettings.forNode("n", OperatorFile.read(own));
+    assertThat(HostOfferSettings.from(config)).isEmpty();
+    assertThat(config.getString("mycelium.zone")).isEqualTo("here");
   }
 
   @ParameterizedTest
