@@ -38,11 +38,6 @@ record BundleFolder(Path path, DiskStep step) {
     return new ContentFiles(path.resolve("content"), layout);
   }
 
-  /** The trees that were unpacked from the bundle. They are not forced, so a start deletes them. */
-  Path trees() {
-    return path.resolveSibling(path.getFileName() + ".trees");
-  }
-
   Path envelope() {
     return path.resolve("envelope");
   }
@@ -235,7 +230,6 @@ record BundleFolder(Path path, DiskStep step) {
     // log and half of its files could reappear after a crash and pass for a complete one.
     forceFolder(parent());
     step.before("delete files");
-    FileTree.delete(trees());
     FileTree.delete(doomed);
   }
 

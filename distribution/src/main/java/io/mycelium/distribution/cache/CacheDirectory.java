@@ -112,11 +112,12 @@ final class CacheDirectory implements AutoCloseable {
     DurableFile.replace(file, ("mycelium-cache " + LAYOUT + "\n").getBytes(UTF_8));
   }
 
-  /** Deletes the unfinished folders that a crash has left. */
+  /** Deletes the unfinished folders that a crash has left, except those of {@link Trees}. */
   private static void deleteLeftovers(Path bundles) throws IOException {
     try (Stream<Path> all = Files.list(bundles)) {
       for (Path each : all.toList()) {
-        if (!ROOT_NAME.matcher(each.getFileName().toString()).matches()) {
+        String name = each.getFileName().toString();
+        if (!ROOT_NAME.matcher(name).matches() && !name.endsWith(Trees.SUFFIX)) {
           FileTree.delete(each);
         }
       }

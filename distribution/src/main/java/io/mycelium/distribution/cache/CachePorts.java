@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * @param nanos a monotonic clock in nanoseconds
  * @param clock times the arrival and use of bundles, also across restarts
  * @param keeping the inputs of retention decisions
- * @param behind forces data to disk while a download goes on
+ * @param behind forces data to disk while a download goes on, and deletes trees
  */
 public record CachePorts(
     FreeSpace freeSpace,

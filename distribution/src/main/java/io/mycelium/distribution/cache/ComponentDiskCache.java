@@ -27,6 +27,7 @@ public final class ComponentDiskCache implements AutoCloseable {
   private final CacheDirectory directory;
   private final CacheLimits limits;
   private final CachePorts ports;
+  private final Trees trees;
   private final Inventory inventory;
   private final CacheCounters counters = new CacheCounters();
   private final Evictor evictor;
@@ -54,7 +55,8 @@ public final class ComponentDiskCache implements AutoCloseable {
     this.ports = ports;
     Extents extents = ports.extents().apply(directory.path());
     ChunkReuse reuse = new ChunkReuse(directory, extents);
-    this.inventory = new Inventory(directory, extents, ports.keeping().releases());
+    this.trees = new Trees(directory.path(), ports.behind());
+    this.inventory = new Inventory(directory, extents, trees, ports.keeping().releases());
     this.evictor = new Evictor(directory, inventory, ports, counters);
     this.fresh = new FreshlyVerified(ports.nanos());
     this.downloads =
@@ -117,35 +119,63 @@ public final class ComponentDiskCache implements AutoCloseable {
   }
 
   /**
-   * A tree that is unpacked once, counts towards the limit, and is deleted with its bundle. The
-   * caller keeps the bundle loaded, and makes one call for a key at a time.
+   * Begins a use of a tree, which is unpacked unless the cache has it, and counts towards the
+   * limit. A new tree replaces the unused ones of its bundle. The caller keeps the bundle loaded,
+   * and makes one call for a key at a time.
    *
    * @param key stands for everything but the bundle's content that the tree depends on
-   * @throws CacheException if the tree does not fit
+   * @throws CacheException if the tree does not fit, or the disk fills up meanwhile
    */
-  public Path tree(ContentLayout layout, Digest key, long bytes, Unpacking unpacking)
+  public CachedTree tree(ContentLayout layout, Digest key, long bytes, Unpacking unpacking)
       throws IOException {
-    Path tree = directory.bundle(layout.root()).trees().resolve(key.hex());
+    Digest root = layout.root();
     synchronized (this) {
-      if (inventory.hasTree(layout.root(), key) && Files.isDirectory(tree)) {
-        return tree;
+      Optional<CachedTree> known = trees.use(root, key);
+      if (known.isPresent()) {
+        return known.get();
       }
+      trees.dropUnused(root);
     }
+    trees.awaitDeletions();
+    Runnable release;
+    synchronized (this) {
+      release = downloads.room().makeForTree(layout, bytes);
+    }
+    Path tree = trees.path(root, key);
     Path draft = Path.of(tree + AtomicFile.DRAFT_SUFFIX);
-    Runnable release = setAside(layout, bytes);
     try {
+      trees.awaitDeletions();
       FileTree.delete(draft);
       FileTree.delete(tree);
       AtomicFile.rename(unpacking.into(Files.createDirectories(draft)), tree);
       synchronized (this) {
-        inventory.addTree(layout.root(), key, bytes);
         release.run();
+        return trees.add(root, key, bytes);
       }
-      return tree;
+    } catch (IOException e) {
+      long free = ports.freeSpace().usableBytes(directory.path());
+      if (free > limits.keepFreeBytes()) {
+        throw e;
+      }
+      throw new CacheException(
+          Reason.DISK_FULL,
+          "the disk filled up while %s was unpacked: needed=%d free=%d keepFreeBytes=%d: free space on the file system of %s"
+              .formatted(layout.name(), bytes, free, limits.keepFreeBytes(), directory.path()),
+          e);
     } finally {
       release.run();
       FileTree.delete(draft);
     }
+  }
+
+  /** Deletes the trees of a bundle that are not in use, and keeps the bundle. */
+  public synchronized void dropTrees(Digest root) {
+    attempt(
+        "drop the trees of " + root,
+        () -> {
+          trees.dropUnused(root);
+          return true;
+        });
   }
 
   /**

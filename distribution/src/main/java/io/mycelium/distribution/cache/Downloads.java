@@ -59,7 +59,10 @@ final class Downloads {
     this.fresh = parts.fresh();
     this.room =
         new SpaceAllocator(
-            new Admission(directory.path(), limits, ports.freeSpace()),
+            new Admission(
+                directory.path(),
+                limits,
+                folder -> inventory.trees().leavingBytes() + ports.freeSpace().usableBytes(folder)),
             inventory,
             parts.evictor(),
             downloads);

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.ToLongFunction;
 
 /**
  * A pure function that chooses the bundles to evict when the cache needs space: expired ones first,
@@ -51,6 +52,10 @@ final class EvictionPlanner {
     long bytesHere() {
       return here.stream().mapToLong(Extent::bytes).sum();
     }
+
+    Need less(long freedBytes) {
+      return new Need(components, comingBytes, here, shortBytes - freedBytes, shortBundles);
+    }
   }
 
   private EvictionPlanner(List<StoredBundle> bundles, RetentionRules rules, Instant now) {
@@ -78,6 +83,35 @@ final class EvictionPlanner {
         .filter(bundle -> bundle.holding().root().equals(root))
         .findFirst()
         .flatMap(bundle -> planner.ruled(bundle).or(() -> planner.lastCopies(bundle)));
+  }
+
+  /**
+   * The bundles that must stay but lose their unused trees, the least recently used first. None if
+   * evictions alone free enough, or if even the trees would not.
+   */
+  static List<Digest> treesToDrop(
+      List<StoredBundle> bundles,
+      ToLongFunction<Digest> unusedTreeBytes,
+      RetentionRules rules,
+      Need need,
+      Instant now) {
+    EvictionPlanner planner = new EvictionPlanner(bundles, rules, now);
+    planner.findNewest();
+    List<Digest> spare =
+        bundles.stream()
+            .filter(bundle -> unusedTreeBytes.applyAsLong(bundle.holding().root()) > 0)
+            .filter(bundle -> planner.held(bundle).isPresent())
+            .map(StoredBundle::holding)
+            .sorted(Comparator.comparing(Holding::lastUsed))
+            .map(Holding::root)
+            .toList();
+    for (int count = 0; !spare.isEmpty() && count <= spare.size(); count++) {
+      List<Digest> chosen = spare.subList(0, count);
+      if (planner.decide(need.less(chosen.stream().mapToLong(unusedTreeBytes).sum())).fits()) {
+        return chosen;
+      }
+    }
+    return List.of();
   }
 
   private void findNewest() {

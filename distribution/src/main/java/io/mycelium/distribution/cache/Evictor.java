@@ -31,8 +31,18 @@ final class Evictor {
 
   /** Computes the eviction plan without deleting anything. */
   CachePlan plan(EvictionPlanner.Need need, Predicate<Digest> fetching) throws IOException {
-    return EvictionPlanner.plan(
-        inventory.stored(keeping, fetching), keeping.rules(), need, clock.instant());
+    List<StoredBundle> known = inventory.stored(keeping, fetching);
+    return plan(known, need, treesToDrop(known, need));
+  }
+
+  private CachePlan plan(List<StoredBundle> known, EvictionPlanner.Need need, List<Digest> trees) {
+    long freed = trees.stream().mapToLong(inventory.trees()::unusedBytes).sum();
+    return EvictionPlanner.plan(known, keeping.rules(), need.less(freed), clock.instant());
+  }
+
+  private List<Digest> treesToDrop(List<StoredBundle> known, EvictionPlanner.Need need) {
+    return EvictionPlanner.treesToDrop(
+        known, inventory.trees()::unusedBytes, keeping.rules(), need, clock.instant());
   }
 
   /**
@@ -77,10 +87,14 @@ final class Evictor {
     }
   }
 
-  /** Evicts bundles if that frees enough room, and returns the plan. */
+  /** Evicts bundles and unused trees if that frees enough room, and returns the plan. */
   CachePlan makeRoom(EvictionPlanner.Need need, Predicate<Digest> fetching) throws IOException {
     List<StoredBundle> known = inventory.stored(keeping, fetching);
-    CachePlan plan = EvictionPlanner.plan(known, keeping.rules(), need, clock.instant());
+    List<Digest> trees = treesToDrop(known, need);
+    CachePlan plan = plan(known, need, trees);
+    for (Digest root : trees) {
+      inventory.trees().dropUnused(root);
+    }
     carryOut(plan, known, need.here());
     return plan;
   }

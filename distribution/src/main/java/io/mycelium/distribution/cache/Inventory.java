@@ -36,14 +36,12 @@ final class Inventory {
 
   private final CacheDirectory directory;
   private final Extents extents;
+  private final Trees trees;
   private final Function<Digest, List<ContentRelease>> published;
   private final Map<Digest, Summary> bundles = new HashMap<>();
 
   /** The sizes of unpacked copies. An unload removes its entry without the lock of the cache. */
   private final Map<Object, Long> copies = new ConcurrentHashMap<>();
-
-  /** The sizes of the finished trees of each bundle, by their keys. */
-  private final Map<Digest, Map<Digest, Long>> trees = new HashMap<>();
 
   // Read on demand: the envelopes of a full cache are megabytes, too much to read at a start.
   private final Map<Digest, Optional<ContentRelease>> claims = new HashMap<>();
@@ -54,14 +52,19 @@ final class Inventory {
    * @param published gives the releases with a content, as far as the release log is known
    */
   Inventory(
-      CacheDirectory directory, Extents extents, Function<Digest, List<ContentRelease>> published) {
+      CacheDirectory directory,
+      Extents extents,
+      Trees trees,
+      Function<Digest, List<ContentRelease>> published) {
     this.directory = directory;
     this.extents = extents;
+    this.trees = trees;
     this.published = published;
   }
 
   /** Scans the disk, and deletes bundles whose files are invalid. */
   void scan() throws IOException {
+    trees.dropLeftovers();
     for (BundleFolder folder : directory.bundles()) {
       try {
         ContentLayout layout = folder.layout();
@@ -85,23 +88,15 @@ final class Inventory {
     return folder.content(layout).extents(layout.ownChunks(), extents);
   }
 
-  void remove(Digest root) {
+  /** Forgets a deleted bundle, and drops its trees. */
+  void remove(Digest root) throws IOException {
     bundles.remove(root);
     claims.remove(root);
-    trees.remove(root);
+    trees.dropAll(root);
   }
 
-  /** Counts a tree as a part of its bundle. */
-  void addTree(Digest root, Digest key, long bytes) {
-    trees.computeIfAbsent(root, _ -> new HashMap<>()).put(key, bytes);
-  }
-
-  boolean hasTree(Digest root, Digest key) {
-    return trees.getOrDefault(root, Map.of()).containsKey(key);
-  }
-
-  long treeBytes(Digest root) {
-    return trees.getOrDefault(root, Map.of()).values().stream().mapToLong(Long::longValue).sum();
+  Trees trees() {
+    return trees;
   }
 
   /** Counts an unpacked copy until the result is run. */
@@ -120,14 +115,14 @@ final class Inventory {
   }
 
   /**
-   * The bytes of all bundles and unpacked copies; shared content counts once.
+   * The bytes of all bundles, trees and unpacked copies; shared content counts once.
    *
    * @param here the extents that an incoming bundle shares or shared with them, which count too
    */
   long usedBytes(List<Extent> here) {
     long bytes =
         here.stream().mapToLong(Extent::bytes).sum()
-            + trees.keySet().stream().mapToLong(this::treeBytes).sum()
+            + trees.bytes()
             + copies.values().stream().mapToLong(Long::longValue).sum();
     ExtentCounts counts = new ExtentCounts(here);
     for (Summary each : bundles.values()) {
@@ -157,7 +152,7 @@ final class Inventory {
     }
     ExtentCounts counts = new ExtentCounts(here);
     bundles.values().forEach(each -> counts.add(each.contentBytes(), each.extents()));
-    return treeBytes(root) + counts.remove(summary.contentBytes(), summary.extents());
+    return trees.bytes(root) + counts.remove(summary.contentBytes(), summary.extents());
   }
 
   /**
@@ -242,7 +237,7 @@ final class Inventory {
       Digest root = holding.root();
       stored.add(
           new StoredBundle(
-              holding.plus(treeBytes(root)),
+              holding.plus(trees.bytes(root)),
               releases(root),
               keeping.loaded().test(root),
               fetching.test(root),

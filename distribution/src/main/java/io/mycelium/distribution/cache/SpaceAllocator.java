@@ -55,11 +55,22 @@ record SpaceAllocator(
 
   /** Room for the unpacked copy of a bundle, which counts until the result is run. */
   Runnable makeForCopy(ContentLayout layout, long copyBytes) throws IOException {
+    var _ = makeWithinLimit(layout, copyBytes);
+    return inventory.addCopy(copyBytes);
+  }
+
+  /** The same for a tree, which is also refused if the disk has no room for it. */
+  Runnable makeForTree(ContentLayout layout, long bytes) throws IOException {
+    admission.checkSpace(layout, bytes, reservedBytes(), makeWithinLimit(layout, bytes));
+    return inventory.addCopy(bytes);
+  }
+
+  private String makeWithinLimit(ContentLayout layout, long copyBytes) throws IOException {
     long bytes = admission.shortBytes(inventory.usedBytes(List.of()), copyBytes, reservedBytes());
     String held = free(bytes);
     // An unpacked copy does not count towards the number of bundles.
     admission.checkLimits(layout, copyBytes, 0, inventory.usedBytes(List.of()), held);
-    return inventory.addCopy(copyBytes);
+    return held;
   }
 
   private String free(long bytes) throws IOException {

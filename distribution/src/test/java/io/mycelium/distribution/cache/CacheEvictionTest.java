@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ class CacheEvictionTest {
   private Optional<Copies.Holders> copies = PLENTY;
   private Instant now = Instant.parse("2026-03-01T10:00:00Z");
   private long free = 1_000_000;
+  private Executor behind = Runnable::run;
   private ComponentDiskCache cache;
 
   @TempDir private Path folder;
@@ -70,7 +72,7 @@ class CacheEvictionTest {
             () -> 0,
             () -> now,
             keeping,
-            Runnable::run));
+            task -> behind.execute(task)));
   }
 
   @BeforeEach
@@ -352,15 +354,124 @@ class CacheEvictionTest {
         .isInstanceOf(IOException.class);
     assertThat(new DiskUsageTracker(cache).measure().setAsideBytes()).isZero();
 
-    Path tree = cache.tree(first.layout(), root, 9_000, draft -> draft);
+    Path tree = unusedTree(first, 1, 9_000);
+    CachedTree used = cache.tree(first.layout(), key(1), 9_000, draft -> draft.resolve("missing"));
 
-    assertThat(tree)
-        .isEmptyDirectory()
-        .isEqualTo(cache.tree(first.layout(), root, 9_000, draft -> draft.resolve("missing")));
+    assertThat(tree).isEmptyDirectory().isEqualTo(used.path());
     assertThatThrownBy(() -> fourth.storeIn(cache)).hasMessageContaining("does not fit");
+    used.release().run();
     loaded.remove(root);
     fourth.storeIn(cache);
     assertThat(tree).doesNotExist();
     assertThat(new DiskUsageTracker(cache).measure().setAsideBytes()).isZero();
+  }
+
+  private static Digest key(int number) {
+    return Digest.of(new byte[number]);
+  }
+
+  private Path unusedTree(TestContent content, int key, long bytes) throws IOException {
+    CachedTree tree = cache.tree(content.layout(), key(key), bytes, draft -> draft);
+    tree.release().run();
+    return tree.path();
+  }
+
+  /** Leaves 10,000 bytes of room beside two bundles that no other node has. */
+  private void keepTwoLastCopies() {
+    assertThat(cache.remove(third.layout().root())).isEqualTo(RemoveOutcome.REMOVED);
+    copies = Optional.of(new Copies.Holders(0, 0));
+  }
+
+  @Test
+  void unusedTrees_ofLastCopies_makeRoom_theOldestFirst_andOnlyIfThatHelps() throws IOException {
+    keepTwoLastCopies();
+    Path older = unusedTree(first, 1, 4_000);
+    Path newer = unusedTree(second, 1, 4_000);
+
+    assertThatThrownBy(() -> cache.setAside(first.layout(), 11_000))
+        .isInstanceOf(CacheException.class);
+    assertThat(cache.plan(10_000).fits()).isTrue();
+    assertThat(older).exists();
+    cache.setAside(first.layout(), 5_000).run();
+    assertThat(older).doesNotExist();
+    assertThat(newer).exists();
+    fourth.storeIn(cache);
+
+    assertThat(newer).doesNotExist();
+    assertThat(roots()).hasSize(3);
+  }
+
+  @Test
+  void newTree_replacesTheUnusedOneOfItsBundle() throws IOException {
+    keepTwoLastCopies();
+    Path old = unusedTree(first, 1, 6_000);
+
+    assertThat(unusedTree(first, 2, 6_000)).exists();
+    assertThat(old).doesNotExist();
+  }
+
+  @Test
+  void dropTrees_sparesThoseInUse() throws IOException {
+    keepTwoLastCopies();
+    CachedTree used = cache.tree(first.layout(), key(1), 3_000, draft -> draft);
+    Path unused = unusedTree(first, 2, 3_000);
+
+    cache.dropTrees(first.layout().root());
+
+    assertThat(used.path()).exists();
+    assertThat(unused).doesNotExist();
+    assertThat(new DiskUsageTracker(cache).measure().setAsideBytes()).isEqualTo(3_000);
+  }
+
+  @Test
+  void tree_forWhichTheDiskHasNoRoom_isRefused() {
+    keepTwoLastCopies();
+    free = 8_999;
+    assertThatThrownBy(() -> unusedTree(first, 1, 9_000))
+        .hasMessageContainingAll("no space for", "needed=9000 free=8999", "free space on");
+  }
+
+  @Test
+  void disk_thatFillsUpDuringTheUnpacking_isNamed_andNothingIsLeft() throws IOException {
+    keepTwoLastCopies();
+    List<Path> written = new ArrayList<>();
+    assertThatThrownBy(
+            () ->
+                cache.tree(
+                    first.layout(),
+                    key(1),
+                    9_000,
+                    draft -> {
+                      written.add(Files.createFile(draft.resolve("half")));
+                      free = 0;
+                      throw new IOException("the unpacker failed");
+                    }))
+        .isInstanceOfSatisfying(
+            CacheException.class, e -> assertThat(e.reason()).isEqualTo(Reason.DISK_FULL))
+        .hasMessageContainingAll("filled up", "needed=9000", "free space on");
+
+    assertThat(written.getFirst()).doesNotExist();
+    free = 9_000;
+    assertThat(unusedTree(first, 1, 9_000)).isEmptyDirectory();
+  }
+
+  @Test
+  void trees_areDeletedInTheBackground_afterARemovalAndAtAStart() throws IOException {
+    keepTwoLastCopies();
+    Path removed = unusedTree(first, 1, 1_000);
+    Path left = unusedTree(second, 1, 1_000);
+    List<Runnable> deletions = new ArrayList<>();
+    behind = deletions::add;
+
+    assertThat(cache.remove(first.layout().root())).isEqualTo(RemoveOutcome.REMOVED);
+    assertThat(removed).doesNotExist();
+    assertThat(deletions).hasSize(1);
+    deletions.removeFirst().run();
+    cache.close();
+    cache = open();
+    assertThat(left).doesNotExist();
+    deletions.removeFirst().run();
+
+    assertThat(folder.resolve("bundles")).isDirectoryNotContaining("glob:**.trees");
   }
 }

@@ -47,7 +47,10 @@ public interface Bundles {
    */
   Duration retention(Digest root);
 
-  /** The human-readable reason to keep a bundle past its retention; empty if it may be deleted. */
+  /**
+   * The human-readable reason to keep a bundle past its retention; empty if it may be deleted. No
+   * reason keeps its unused trees, so they are deleted.
+   */
   Optional<String> kept(Digest root);
 
   /** The bundles that slots use, as the manager records them; these are not evicted. */

@@ -301,7 +301,9 @@ public final class PeerFirstBundles implements Bundles {
 
   @Override
   public Optional<String> kept(Digest root) {
-    return cache.keptByRules(root);
+    Optional<String> why = cache.keptByRules(root);
+    why.ifPresent(_ -> cache.dropTrees(root));
+    return why;
   }
 
   @Override

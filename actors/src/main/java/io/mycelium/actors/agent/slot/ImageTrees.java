@@ -7,14 +7,16 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Unpacked;
 import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.cache.CacheException;
 import io.mycelium.distribution.cache.CachedBundle;
+import io.mycelium.distribution.cache.CachedTree;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.SlotRefusedException;
 import io.mycelium.runtime.exec.ImageUnpacker;
 import io.mycelium.runtime.exec.ProgramTier;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +34,9 @@ final class ImageTrees {
     this.cache = cache;
   }
 
-  /** The tree of an image. Blocks while it is unpacked. */
-  Path of(CachedBundle bundle, VerifiedManifest image, ProgramTier tier) {
-    CompletableFuture<Path> tree;
+  /** Begins a use of the tree of an image. Blocks while it is unpacked. */
+  CachedTree of(CachedBundle bundle, VerifiedManifest image, ProgramTier tier) {
+    CompletableFuture<CachedTree> tree;
     synchronized (inTurn) {
       tree = inTurn.run(image.manifest().root(), () -> tree(bundle, image, tier));
     }
@@ -45,7 +47,7 @@ final class ImageTrees {
     }
   }
 
-  private Path tree(CachedBundle bundle, VerifiedManifest image, ProgramTier tier) {
+  private CachedTree tree(CachedBundle bundle, VerifiedManifest image, ProgramTier tier) {
     Manifest manifest = image.manifest();
     Unpacked size = Objects.requireNonNull(manifest.declaration().extras().unpacked());
     try {
@@ -75,6 +77,10 @@ final class ImageTrees {
           });
     } catch (SlotRefusedException e) {
       throw SlotException.passing(String.valueOf(e.getMessage()));
+    } catch (CacheException e) {
+      // A lack of room says nothing about the image, and may pass.
+      throw new LoadException(
+          LoadException.Reason.STORAGE_FAILED, String.valueOf(e.getMessage()), true);
     } catch (IOException e) {
       throw new SlotException(
           "%s %s can't be unpacked: %s"

@@ -203,7 +203,7 @@ public final class RuntimeSlots implements Slots {
       UnpackedFolder unpacked) {
     if (manifest.manifest().image().isPresent()
         && tiers.tier(choice) instanceof ProgramTier programs) {
-      return List.of(images.of(bundle, manifest, programs));
+      return List.of(unpacked.use(images.of(bundle, manifest, programs)));
     }
     unpacked.delete();
     unpacked.countIn(cache, bundle, manifest.manifest());

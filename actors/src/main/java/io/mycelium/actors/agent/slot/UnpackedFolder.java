@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.slot;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.cache.CachedBundle;
+import io.mycelium.distribution.cache.CachedTree;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +27,12 @@ final class UnpackedFolder {
     if (manifest.unpackedCopyBytes() > 0) {
       release = cache.setAside(bundle.layout(), manifest.unpackedCopyBytes());
     }
+  }
+
+  /** Keeps the tree of an image in use until {@link #delete}, and returns its path. */
+  Path use(CachedTree tree) {
+    release = tree.release();
+    return tree.path();
   }
 
   void delete() {
