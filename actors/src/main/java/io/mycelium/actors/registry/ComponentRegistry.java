@@ -213,6 +213,13 @@ public final class ComponentRegistry implements Releases {
                                 .formatted(best.verified().manifest().version(), why)));
   }
 
+  /** Whether all releases of a component are images. No update rule applies to those. */
+  boolean hasOnlyImages(ComponentId component) {
+    var releases = log().releases(component);
+    return !releases.isEmpty()
+        && releases.stream().allMatch(release -> release.verified().manifest().image().isPresent());
+  }
+
   /** Extracts the facts that placement needs from a manifest. */
   public static FleetView.ReleaseFacts released(Manifest manifest) {
     return new FleetView.ReleaseFacts(

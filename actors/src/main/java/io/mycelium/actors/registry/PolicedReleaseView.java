@@ -161,7 +161,10 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
   }
 
   private VersionBound bound(ComponentId component, NodeId node) {
-    return policies.rules(component).rules().boundOn(node);
+    VersionBound bound = policies.rules(component).rules().boundOn(node);
+    return bound.equals(VersionBound.NONE) || !registry.hasOnlyImages(component)
+        ? bound
+        : VersionBound.NONE;
   }
 
   private Besides select(

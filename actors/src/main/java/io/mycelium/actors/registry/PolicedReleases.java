@@ -112,7 +112,8 @@ public final class PolicedReleases implements Releases {
   private Choice byRules(ComponentId component, VersionRange range, Set<Version> held) {
     PolicyCache.Heard heard = policies.rules(component);
     CompatibilityMatrix matrix = policies.matrix();
-    if (heard.fresh() && heard.rules().equals(UpdateRules.NONE) && matrix.isEmpty()) {
+    if ((heard.fresh() && heard.rules().equals(UpdateRules.NONE) && matrix.isEmpty())
+        || registry.hasOnlyImages(component)) {
       return Releases.super.choose(component, range, held);
     }
     VersionChoice choice =

@@ -11,8 +11,10 @@ import static org.awaitility.Awaitility.await;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
+import io.mycelium.actors.registry.PolicedReleases;
 import io.mycelium.actors.registry.Published;
 import io.mycelium.actors.release.Owners;
 import io.mycelium.actors.release.PolicyCache;
@@ -28,12 +30,17 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Unpacked;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -118,6 +125,41 @@ class NeedsByRulesTest {
     assertThat(besides(view, node(2))).containsExactly("acme.store 1.0.0");
     assertThat(besides(view, node(3))).containsExactly("acme.store 2.1.0");
     assertThat(besides(view, node(4))).containsExactly("acme.store 1.4.0");
+  }
+
+  @Test
+  void image_isTakenInTheVersionThatItsProgramNames_whateverItsRules() {
+    Published published = new Published(directory);
+    ComponentId image = new ComponentId(SHOP + ".image");
+    Version second = Version.parse("2.0.0");
+    published.publish(SHOP, "1.0.0", new Dependency(image, VersionRange.exactly(second)));
+    published.publish(STORE, "1.0.0");
+    for (Version version : List.of(Version.parse("1.0.0"), second)) {
+      published.publish(
+          Declaration.of(SHOP, version, "acme.Shop", "acme.shop")
+              .ofImage(
+                  new Image("shop", Digest.of(new byte[1]), false),
+                  version,
+                  new Unpacked(1, 1),
+                  new Dependency(STORE, VersionRange.ANY)),
+          "layer " + version);
+    }
+    ComponentRegistry registry = new ComponentRegistry(published.log());
+    PolicyCache policies = new PolicyCache(owners, nanos::get);
+    UpdateRules rules = patchAt("1.0.0").withPin(node(2), Version.parse("1.0.0"));
+    for (ComponentId component : List.of(SHOP, STORE, image)) {
+      var _ = policies.rules(component);
+      Owners.answer(owners, component, component.equals(image) ? rules : UpdateRules.NONE);
+    }
+
+    for (NodeId node : List.of(node(1), node(2))) {
+      assertThat(besides(new PolicedReleaseView(registry, policies), node))
+          .containsExactly("acme.store 1.0.0", "acme.shop.image 2.0.0");
+      assertThat(
+              new PolicedReleases(node, registry, policies, _ -> {})
+                  .choose(image, VersionRange.exactly(second), Set.of()))
+          .isInstanceOf(Releases.Choice.Take.class);
+    }
   }
 
   private static SeenEvidence seen(String store, ComponentId with, boolean signed) {
