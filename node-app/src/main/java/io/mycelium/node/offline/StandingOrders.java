@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * Follows the orders that pass a worker's link, and keeps those of offline residents. Thread-safe.
  *
  * <p>The fleet may have removed a resident while the worker was away. So an order whose attempt
- * does not run is dropped once the link has had the time to bring a new one.
+ * does not run is dropped once the link has had the time to bring a new one. The fleet sends that
+ * only after the loads, so the time in which one of the order's components loads does not count.
  */
 public final class StandingOrders {
   private static final int MAX_IDLE_SECONDS = 30;
@@ -196,12 +197,19 @@ public final class StandingOrders {
     for (StandingOrder order : List.copyOf(orders.values())) {
       String resident = residentOf(order.task());
       if (!running.containsKey(order.holder())
+          && !awaitsALoad(order)
           && idleSeconds.merge(resident, 1, Integer::sum) > MAX_IDLE_SECONDS) {
         orders.remove(resident);
         idleSeconds.remove(resident);
       }
     }
     return unconfirmed.stream().noneMatch(orders::containsKey);
+  }
+
+  private boolean awaitsALoad(StandingOrder order) {
+    return order.loads().stream()
+        .anyMatch(
+            load -> loading.stream().anyMatch(slot -> slot.component().equals(load.component())));
   }
 
   /** Admits no more orders, if there are standing ones and no other attempt runs or slot loads. */

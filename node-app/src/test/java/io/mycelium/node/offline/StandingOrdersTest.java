@@ -118,6 +118,18 @@ class StandingOrdersTest {
   }
 
   @Test
+  void order_isKeptForAsLongAsItsComponentLoads() {
+    orders.gone(new SlotKey(SENSOR, 1));
+    ensure(2);
+    assertThat(IntStream.range(0, 100).allMatch(_ -> orders.linked())).isTrue();
+    assertThat(orders.isEmpty()).isFalse();
+
+    orders.loaded(new SlotKey(SENSOR, 2));
+    assertThat(IntStream.range(0, 31).allMatch(_ -> orders.linked())).isTrue();
+    assertThat(orders.isEmpty()).isTrue();
+  }
+
+  @Test
   void absence_isNotShortenedByAClockThatWasReset() {
     OfflineFolder.Absence absence = new OfflineFolder.Absence(1_000_000, 5_000);
 
