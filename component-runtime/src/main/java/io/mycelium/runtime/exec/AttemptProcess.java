@@ -159,7 +159,7 @@ final class AttemptProcess {
         0,
         slot.images().isEmpty()
             ? new Executables(slot.files(), path, sandbox).resolve(command.getFirst())
-            : SandboxMounts.executable(slot, attempt.operation(), command.getFirst()));
+            : SandboxMounts.executable(slot, attempt, command.getFirst()));
     return new Line(command, variables, declared);
   }
 
@@ -187,7 +187,7 @@ final class AttemptProcess {
             slot.names(),
             network,
             linger(slot, attempt),
-            SandboxMounts.of(slot, attempt.operation(), folders)));
+            SandboxMounts.of(slot, attempt, folders)));
   }
 
   static Linger linger(ProgramSlot.Parts slot, TaskInvocation attempt) {

@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.SandboxSpec;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
  */
 public record HostOffer(
     Kind kind, String name, Path path, boolean writable, List<ComponentId> components) {
+  private static final int FILE_TYPE = 0170000;
+  private static final int CHARACTER_DEVICE = 0020000;
+
   /** What is offered. */
   public enum Kind {
     /** Folders. */
@@ -83,38 +87,72 @@ public record HostOffer(
     return components.stream().map(component -> kind.capability(name, component)).toList();
   }
 
-  /** Why no program can get it now; empty if one can. May block. */
-  public String problem(Path fleet) {
-    try {
-      Path real = path.toRealPath();
-      BasicFileAttributes file = Files.readAttributes(real, BasicFileAttributes.class);
-      if (real.startsWith(fleet.toRealPath()) || fleet.toRealPath().startsWith(real)) {
-        return "%s overlaps the fleet's directory, which programs must not see: offer a folder beside it"
-            .formatted(path);
-      }
-      if (kind == Kind.FOLDERS ? !file.isDirectory() : !file.isOther()) {
-        return "%s is no %s: correct %s"
-            .formatted(path, kind == Kind.FOLDERS ? "folder" : "device file", setting());
-      }
-      return Files.isReadable(real) && (!writable || Files.isWritable(real))
-          ? ""
-          : "the node's user can't %s %s: give it access"
-              .formatted(writable ? "read and write" : "read", path);
-    } catch (IOException e) {
+  /**
+   * Finds the offered file. Blocks for as long as a file server does not answer.
+   *
+   * @param visible the paths that every sandbox shows
+   */
+  HostOffers.Found inspect(Path fleet, List<Path> visible) {
+    HostPath found = HostPath.of(path);
+    return new HostOffers.Found(this, found, problem(found, fleet, visible));
+  }
+
+  private String problem(HostPath found, Path fleet, List<Path> visible) {
+    BasicFileAttributes file = found.file();
+    if (file == null) {
       return "%s does not exist or is out of reach: attach it, or correct %s"
           .formatted(path, setting());
     }
+    if (withItsLinks(fleet).map(HostPath::of).anyMatch(found::overlaps)) {
+      return "%s overlaps the fleet's directory, which programs must not see: offer a folder beside it"
+          .formatted(path);
+    }
+    if (kind == Kind.FOLDERS ? !file.isDirectory() : !isCharacterDevice(found.real())) {
+      return "%s is no %s: correct %s"
+          .formatted(path, kind == Kind.FOLDERS ? "folder" : "character device", setting());
+    }
+    if (!Files.isReadable(found.real()) || (writable && !Files.isWritable(found.real()))) {
+      return "the node's user can't %s %s: give it access"
+          .formatted(writable ? "read and write" : "read", path);
+    }
+    return visible.stream()
+        .filter(each -> writable && HostPath.of(each).leadsThrough(found))
+        .findFirst()
+        .map(each -> nesting("the visible path " + each))
+        .orElse("");
+  }
+
+  /** An operator may have moved a part of the fleet's directory to another disk. */
+  private static Stream<Path> withItsLinks(Path fleet) {
+    File[] links = fleet.toFile().listFiles(file -> Files.isSymbolicLink(file.toPath()));
+    return Stream.concat(
+        Stream.of(fleet), Stream.ofNullable(links).flatMap(Stream::of).map(File::toPath));
+  }
+
+  /** A block device could hold the fleet's directory. */
+  private static boolean isCharacterDevice(Path file) {
+    try {
+      return ((int) Files.getAttribute(file, "unix:mode") & FILE_TYPE) == CHARACTER_DEVICE;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The refusal of a path that leads through this writable folder. */
+  String nesting(String inner) {
+    return "%s lies inside the writable %s, or a link on its way does: offer folders that are side by side"
+        .formatted(inner, setting());
   }
 
   String setting() {
     return "mycelium.programs.%s.%s".formatted(kind.key(), name);
   }
 
-  /** Bubblewrap's words for it. */
-  List<String> mount() {
+  /** Bubblewrap's words for the offer, whose path leads to this file. */
+  List<String> mount(Path real) {
     return List.of(
         kind == Kind.DEVICES ? "--dev-bind" : writable ? "--bind" : "--ro-bind",
-        path.toString(),
+        real.toString(),
         "/mycelium/%s/%s".formatted(kind.key(), name));
   }
 }

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 /**
  * The unpacked files of a loaded image. No link in them is followed outside the sandbox.
  *
- * @param writable whether the node can put an overlay over it
+ * @param overlay how the node mounts it as the root
  * @param hasShell whether it has the programs that the sandbox's process 1 needs
  */
-record ImageTree(Path path, boolean conda, boolean writable, boolean hasShell) {
+record ImageTree(Path path, boolean conda, Overlay overlay, boolean hasShell) {
   /** The files that the node supplies. */
   static final List<String> NETWORK_FILES = List.of("/etc/hosts", "/etc/resolv.conf");
 
@@ -28,12 +28,12 @@ record ImageTree(Path path, boolean conda, boolean writable, boolean hasShell) {
   /** The one user of a sandbox. */
   record User(String uid, String gid, String home) {}
 
+  static ImageTree ofConda(Path path) {
+    return new ImageTree(path, true, new Overlay.None(), false);
+  }
+
   /** Makes each mount point a real folder or file, since bubblewrap would follow a link. */
-  static synchronized ImageTree prepare(Path path, Image image, boolean writable)
-      throws IOException {
-    if (image.conda()) {
-      return new ImageTree(path, true, false, false);
-    }
+  static synchronized ImageTree prepare(Path path, Overlay overlay) throws IOException {
     if (Files.isSymbolicLink(path.resolve("etc"))) {
       throw new IOException("/etc of the image is a link: build it with a folder there");
     }
@@ -57,7 +57,7 @@ record ImageTree(Path path, boolean conda, boolean writable, boolean hasShell) {
     return new ImageTree(
         path,
         false,
-        writable,
+        overlay,
         isRealFolder(bin)
             && Stream.of("sh", "sleep")
                 .allMatch(name -> Files.exists(bin.resolve(name), NOFOLLOW_LINKS)));
@@ -76,6 +76,22 @@ record ImageTree(Path path, boolean conda, boolean writable, boolean hasShell) {
         && Files.isDirectory(folder, NOFOLLOW_LINKS);
   }
 
+  boolean writable() {
+    return !(overlay instanceof Overlay.None);
+  }
+
+  /** Whether a path of the image does not exist, and only real folders are on its way. */
+  boolean lacks(Path inside) {
+    Path at = path;
+    for (Path name : inside) {
+      at = at.resolve(name);
+      if (!Files.isDirectory(at, NOFOLLOW_LINKS)) {
+        return Files.notExists(at, NOFOLLOW_LINKS);
+      }
+    }
+    return false;
+  }
+
   boolean canMountConda() {
     return isRealFolder(Path.of(path + Image.CONDA_PREFIX));
   }
@@ -87,7 +103,7 @@ record ImageTree(Path path, boolean conda, boolean writable, boolean hasShell) {
     return new User(
         account.get(2),
         parts.length == 1 ? account.get(3) : entry("group", parts[1], 3).get(2),
-        writable && account.get(5).matches("/(?!nonexistent|dev/).*")
+        writable() && account.get(5).matches("/(?!nonexistent|dev/).*")
             ? account.get(5)
             : ProgramFolders.SANDBOXED.temporary().toString());
   }

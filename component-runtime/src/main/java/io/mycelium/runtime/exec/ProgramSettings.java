@@ -93,16 +93,14 @@ public record ProgramSettings(
         List.of());
   }
 
-  /** A program could replace the inner path with a link to any file of the machine. */
+  /** Refuses at the start what {@link HostOffers} would refuse for each attempt. */
   private static void requireNotNested(List<HostOffer> offers) {
     for (HostOffer outer : offers) {
       for (HostOffer inner : offers) {
         if (outer.writable()
             && inner.path().startsWith(outer.path())
             && !inner.path().equals(outer.path())) {
-          throw new IllegalArgumentException(
-              "%s lies inside the writable %s: offer folders that are side by side"
-                  .formatted(inner.setting(), outer.setting()));
+          throw new IllegalArgumentException(outer.nesting(inner.setting()));
         }
       }
     }

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -88,12 +89,18 @@ public final class ProgramTier implements Tier {
     try {
       if (image == null) {
         makeReadOnly(files);
+      } else if (image.conda()) {
+        tree = ImageTree.ofConda(files);
       } else {
-        tree =
-            ImageTree.prepare(
-                files, image, settings.sandbox().hasOverlays(files, storage.scratch()));
+        tree = ImageTree.prepare(files, settings.sandbox().overlay(files, storage.scratch()));
       }
       Files.createDirectories(storage.data());
+    } catch (TimeoutException e) {
+      throw new LoadException(
+          LoadException.Reason.STORAGE_FAILED,
+          "%s: the test of an overlay has not ended (%s), and is repeated: reduce the load on the node's disk"
+              .formatted(request.slotName(), e.getMessage()),
+          true);
     } catch (IOException e) {
       throw new LoadException(
           LoadException.Reason.STORAGE_FAILED, "%s: %s".formatted(request.slotName(), e));

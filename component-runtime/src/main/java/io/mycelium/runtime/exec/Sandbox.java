@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +78,9 @@ public final class Sandbox {
   private final ProgramSettings settings;
   private final Path hidden;
   private final String searchPath;
+  private final HostOffers offers;
   private volatile @Nullable Working working;
+  private volatile @Nullable Overlay overlay;
 
   /** A command line, and the files that it expects {@linkplain LimitedProcess.Inherited opened}. */
   record Command(List<String> words, List<Path> opened) {}
@@ -116,7 +119,8 @@ public final class Sandbox {
       List<Path> opened = new ArrayList<>(root == null ? start.opened() : List.of());
       // Early, so that it covers no visible path below it.
       words.addAll(1, mount("--bind", node.temporary(), inside.temporary()));
-      words.addAll(1, mounts.first());
+      words.addAll(1, mounts.first().words());
+      words.addAll(0, mounts.first().launcher());
       if (options.network()) {
         words.add("--share-net");
         (root == null ? NETWORK_SETTINGS : ImageTree.NETWORK_FILES)
@@ -144,7 +148,7 @@ public final class Sandbox {
       words.addAll(
           List.of("--remount-ro", "/dev", "--remount-ro", root == null ? "/" : "/mycelium"));
       variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
-      words.addAll(List.of("--chdir", mounts.workdir(), "--"));
+      words.addAll(List.of("--chdir", mounts.workdir().toString(), "--"));
       if (root == null || root.hasShell()) {
         words.addAll(
             command.isEmpty()
@@ -172,6 +176,20 @@ public final class Sandbox {
     this.settings = settings;
     this.hidden = hidden;
     this.searchPath = searchPath;
+    List<Path> visible =
+        Stream.concat(Stream.of(JAVA_HOME), settings.visiblePaths().stream()).toList();
+    this.offers =
+        new HostOffers(
+            settings.offers(), offer -> offer.inspect(hidden, visible), HostOffers.ANSWER_LIMIT);
+  }
+
+  /** For each offer, why no program can get it now; empty if one can. May block for seconds. */
+  public Map<HostOffer, String> offerProblems() {
+    return offers.problems();
+  }
+
+  HostOffers offers() {
+    return offers;
   }
 
   /** Why there is no sandbox, and what to do; empty if programs run in it. May block. */
@@ -202,13 +220,12 @@ public final class Sandbox {
       Working candidate = layout(bwrap.get());
       Optional<String> failure = probe(candidate.start());
       if (failure.isPresent()) {
-        return "bubblewrap does not work here (%s); %s"
-            .formatted(
-                failure.get(),
-                SandboxObstacles.remedy(name -> ProcFile.read(Path.of("/proc", name))));
+        return broken(failure.get());
       }
       working = candidate;
       return "";
+    } catch (TimeoutException e) {
+      return broken(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       return "bubblewrap can't be started: " + e.getMessage();
     } catch (InterruptedException e) {
@@ -217,24 +234,46 @@ public final class Sandbox {
     }
   }
 
+  private static String broken(String how) {
+    return "bubblewrap does not work here (%s); %s"
+        .formatted(how, SandboxObstacles.remedy(name -> ProcFile.read(Path.of("/proc", name))));
+  }
+
   /** Null unless {@link #remedy} has found it to work; after that, it is never given up. */
   @Nullable Working working() {
     return working;
   }
 
-  /** Whether an overlay with its changes in this folder can be put over a tree. Blocks. */
-  boolean hasOverlays(Path tree, Path changes) throws IOException {
-    Command start = Objects.requireNonNull(working).start();
-    try {
-      List<String> words = new ArrayList<>(start.words());
-      words.addAll(SandboxMounts.overlay(tree, changes.toAbsolutePath(), "/mycelium"));
-      return probe(new Command(words, start.opened())).isEmpty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("the test of an overlay was interrupted", e);
-    } finally {
-      FileTree.delete(changes);
+  /**
+   * The best overlay that works here, tried over this tree with its changes in this folder. Blocks.
+   *
+   * @throws TimeoutException if a test has not ended, which says nothing about the overlay
+   */
+  Overlay overlay(Path tree, Path changes) throws IOException, TimeoutException {
+    Overlay known = overlay;
+    if (known != null) {
+      return known;
     }
+    Command start = Objects.requireNonNull(working).start();
+    for (Overlay candidate : Overlay.candidates(searchPath)) {
+      try {
+        Overlay.Mount mount = candidate.over(tree, changes.toAbsolutePath(), "/mycelium");
+        List<String> words =
+            Stream.of(mount.launcher(), start.words(), mount.words())
+                .flatMap(List::stream)
+                .toList();
+        if (probe(new Command(words, start.opened())).isEmpty()) {
+          overlay = candidate;
+          return candidate;
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new TimeoutException("interrupted");
+      } finally {
+        FileTree.delete(changes);
+      }
+    }
+    return new Overlay.None();
   }
 
   /** The beginning of every command line, without any file of the node. */
@@ -334,7 +373,8 @@ public final class Sandbox {
   }
 
   /** Why bubblewrap has failed; empty if it works. */
-  private static Optional<String> probe(Command start) throws IOException, InterruptedException {
+  private static Optional<String> probe(Command start)
+      throws IOException, InterruptedException, TimeoutException {
     List<String> command = new ArrayList<>(start.words());
     // A virtual thread's carrier may end, and the probe would be killed with it.
     command.remove("--die-with-parent");
@@ -348,7 +388,7 @@ public final class Sandbox {
             .process();
     try {
       if (!process.waitFor(PROBE_LIMIT)) {
-        return Optional.of("no answer within %d s".formatted(PROBE_LIMIT.toSeconds()));
+        throw new TimeoutException("no answer within %d s".formatted(PROBE_LIMIT.toSeconds()));
       }
       if (process.exitValue() != 0) {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,14 +1,16 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.runtime.TaskInvocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  * sandbox.
  *
  * @param root null if the program sees the node's system folders
- * @param first bubblewrap's words for the root and the user
- * @param last those for the other mounts
+ * @param first the words for the root and the user
+ * @param last bubblewrap's words for the other mounts
  */
 record SandboxMounts(
-    @Nullable ImageTree root, List<String> first, List<String> last, String workdir) {
+    @Nullable ImageTree root, Overlay.Mount first, List<String> last, Path workdir) {
   private static final Pattern CHANGES_USER =
       Pattern.compile(
           "(?i)chown|chgrp|ownership|set(e|re|res)?[ug]id|(set ?|init)groups|switching to|\\b(su|sudo|runuser|setpriv|gosu|su-exec):");
   private static final Pattern LOW_PORT = Pattern.compile("(?i)(bind|listen).*permission denied");
   private static final Pattern READ_ONLY = Pattern.compile("(?i)read-only file system");
 
-  static SandboxMounts of(ProgramSlot.Parts slot, String operation, ProgramFolders folders)
+  static SandboxMounts of(ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
       throws AttemptException, IOException {
     SandboxSpec spec = slot.program().sandbox();
     ImageTree root = slot.root().orElse(null);
@@ -40,62 +42,60 @@ record SandboxMounts(
       }
       last.addAll(List.of("--ro-bind", conda.path().toString(), Image.CONDA_PREFIX));
     }
-    String workdir =
-        spec.workdirs().getOrDefault(operation, ProgramFolders.SANDBOXED.component().toString());
+    Path workdir = workdir(slot, attempt);
     if (root == null) {
-      return new SandboxMounts(null, List.of(), last, workdir);
+      return new SandboxMounts(null, new Overlay.Mount(List.of(), List.of()), last, workdir);
     }
     ImageTree.User user = root.user(spec.user());
-    List<String> first =
+    Overlay.Mount mount = root.overlay().over(root.path(), folders.overlay(), "/");
+    List<String> words =
         new ArrayList<>(List.of("--unshare-user", "--uid", user.uid(), "--gid", user.gid()));
-    first.addAll(
-        root.writable()
-            ? overlay(root.path(), folders.overlay(), "/")
-            : List.of("--ro-bind", root.path().toString(), "/"));
-    first.addAll(List.of("--tmpfs", "/mycelium"));
-    return new SandboxMounts(root, first, last, workdir);
+    words.addAll(mount.words());
+    words.addAll(List.of("--tmpfs", "/mycelium"));
+    return new SandboxMounts(
+        root, new Overlay.Mount(mount.launcher(), words), last, created(workdir, root, folders));
   }
 
-  /** Creates the folders of an overlay in {@code changes}, and returns the words that mount it. */
-  static List<String> overlay(Path lower, Path changes, String at) throws IOException {
-    return List.of(
-        "--overlay-src",
-        lower.toString(),
-        "--overlay",
-        Files.createDirectories(changes.resolve("upper")).toString(),
-        Files.createDirectories(changes.resolve("work")).toString(),
-        at);
+  /** A health command is the author's own, and so runs in the component's files. */
+  private static Path workdir(ProgramSlot.Parts slot, TaskInvocation attempt) {
+    Program.Operation operation = slot.program().operations().get(attempt.operation());
+    String named = slot.program().sandbox().workdirs().get(attempt.operation());
+    return named == null || (attempt.isCheck() && operation != null && operation.health() != null)
+        ? ProgramFolders.SANDBOXED.component()
+        : Path.of(named).normalize();
+  }
+
+  /** Creates a missing working directory, as Docker does. A read-only image gets {@code /tmp}. */
+  private static Path created(Path workdir, ImageTree root, ProgramFolders folders)
+      throws IOException {
+    Path temporary = ProgramFolders.SANDBOXED.temporary();
+    if (workdir.startsWith(temporary)) {
+      Files.createDirectories(folders.temporary().resolve(temporary.relativize(workdir)));
+    } else if (Stream.of("/mycelium", "/dev", Image.CONDA_PREFIX).noneMatch(workdir::startsWith)
+        && root.lacks(workdir)) {
+      if (!root.writable()) {
+        return temporary;
+      }
+      Files.createDirectories(Path.of(folders.overlay().resolve(Overlay.UPPER) + "/" + workdir));
+    }
+    return workdir;
   }
 
   private static List<String> offers(ProgramSlot.Parts slot) throws AttemptException {
     List<String> words = new ArrayList<>();
     for (HostOffer.Kind kind : HostOffer.Kind.values()) {
       for (String name : kind.askedIn(slot.program().sandbox())) {
-        String wanted = kind.capability(name, slot.request().component());
-        HostOffer offer =
-            slot.node().programs().offers().stream()
-                .filter(each -> each.capabilities().contains(wanted))
-                .findFirst()
-                .orElseThrow(
-                    () ->
-                        AttemptException.notStarted(
-                            "the node does not offer '%s': %s"
-                                .formatted(name, HostOffer.remedyFor(wanted).orElseThrow())));
-        String problem = offer.problem(Objects.requireNonNull(slot.sandbox()).hidden());
-        if (!problem.isEmpty()) {
-          throw AttemptException.notStarted(problem);
-        }
-        words.addAll(offer.mount());
+        words.addAll(slot.node().sandbox().offers().mount(kind, name, slot.request().component()));
       }
     }
     return words;
   }
 
   /** The word to execute. Only the sandbox can look up the programs of an image. */
-  static String executable(ProgramSlot.Parts slot, String operation, String word) {
+  static String executable(ProgramSlot.Parts slot, TaskInvocation attempt, String word) {
     boolean own =
         !word.contains("/")
-            && !slot.program().sandbox().workdirs().containsKey(operation)
+            && workdir(slot, attempt).equals(ProgramFolders.SANDBOXED.component())
             && Files.isRegularFile(slot.files().resolve(word));
     return own ? "./" + word : word;
   }
@@ -109,7 +109,7 @@ record SandboxMounts(
       return ", perhaps because it may not use a port below 1024 (let it listen on $PORT)";
     }
     return !root.writable() && READ_ONLY.matcher(lastLine).find()
-        ? ", perhaps because images are read-only on this node (write to $TMPDIR, or give the node bubblewrap 0.11, Linux 5.11 and a local file system)"
+        ? ", perhaps because images are read-only on this node (write to $TMPDIR, or give the node Linux 5.11, a local file system, and util-linux or bubblewrap 0.11)"
         : "";
   }
 }

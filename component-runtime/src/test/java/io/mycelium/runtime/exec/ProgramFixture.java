@@ -7,8 +7,13 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -40,11 +45,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** A node's program tier in a folder, with real processes. */
 final class ProgramFixture implements AutoCloseable {
   static final Duration SOON = Duration.ofSeconds(30);
   static final long MEMORY_BYTES = 64L << 20;
+  static final ComponentId DEMO = new ComponentId("demo");
 
   final Path root;
   final Map<String, String> secrets = new ConcurrentHashMap<>();
@@ -53,11 +60,14 @@ final class ProgramFixture implements AutoCloseable {
   boolean standing;
   boolean isCheck;
   boolean network;
+  SandboxSpec sandbox = SandboxSpec.NONE;
+  @Nullable HealthCheck health;
   long memoryBytes = MEMORY_BYTES;
   volatile LongSupplier nanos = System::nanoTime;
 
   private final NodeId node;
   private final ProgramTier tier;
+  private List<Dependency> images = List.of();
   private final AtomicLong numbers = new AtomicLong();
 
   /** An attempt with what it has reported. */
@@ -81,7 +91,12 @@ final class ProgramFixture implements AutoCloseable {
     }
   }
 
-  ProgramFixture(Path root, ProgramSettings.Mode mode, String nodePath, Confinement confinement) {
+  ProgramFixture(
+      Path root,
+      ProgramSettings.Mode mode,
+      String nodePath,
+      Confinement confinement,
+      HostOffer... offers) {
     this.root = root;
     this.node = new NodeId(Digest.of(root.toString().getBytes(StandardCharsets.UTF_8)).hex());
     ProgramSettings settings =
@@ -93,13 +108,14 @@ final class ProgramFixture implements AutoCloseable {
             Duration.ofMillis(500),
             mode,
             "/usr/bin:/bin",
-            List.of(root));
+            List.of(root, root.resolve("visible")),
+            List.of(offers));
     ProcessLimits limits = new ProcessLimits(MEMORY_BYTES, MEMORY_BYTES, SOON, SOON, 48, 256);
-    Sandbox sandbox = new Sandbox(settings, root.resolve("fleet"), nodePath);
+    Sandbox ofNode = new Sandbox(settings, root.resolve("fleet"), nodePath);
     this.tier =
         new ProgramTier(
             new ProgramTier.Settings(
-                node.value(), settings, limits, sandbox, confinement, () -> nanos.getAsLong()));
+                node.value(), settings, limits, ofNode, confinement, () -> nanos.getAsLong()));
   }
 
   ProgramFixture(Path root, ProgramSettings.Mode mode) {
@@ -114,13 +130,27 @@ final class ProgramFixture implements AutoCloseable {
     Files.writeString(files.resolve("plain"), "echo plain");
     Program program =
         new Program(
-            Map.of("run", new Program.Operation(List.of(command))),
+            Map.of("run", new Program.Operation(List.of(command), health)),
             env,
             network,
             Set.of("run"),
-            Map.of());
+            Map.of(),
+            false,
+            sandbox);
     program.restoreIn(files);
-    ComponentId id = new ComponentId("demo");
+    return load(DEMO, generation, files, program);
+  }
+
+  /** Loads a tree as the image of the components that are loaded afterwards. */
+  LoadedSlot image(Path tree) {
+    Image image = new Image("test", Digest.of(new byte[1]), false);
+    SandboxSpec spec = new SandboxSpec("", Map.of(), List.of(), List.of(), image);
+    Program none = new Program(Map.of(), Map.of(), false, Set.of(), Map.of(), false, spec);
+    images = List.of(new Dependency(image.componentFor(DEMO), VersionRange.ANY));
+    return load(image.componentFor(DEMO), numbers.incrementAndGet(), tree, none);
+  }
+
+  private LoadedSlot load(ComponentId id, long generation, Path files, Program program) {
     SecretPort port =
         new SecretVersions()
             .port(
@@ -154,7 +184,7 @@ final class ProgramFixture implements AutoCloseable {
             List.of(),
             List.of(),
             program,
-            List.of()));
+            id.equals(DEMO) ? images : List.of()));
   }
 
   LoadedSlot script(String script) throws IOException {

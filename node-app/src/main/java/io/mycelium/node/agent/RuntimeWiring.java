@@ -21,7 +21,6 @@ import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.confinement.CgroupConfinement;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.LeaseFiles;
-import io.mycelium.runtime.exec.HostOffer;
 import io.mycelium.runtime.exec.ProgramTier;
 import io.mycelium.runtime.exec.Sandbox;
 import io.mycelium.runtime.layer.ComponentRuntime;
@@ -193,10 +192,11 @@ final class RuntimeWiring implements AutoCloseable {
     all.add(
         new Capability(
             Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
-    for (HostOffer offer : context.settings().programs().offers()) {
-      String problem = offer.problem(context.folders().fleet());
-      offer.capabilities().forEach(name -> all.add(new Capability(name, problem)));
-    }
+    sandbox
+        .offerProblems()
+        .forEach(
+            (offer, problem) ->
+                offer.capabilities().forEach(name -> all.add(new Capability(name, problem))));
     return all;
   }
 

@@ -1,0 +1,115 @@
+package io.mycelium.runtime.exec;
+
+import static io.mycelium.runtime.exec.HostOffer.Kind.DEVICES;
+import static io.mycelium.runtime.exec.HostOffer.Kind.FOLDERS;
+import static io.mycelium.runtime.exec.ProgramFixture.DEMO;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class HostOffersTest {
+  @TempDir private Path folder;
+
+  private HostOffer offer(String name, boolean writable) {
+    return new HostOffer(FOLDERS, name, folder.resolve(name), writable, List.of(DEMO));
+  }
+
+  private HostOffers.Found inspect(HostOffer offer) {
+    return offer.inspect(folder.resolve("fleet"), List.of());
+  }
+
+  private HostOffers of(HostOffer... offers) {
+    return new HostOffers(List.of(offers), this::inspect, ProgramFixture.SOON);
+  }
+
+  private void link(String name, String target) throws IOException {
+    Files.createSymbolicLink(folder.resolve(name), Path.of(target));
+  }
+
+  @Test
+  void mount_namesThePathWithoutLinks() throws Exception {
+    Path real = Files.createDirectories(folder.resolve("disk/data")).toRealPath();
+    link("disk/up", "..");
+    link("data", "disk/up/disk/./data");
+    assertThat(of(offer("data", false)).mount(FOLDERS, "data", DEMO))
+        .containsExactly("--ro-bind", real.toString(), "/mycelium/folders/data");
+  }
+
+  @Test
+  void offers_ofWhichOneLeadsThroughAWritableOne_areBothRefused() throws IOException {
+    Files.createDirectories(folder.resolve("drop"));
+    Files.createDirectories(folder.resolve("beside"));
+    link("drop/link", "../beside");
+    link("data", "drop/link");
+    assertThat(of(offer("drop", true), offer("data", false)).problems().values())
+        .hasSize(2)
+        .allMatch(problem -> problem.contains("folders.data lies inside the writable"));
+    assertThat(of(offer("drop", false), offer("data", true)).problems().values()).containsOnly("");
+  }
+
+  @Test
+  void offer_thatIsNotWhatItSays_isRefused() throws IOException {
+    Files.createDirectories(folder.resolve("fleet/nodes"));
+    link("loop", "loop");
+    link("same", "fleet");
+    link("inner", "fleet/nodes");
+    link("outer", ".");
+    assertThat(inspect(offer("loop", false)).problem()).contains("does not exist");
+    assertThat(List.of("same", "inner", "outer"))
+        .allMatch(name -> inspect(offer(name, false)).problem().contains("overlaps the fleet's"));
+    Path file = Files.createFile(folder.resolve("file"));
+    assertThat(inspect(new HostOffer(DEVICES, "a", file, false, List.of(DEMO))).problem())
+        .contains("is no character device");
+    assertThat(
+            inspect(new HostOffer(DEVICES, "a", Path.of("/dev/zero"), false, List.of(DEMO)))
+                .problem())
+        .isEmpty();
+  }
+
+  @Test
+  void fileServer_thatDoesNotAnswer_blocksOneThread_andOnlyItsOwnOffer() throws IOException {
+    HostOffer remote = offer("remote", true);
+    HostOffer local = offer("local", false);
+    Files.createDirectory(remote.path());
+    Files.createDirectory(local.path());
+    CompletableFuture<Integer> back = new CompletableFuture<>();
+    AtomicInteger blocked = new AtomicInteger();
+    HostOffers offers =
+        new HostOffers(
+            List.of(remote, local),
+            offer -> {
+              if (offer.equals(remote)) {
+                blocked.incrementAndGet();
+                var _ = back.join();
+              }
+              return inspect(offer);
+            },
+            Duration.ofMillis(100));
+
+    awaitNoProblem(offers, local);
+    assertThatThrownBy(() -> offers.mount(FOLDERS, "remote", DEMO))
+        .hasMessageContainingAll("has not answered", "folders.remote");
+    assertThat(offers.problems().get(remote)).contains("has not answered");
+    assertThat(blocked).hasValueLessThanOrEqualTo(1);
+
+    back.complete(0);
+    awaitNoProblem(offers, remote);
+  }
+
+  private static void awaitNoProblem(HostOffers offers, HostOffer offer) {
+    await()
+        .atMost(ProgramFixture.SOON)
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> "".equals(offers.problems().get(offer)));
+  }
+}

@@ -1,0 +1,173 @@
+package io.mycelium.runtime.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.distribution.bundle.SandboxSpec;
+import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.LoadException;
+import io.mycelium.runtime.confinement.Confinement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Images and offered folders under the real bubblewrap. */
+@Tag("images")
+@SuppressWarnings("NullAway.Init")
+final class SandboxMountsTest {
+  private static final String PATH = System.getenv().getOrDefault("PATH", "");
+
+  @TempDir private Path temporary;
+  private Path folder;
+  private Path tree;
+  private ProgramFixture node;
+
+  @BeforeEach
+  void makeAnImage() throws IOException {
+    folder = Files.createDirectory(temporary.resolve("a,b:c d"));
+    tree = Files.createDirectories(folder.resolve("fleet/tree"));
+    Files.writeString(folder.resolve("fleet/key"), "secret");
+    Path bin = Files.createDirectory(tree.resolve("bin"));
+    Files.copy(program("busybox"), bin.resolve("busybox"));
+    for (String name : List.of("sh", "sleep", "grep")) {
+      Files.createSymbolicLink(bin.resolve(name), Path.of("busybox"));
+    }
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private static Path program(String name) {
+    return Executables.onPath(name, PATH).findFirst().orElseThrow();
+  }
+
+  private void open(String nodePath, HostOffer... offers) {
+    node =
+        new ProgramFixture(
+            folder, ProgramSettings.Mode.REQUIRED, nodePath, Confinement.none(""), offers);
+  }
+
+  /** A {@code PATH} with nothing but bubblewrap, behind a line of the shell. */
+  private String onlyBubblewrap(String line) throws IOException {
+    Path tools = Files.createDirectory(temporary.resolve("tools"));
+    Path script =
+        Files.writeString(
+            tools.resolve("bwrap"),
+            "#!/bin/sh\n" + line + "\nexec " + program("bwrap") + " \"$@\"");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    return tools.toString();
+  }
+
+  private String runIn(String workdir, String script) throws IOException {
+    node.sandbox = new SandboxSpec("", Map.of("run", workdir), List.of(), List.of(), null);
+    return node.start(node.load("#!/bin/sh\necho healthy", "sh", "-c", script), "").text();
+  }
+
+  @Test
+  void overlay_doesNotSyncTheDisk_andGivesNoCapabilityOrFileOfTheNode() throws IOException {
+    open(PATH);
+    var _ = node.image(tree);
+    assertThat(
+            runIn(
+                "/",
+                "grep -o volatile /proc/self/mountinfo; grep CapEff /proc/self/status; echo >/new; echo /*"))
+        .isEqualTo(
+            "volatile\nCapEff:\t0000000000000000\n/bin /dev /etc /mycelium /new /opt /proc /tmp\n");
+    assertThat(tree.resolve("new")).doesNotExist();
+  }
+
+  @Test
+  void overlay_withoutUnshare_isThatOfBubblewrap() throws IOException {
+    open(onlyBubblewrap(""));
+    var _ = node.image(tree);
+    assertThat(runIn("/app", "echo >new && pwd")).isEqualTo("/app\n");
+  }
+
+  @Test
+  void overlay_whoseTestIsSlow_failsOnlyThisLoad() throws IOException {
+    Path slow = Files.createFile(temporary.resolve("slow"));
+    open(
+        onlyBubblewrap(
+            "case $* in *--overlay*) [ ! -e %s ] || exec sleep 60; esac".formatted(slow)));
+    assertThatThrownBy(() -> node.image(tree))
+        .isInstanceOfSatisfying(LoadException.class, e -> assertThat(e.passes()).isTrue());
+    Files.delete(slow);
+    assertThat(node.image(tree).confinement().orElseThrow()).contains("gets an overlay");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/app/work", "/bin/work", "/tmp/work", "/mycelium/outputs"})
+  void workdir_isCreatedForTheAttemptAlone(String workdir) throws IOException {
+    open(PATH);
+    var _ = node.image(tree);
+    assertThat(runIn(workdir, "echo >new && pwd")).isEqualTo(workdir + "\n");
+    assertThat(Path.of(tree + workdir)).doesNotExist();
+  }
+
+  @Test
+  void workdir_behindALink_isNotCreatedOnTheNode() throws IOException {
+    Files.createSymbolicLink(tree.resolve("out"), folder);
+    open(PATH);
+    var _ = node.image(tree);
+    assertThat(runIn("/out/work", "pwd")).contains("failed", "/out/work");
+    assertThat(folder.resolve("work")).doesNotExist();
+  }
+
+  @Test
+  void workdir_thatAReadOnlyImageLacks_isTheTemporaryFolder() throws IOException {
+    open(onlyBubblewrap("case $* in *--overlay*) exit 1; esac"));
+    var _ = node.image(tree);
+    assertThat(runIn("/app", "pwd")).isEqualTo("/tmp\n");
+    assertThat(runIn("/bin", "pwd")).isEqualTo("/bin\n");
+  }
+
+  @Test
+  void healthCommand_runsInTheComponentsFiles() throws IOException {
+    open(PATH);
+    var _ = node.image(tree);
+    Duration time = Duration.ofSeconds(1);
+    node.health = new HealthCheck(HealthCheck.Kind.COMMAND, List.of("run"), time, time, time);
+    assertThat(runIn("/bin", "pwd")).isEqualTo("/bin\n");
+    node.isCheck = true;
+    assertThat(runIn("/bin", "pwd")).isEqualTo("healthy\n");
+  }
+
+  /** The writable folder is {@code drop}, and the other offer is {@code data}. */
+  @ParameterizedTest
+  @CsvSource({
+    "visible, drop/inner, inside the writable",
+    "data, drop/inner, inside the writable",
+    "data, drop/link, inside the writable",
+    "fleet/nodes, drop/inner, overlaps the fleet's directory",
+    "data, beside, changed"
+  })
+  void writableFolder_isRefused_ifAProgramCouldRedirectAnotherPath(
+      String link, String target, String outcome) throws IOException {
+    Files.createDirectories(folder.resolve("drop/inner"));
+    Files.createSymbolicLink(
+        folder.resolve("drop/link"), Files.createDirectory(folder.resolve("beside")));
+    Files.createSymbolicLink(folder.resolve(link), folder.resolve(target));
+    open(PATH, offer("drop", true), offer("data", false));
+    List<String> asked = link.equals("data") ? List.of("data", "drop") : List.of("drop");
+    node.sandbox = new SandboxSpec("", Map.of(), asked, List.of(), null);
+    assertThat(node.run("rm -r /mycelium/folders/drop/* && echo changed").text()).contains(outcome);
+  }
+
+  private HostOffer offer(String name, boolean writable) {
+    return new HostOffer(
+        HostOffer.Kind.FOLDERS, name, folder.resolve(name), writable, List.of(ProgramFixture.DEMO));
+  }
+}
