@@ -36,6 +36,12 @@ export REGISTRY_AUTH_FILE='$work/auth.json'
 $inside skopeo login --tls-verify=false -u test -p test localhost:5000
 $inside skopeo copy -q --dest-tls-verify=false --format v2s2 "oci:layout:\$1" "docker://localhost:5000/\$2"
 END
+# Prints the processes whose command line matches, and whose sandbox has a folder of this fleet.
+program own <<END
+for pid in \$(pgrep -f "\$1"); do
+  if grep -qsF '${work##*/}/home/' "/proc/\$pid/mountinfo"; then echo "\$pid"; fi
+done | grep .
+END
 # Waits until a condition of the shell holds.
 program await <<'END'
 until eval "$1" >/dev/null 2>&1; do

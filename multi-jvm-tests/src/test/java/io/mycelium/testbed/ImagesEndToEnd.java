@@ -95,9 +95,9 @@ final class ImagesEndToEnd {
             "in the image docker-archive:../saved.tar (sha256:"
                 + done("skopeo inspect --raw --config docker-archive:saved.tar | sha256sum")
                     .substring(0, 64));
-    done("mycelium task submit --component saved --operation stay; await 'pgrep -fx sleep.601'");
+    done("mycelium task submit --component saved --operation stay; await 'own ^sleep.601$'");
     done(
-        "mycelium release revoke saved.image 0.1.0 --reason test --key $WORK/home/fleet/root.key; await '! pgrep -fx sleep.601'");
+        "mycelium release revoke saved.image 0.1.0 --reason test --key $WORK/home/fleet/root.key; await '! own ^sleep.601$'");
     assertThat(refused("mycelium run saved main")).contains("revoked");
   }
 
@@ -114,7 +114,7 @@ final class ImagesEndToEnd {
     assertThat(done("mycelium run bare main")).contains("busybox").doesNotContain("usr");
     assertThat(refused("mycelium run bare stay --time-limit 1s")).contains("time");
     done(
-        "await '! pgrep -fx /busybox.sleep.602'; await '! ls $WORK/home/*/nodes/*/cache/bundles/*.trees/*/busybox'");
+        "await '! own ^/busybox.sleep.602$'; await '! ls $WORK/home/*/nodes/*/cache/bundles/*.trees/*/busybox'");
   }
 
   @Test
@@ -156,13 +156,12 @@ final class ImagesEndToEnd {
         """
         mycelium resident add edge --component edge --operation stay --on node=worker-1 --offline 1h &
         await 'ls $WORK/home/worker/nodes/*/cache/bundles/*.trees/*.new/outputs/many'
-        kill -9 "$(pgrep --ns %d --nslist net -f '^[^ ]*java .*image.Unpack')"
-        wait; await 'pgrep -fx sleep.603'
-        mycelium down; mycelium down --data $WORK/home/worker; await '! pgrep -fx sleep.603'
-        mycelium up --detach --data $WORK/home/worker; await 'pgrep -fx sleep.603'
-        mycelium up --detach; mycelium resident remove edge; await '! pgrep -fx sleep.603'
-        """
-            .formatted(namespace.pid()));
+        kill -9 $(own '^[^ ]*java .*image.Unpack')
+        wait; await 'own ^sleep.603$'
+        mycelium down; mycelium down --data $WORK/home/worker; await '! own ^sleep.603$'
+        mycelium up --detach --data $WORK/home/worker; await 'own ^sleep.603$'
+        mycelium up --detach; mycelium resident remove edge; await '! own ^sleep.603$'
+        """);
   }
 
   private void publish(String name, String fields) throws Exception {
