@@ -51,7 +51,7 @@ final class ImagesEndToEnd {
   @Test
   void page_doesWhatItSays() throws Exception {
     Guide.run(HOME.resolve("docs/authors/images.md"), shell);
-    assertThat(done("mycelium audit exposure pkg:pypi/numpy"))
+    assertThat(refused("mycelium audit exposure pkg:pypi/numpy"))
         .contains("debian.image@", "numpy.conda@");
     assertThat(
             refused(

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.confinement.Confinement;
@@ -149,6 +150,7 @@ final class AttemptProcess {
     if (root != null) {
       variables.remove("MYCELIUM_JAVA");
       declared.put("HOME", root.user(slot.program().sandbox().user()).home());
+      declared.putAll(Image.env(root.path()));
     }
     declared.putAll(slot.program().env());
     if (attempt.port() != 0) {
