@@ -90,20 +90,26 @@ public record HostOffer(
   /**
    * Finds the offered file. Blocks for as long as a file server does not answer.
    *
-   * @param visible the paths that every sandbox shows
+   * @param trusted the paths that every sandbox shows, and those of the code that the node runs
    */
-  HostOffers.Found inspect(Path fleet, List<Path> visible) {
+  HostOffers.Found inspect(Path fleet, List<Path> trusted) {
     HostPath found = HostPath.of(path);
-    return new HostOffers.Found(this, found, problem(found, fleet, visible));
+    return new HostOffers.Found(this, found, problem(found, fleet, trusted));
   }
 
-  private String problem(HostPath found, Path fleet, List<Path> visible) {
+  private String problem(HostPath found, Path fleet, List<Path> trusted) {
     BasicFileAttributes file = found.file();
     if (file == null) {
       return "%s does not exist or is out of reach: attach it, or correct %s"
           .formatted(path, setting());
     }
-    if (withItsLinks(fleet).map(HostPath::of).anyMatch(found::overlaps)) {
+    MountTable mounts = MountTable.read();
+    if (withItsLinks(fleet)
+        .map(HostPath::of)
+        .anyMatch(
+            part ->
+                found.overlaps(part)
+                    || (part.file() != null && mounts.overlap(found.real(), part.real())))) {
       return "%s overlaps the fleet's directory, which programs must not see: offer a folder beside it"
           .formatted(path);
     }
@@ -111,22 +117,34 @@ public record HostOffer(
       return "%s is no %s: correct %s"
           .formatted(path, kind == Kind.FOLDERS ? "folder" : "character device", setting());
     }
+    // The program of another node may have made the link, through a folder that is offered there.
+    if (kind == Kind.FOLDERS && !found.real().equals(path)) {
+      return "%s leads through a link, which someone could redirect: if %s is the folder that you mean, name that in %s"
+          .formatted(path, found.real(), setting());
+    }
     if (!Files.isReadable(found.real()) || (writable && !Files.isWritable(found.real()))) {
       return "the node's user can't %s %s: give it access"
           .formatted(writable ? "read and write" : "read", path);
     }
-    return visible.stream()
+    return trusted.stream()
         .filter(each -> writable && HostPath.of(each).leadsThrough(found))
         .findFirst()
-        .map(each -> nesting("the visible path " + each))
+        .map(each -> nesting(each.toString()))
         .orElse("");
   }
 
   /** An operator may have moved a part of the fleet's directory to another disk. */
   private static Stream<Path> withItsLinks(Path fleet) {
-    File[] links = fleet.toFile().listFiles(file -> Files.isSymbolicLink(file.toPath()));
+    Path nodes = fleet.resolve("nodes");
     return Stream.concat(
-        Stream.of(fleet), Stream.ofNullable(links).flatMap(Stream::of).map(File::toPath));
+        Stream.of(fleet),
+        Stream.concat(Stream.of(fleet, nodes), entriesOf(nodes))
+            .flatMap(HostOffer::entriesOf)
+            .filter(Files::isSymbolicLink));
+  }
+
+  private static Stream<Path> entriesOf(Path folder) {
+    return Stream.ofNullable(folder.toFile().listFiles()).flatMap(Stream::of).map(File::toPath);
   }
 
   /** A block device could hold the fleet's directory. */

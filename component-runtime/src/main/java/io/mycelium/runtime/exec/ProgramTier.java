@@ -153,7 +153,16 @@ public final class ProgramTier implements Tier {
    */
   public ImageUnpacker unpacker(Dependency wanted) {
     requireSandbox();
-    return new ImageUnpacker(loaded(wanted));
+    ProgramSlot slot = loaded(wanted);
+    Program program = Objects.requireNonNull(slot.request().program());
+    // The signer of an image chooses the unpacker, and must not gain its access.
+    if (program.network() || !program.sandbox().equals(SandboxSpec.NONE)) {
+      throw new LoadException(
+          LoadException.Reason.PROCESS_FAILED,
+          "%s has the network, folders or devices, so it may not unpack an image: make the image with 'mycelium publish'"
+              .formatted(slot.name()));
+    }
+    return new ImageUnpacker(slot);
   }
 
   private ProgramSlot loaded(Dependency wanted) {

@@ -57,6 +57,9 @@ public final class Sandbox {
       "{alternatives,ld.so.cache,ld-musl-*,os-release,group,localtime,mime.types,fonts,java,java-*,"
           + "crypto-policies,R,ImageMagick-*}";
 
+  /** A file among an attempt's secrets, none of which has this name. */
+  private static final String ARGUMENTS = ".arguments";
+
   /** Leaves descriptors for {@code hosts} and {@code passwd}. */
   private static final int MAX_COPIES = LimitedProcess.MAX_OPENED - 2;
 
@@ -147,7 +150,9 @@ public final class Sandbox {
       words.addAll(mount("--bind", node.temporary(), Path.of("/dev/shm")));
       words.addAll(
           List.of("--remount-ro", "/dev", "--remount-ro", root == null ? "/" : "/mycelium"));
-      variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
+      List<String> env = new ArrayList<>();
+      variables.forEach((name, value) -> env.addAll(List.of("--setenv", name, value)));
+      words.addAll(root == null ? env : unlisted(env, node.secrets().resolve(ARGUMENTS), opened));
       words.addAll(List.of("--chdir", mounts.workdir().toString(), "--"));
       if (root == null || root.hasShell()) {
         words.addAll(
@@ -157,6 +162,14 @@ public final class Sandbox {
       }
       words.addAll(command);
       return new Command(words, opened);
+    }
+
+    /** Passes words in a file. An image's variables may be secret, and {@code ps} lists words. */
+    private static List<String> unlisted(List<String> words, Path file, List<Path> opened)
+        throws IOException {
+      int descriptor = LimitedProcess.FIRST_DESCRIPTOR + opened.size();
+      opened.add(Files.writeString(file, String.join("\0", words) + "\0"));
+      return List.of("--args", Integer.toString(descriptor));
     }
 
     /** Shows this file in {@code /etc}, unless the machine's own is a visible path. */
@@ -176,11 +189,16 @@ public final class Sandbox {
     this.settings = settings;
     this.hidden = hidden;
     this.searchPath = searchPath;
-    List<Path> visible =
-        Stream.concat(Stream.of(JAVA_HOME), settings.visiblePaths().stream()).toList();
+    List<Path> trusted = new ArrayList<>(settings.visiblePaths());
+    trusted.add(JAVA_HOME);
+    trusted.add(Path.of(System.getProperty("java.class.path", "").split(":", 2)[0]));
+    Stream.of("bwrap", "unshare", "mount")
+        .flatMap(name -> Stream.of(searchPath.split(":")).map(folder -> Path.of(folder, name)))
+        .filter(Path::isAbsolute)
+        .forEach(trusted::add);
     this.offers =
         new HostOffers(
-            settings.offers(), offer -> offer.inspect(hidden, visible), HostOffers.ANSWER_LIMIT);
+            settings.offers(), offer -> offer.inspect(hidden, trusted), HostOffers.ANSWER_LIMIT);
   }
 
   /** For each offer, why no program can get it now; empty if one can. May block for seconds. */

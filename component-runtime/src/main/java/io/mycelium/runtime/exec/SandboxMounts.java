@@ -40,6 +40,14 @@ record SandboxMounts(
             "the image has a link or a file on the way to %s: build it with a folder there"
                 .formatted(Image.CONDA_PREFIX));
       }
+      Path prefix = Path.of(Image.CONDA_PREFIX);
+      if (root == null
+          && slot.node().programs().visiblePaths().contains(prefix.getParent())
+          && !Files.isDirectory(prefix)) {
+        throw AttemptException.notStarted(
+            "mycelium.programs.visible-paths has %s, so the environment has no mount point: create the empty folder %s on the node"
+                .formatted(prefix.getParent(), prefix));
+      }
       last.addAll(List.of("--ro-bind", conda.path().toString(), Image.CONDA_PREFIX));
     }
     Path workdir = workdir(slot, attempt);

@@ -37,24 +37,31 @@ final class HostOffersTest {
   }
 
   @Test
-  void mount_namesThePathWithoutLinks() throws Exception {
+  void folder_behindALink_isWithheld_untilItsOwnPathIsNamed() throws Exception {
     Path real = Files.createDirectories(folder.resolve("disk/data")).toRealPath();
     link("disk/up", "..");
     link("data", "disk/up/disk/./data");
-    assertThat(of(offer("data", false)).mount(FOLDERS, "data", DEMO))
+    assertThat(inspect(offer("data", false)).problem()).contains("through a link", real.toString());
+    assertThat(of(new HostOffer(FOLDERS, "data", real, false, List.of(DEMO))).mount(FOLDERS, "data", DEMO))
         .containsExactly("--ro-bind", real.toString(), "/mycelium/folders/data");
   }
 
   @Test
   void offers_ofWhichOneLeadsThroughAWritableOne_areBothRefused() throws IOException {
-    Files.createDirectories(folder.resolve("drop"));
-    Files.createDirectories(folder.resolve("beside"));
-    link("drop/link", "../beside");
-    link("data", "drop/link");
-    assertThat(of(offer("drop", true), offer("data", false)).problems().values())
+    Path inner = Files.createDirectories(folder.resolve("drop/inner"));
+    HostOffer data = new HostOffer(FOLDERS, "data", inner, true, List.of(DEMO));
+    assertThat(of(offer("drop", true), data).problems().values())
         .hasSize(2)
         .allMatch(problem -> problem.contains("folders.data lies inside the writable"));
-    assertThat(of(offer("drop", false), offer("data", true)).problems().values()).containsOnly("");
+    assertThat(of(offer("drop", false), data).problems().values()).containsOnly("");
+  }
+
+  @Test
+  void folder_thatHoldsAMovedPartOfANode_isWithheld() throws IOException {
+    Files.createDirectories(folder.resolve("fleet/nodes/node-1"));
+    Files.createDirectories(folder.resolve("disk/cache"));
+    link("fleet/nodes/node-1/cache", "../../../disk/cache");
+    assertThat(inspect(offer("disk", false)).problem()).contains("overlaps the fleet's");
   }
 
   @Test

@@ -187,6 +187,11 @@ final class ProgramFixture implements AutoCloseable {
             id.equals(DEMO) ? images : List.of()));
   }
 
+  /** The loaded component as the unpacker of an image. */
+  ImageUnpacker unpacker() {
+    return tier.unpacker(new Dependency(DEMO, VersionRange.ANY));
+  }
+
   LoadedSlot script(String script) throws IOException {
     return load("#!/bin/sh\n" + script, "run");
   }

@@ -149,10 +149,10 @@ final class SandboxMountsTest {
   @ParameterizedTest
   @CsvSource({
     "visible, drop/inner, inside the writable",
-    "data, drop/inner, inside the writable",
-    "data, drop/link, inside the writable",
+    "data, drop/inner, through a link",
+    "data, drop/link, through a link",
     "fleet/nodes, drop/inner, overlaps the fleet's directory",
-    "data, beside, changed"
+    "other, beside, changed"
   })
   void writableFolder_isRefused_ifAProgramCouldRedirectAnotherPath(
       String link, String target, String outcome) throws IOException {
@@ -164,6 +164,57 @@ final class SandboxMountsTest {
     List<String> asked = link.equals("data") ? List.of("data", "drop") : List.of("drop");
     node.sandbox = new SandboxSpec("", Map.of(), asked, List.of(), null);
     assertThat(node.run("rm -r /mycelium/folders/drop/* && echo changed").text()).contains(outcome);
+  }
+
+  /** Through a mount, one of the two folders has a second path. */
+  @ParameterizedTest
+  @CsvSource({"data/inner, fleet/nodes", "fleet/nodes, data/inner", "., data"})
+  void folder_thatReachesTheFleetThroughAMount_isRefused(String from, String to) throws Exception {
+    for (String each : List.of("data/inner", "fleet/nodes")) {
+      Files.createDirectories(folder.resolve(each));
+    }
+    open(PATH, offer("data", false));
+    node.sandbox = new SandboxSpec("", Map.of(), List.of("data"), List.of(), null);
+    assertThat(node.run("echo beside").text()).isEqualTo("beside\n");
+    execute("mount", "--bind", folder.resolve(from).toString(), folder.resolve(to).toString());
+    try {
+      assertThat(node.run("echo in reach").text()).contains("overlaps the fleet's directory");
+    } finally {
+      execute("umount", folder.resolve(to).toString());
+    }
+  }
+
+  private static void execute(String... command) throws Exception {
+    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+  }
+
+  @Test
+  void writableFolder_onTheNodesPath_isRefused() throws IOException {
+    Path drop = temporary.resolve("drop");
+    open(
+        Files.createDirectories(drop.resolve("bin")) + ":" + PATH,
+        new HostOffer(HostOffer.Kind.FOLDERS, "drop", drop, true, List.of(ProgramFixture.DEMO)));
+    node.sandbox = new SandboxSpec("", Map.of(), List.of("drop"), List.of(), null);
+    assertThat(node.run("echo changed").text()).contains("bin/bwrap lies inside the writable");
+  }
+
+  @Test
+  void variablesOfAnImage_areOnNoCommandLine() throws IOException {
+    Files.writeString(
+        Files.createDirectory(tree.resolve("mycelium")).resolve("env"), "WORD=not for ps\0");
+    Path words = temporary.resolve("words");
+    open(onlyBubblewrap("echo \"$*\" >" + words));
+    var _ = node.image(tree);
+    assertThat(runIn("/", "echo $WORD")).isEqualTo("not for ps\n");
+    assertThat(words).content().contains("echo $WORD").doesNotContain("not for ps");
+  }
+
+  @Test
+  void program_withTheNetwork_isNoUnpacker() throws IOException {
+    open(PATH);
+    node.network = true;
+    var _ = node.script("true");
+    assertThatThrownBy(() -> node.unpacker()).hasMessageContaining("may not unpack");
   }
 
   private HostOffer offer(String name, boolean writable) {
