@@ -52,15 +52,20 @@ final class ImagePublishingEndToEnd {
   @Test
   void withdrawnImage_isNotSignedAgain_butAnotherIs() throws Exception {
     done("publish", folder("stopped", "one"));
+    shell("echo >>stopped/component.yaml; echo 'retention: 2h' >>stopped/component.yaml");
+    assertThat(done("publish", FLEET.fleet().work().resolve("stopped").toString()))
+        .contains("stopped.image 0.1.1 has");
     done("release", "revoke", "stopped.image", "0.1.0", "--reason", "unsafe", "--key", root());
+    assertThat(FLEET.fleet().verbs().refused("publish", FLEET.fleet().work().resolve("stopped").toString()))
+        .contains("stopped.image 0.1.0", "revoked");
     for (String tag : new String[] {"one", "again"}) {
       assertThat(FLEET.fleet().verbs().refused("publish", folder("stopped", tag)))
           .contains("stopped.image 0.1.0", "revoked", "unsafe", "other content");
     }
-    assertThat(done("publish", folder("stopped", "two"))).contains("stopped.image 0.1.1 has");
-    done("release", "yank", "stopped.image", "0.1.1", "--reason", "slow", "--key", root());
+    assertThat(done("publish", folder("stopped", "two"))).contains("stopped.image 0.1.2 has");
+    done("release", "yank", "stopped.image", "0.1.2", "--reason", "slow", "--key", root());
     assertThat(FLEET.fleet().verbs().refused("publish", folder("stopped", "two")))
-        .contains("stopped.image 0.1.1", "yanked");
+        .contains("stopped.image 0.1.2", "yanked");
   }
 
   @Test

@@ -64,17 +64,19 @@ public record ImageReleases(
       Optional<Digest> before =
           newest.flatMap(is -> is.verified().manifest().image()).map(Image::digest);
       boolean same = before.equals(Optional.of(source.image().digest()));
+      WithdrawnImages withdrawn = WithdrawnImages.of(log, name, isDevelopment);
       Optional<Release> reused =
           newest.filter(
               is ->
                   same
                       && is.isUsable()
+                      && !withdrawn.hasDigestOf(source.image())
                       && is.declaration().retention().equals(declared.retention())
                       && releases.has(is, _ -> {}));
       Version version =
           reused.isPresent()
               ? reused.get().declaration().version()
-              : publish(declared, source, WithdrawnImages.of(log, name, isDevelopment), publisher);
+              : publish(declared, source, withdrawn, publisher);
       notes.accept(
           "%s %s %s %s%s"
               .formatted(

@@ -36,9 +36,17 @@ record WithdrawnImages(List<Release> bundles) {
             .toList());
   }
 
+  boolean hasDigestOf(Image image) {
+    return bundles.stream().map(is -> is.verified().manifest()).anyMatch(withDigestOf(image));
+  }
+
   void refuseDigestOf(Image image) throws IOException {
-    refuse(
-        manifest -> manifest.image().map(Image::digest).filter(image.digest()::equals).isPresent());
+    refuse(withDigestOf(image));
+  }
+
+  private static Predicate<Manifest> withDigestOf(Image image) {
+    return manifest ->
+        manifest.image().map(Image::digest).filter(image.digest()::equals).isPresent();
   }
 
   /** The digest of an index also changes with its labels and its other platforms. */
