@@ -28,6 +28,12 @@ public record JobName(String value) {
     return id.matches() ? Optional.of(new JobName(id.group(1))) : Optional.empty();
   }
 
+  /** Whether a text has the form of an item's id. */
+  public static boolean isItem(String text) {
+    Matcher id = TASK.matcher(text);
+    return id.matches() && id.group(2) == null;
+  }
+
   /** The item of a task for which {@link #ofTask} names a job; of a batch, the first item. */
   public static int itemOf(TaskId task) {
     String id = task.value();

@@ -1,5 +1,6 @@
 package io.mycelium.cli.client;
 
+import io.mycelium.actors.job.JobName;
 import io.mycelium.cli.output.Table;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
@@ -30,7 +31,8 @@ public final class Names {
    * @throws RefusedException if several names match
    */
   static String whole(List<String> names, String typed) {
-    if (typed.isEmpty() || names.contains(typed)) {
+    // An item of a batch is in no list, and its id begins those of other items.
+    if (typed.isEmpty() || names.contains(typed) || JobName.isItem(typed)) {
       return typed;
     }
     List<String> meant =

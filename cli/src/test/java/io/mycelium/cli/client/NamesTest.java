@@ -16,6 +16,14 @@ class NamesTest {
   private static final List<String> INSTANCES = List.of(FIRST, SECOND, OTHER);
 
   @Test
+  void whole_ofAnItemOfAJob_isNeverAnotherItemOrItsBatch() {
+    List<String> tasks = List.of("job.p.1-25", "job.p.20");
+    assertThat(Names.whole(tasks, "job.p.2")).isEqualTo("job.p.2");
+    assertThat(Names.whole(tasks, "job.p.1")).isEqualTo("job.p.1");
+    assertThat(Names.whole(tasks, "job.p.1-")).isEqualTo("job.p.1-25");
+  }
+
+  @Test
   void whole_ofABeginning_isTheOneThatWasMeant() {
     assertThat(Names.whole(List.of("task-12", "task-123", "task-2"), "task-2")).isEqualTo("task-2");
     assertThat(Names.whole(List.of("task-12", "task-123"), "task-12")).isEqualTo("task-12");
