@@ -103,6 +103,8 @@ final class BatchesEndToEnd {
     assertThat(submitted("same")).isEqualTo(2);
     assertThat(done("job status same"))
         .contains("job.same.8", "status 3", "| why", "(stdout) half");
+    assertThat(done("task output job.same.8 --stdout")).contains("half\n");
+    assertThat(done("task logs job.same.1")).contains("no line end~").doesNotContain("why");
   }
 
   @Test
@@ -222,7 +224,7 @@ final class BatchesEndToEnd {
             + " --job stop --batch 2 --parallel 1 --detach");
     awaitLog("job.stop.2");
 
-    done("job cancel stop");
+    assertThat(done("job cancel stop")).doesNotContain("goes on");
     refused("job status stop --wait");
     assertThat(log("job.stop.1")).isEmpty();
     assertThat(log("job.stop.2")).containsExactly("up", "(stdout) begun");

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param input of the items that have none of their own
  */
 public record Batch(String request, long timeLimitMs, byte[] input, List<Member> items) {
+  /** Among the files of a failed item, its whole standard output. */
+  public static final String STDOUT = ".mycelium-stdout";
+
   private static final Pattern OF_AN_ITEM = Pattern.compile("#([1-9][0-9]{0,6})/");
   private static final ObjectMapper JSON =
       new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL);

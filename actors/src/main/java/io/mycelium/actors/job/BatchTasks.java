@@ -3,7 +3,9 @@ package io.mycelium.actors.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.KeptFiles;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
@@ -152,6 +154,16 @@ public final class BatchTasks {
       List<TaskFile> outputs,
       Batch.@Nullable Outcome outcome) {
     String failure = outcome == null ? null : outcome.failure();
+    List<TaskFile> shown = new ArrayList<>();
+    List<TaskEvent.LogKept> logs = new ArrayList<>(batch.logs());
+    for (TaskFile file : outputs) {
+      if (failure != null && file.name().equals(Batch.STDOUT)) {
+        logs.addFirst(
+            new TaskEvent.LogKept(batch.attempt(), TaskFile.of(KeptFiles.STDOUT, file.content())));
+      } else {
+        shown.add(file);
+      }
+    }
     return new TaskReply.Description(
         id,
         batch.body().with(work),
@@ -165,8 +177,8 @@ public final class BatchTasks {
         0,
         outcome == null ? null : outcome.result(),
         "",
-        outputs,
-        batch.logs(),
+        shown,
+        logs,
         batch.version(),
         batch.past(),
         null,

@@ -8,6 +8,7 @@ import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Task;
@@ -57,6 +58,9 @@ final class JobOutputs {
   /** The names of the other items, by the reason. */
   private final Map<String, List<String>> missing = new TreeMap<>();
 
+  /** How many of the items that were not fetched have an output that no node has. */
+  private int lost;
+
   /** The outcome in a sentence, and the exit code, which is 0 only if no item is missing. */
   record Fetched(String sentence, int exitCode) {}
 
@@ -81,13 +85,18 @@ final class JobOutputs {
         (why, names) ->
             notices.add(
                 "Missing, %d %s: %s".formatted(names.size(), why, OtherFiles.listed(names))));
+    if (lost > 0) {
+      notices.add(
+          "No node has the outputs of %d of these, and 'job retry' skips what has succeeded: run the job again under a new name."
+              .formatted(lost));
+    }
     killed().ifPresent(notices::add);
     OtherFiles.notice(folder.root(), files).ifPresent(notices::add);
     ResultVersions.of(releases, client, "*").sentence().ifPresent(notices::add);
     notices.forEach(notice -> err.println(TerminalText.line(notice)));
     if (missing.containsKey("running")) {
       Unfinished.job(job.job(), fleet, folder).print(err);
-    } else if (refused > 0) {
+    } else if (refused > lost) {
       incomplete.print(err);
     }
     return missing.isEmpty()
@@ -220,6 +229,7 @@ final class JobOutputs {
           throw e;
         }
         miss(item, NOT_FETCHED);
+        lost += ApiError.NOT_FOUND.caused(e) ? 1 : 0;
         err.println(TerminalText.line("%s: %s".formatted(item.item(), e.getMessage())));
         err.flush();
       }

@@ -82,7 +82,7 @@ final class JobReport {
   /** Prints the command that follows a job which was just changed. */
   int started(JobFacts job) {
     print(job, () -> summary(job));
-    if (!output.isForPrograms() && !job.hasEnded()) {
+    if (!output.isForPrograms() && !job.hasEnded() && !job.state().startsWith("cancel")) {
       Unfinished.job(job.job(), fleet).print(err);
     }
     return ExitCodes.DONE;

@@ -229,10 +229,16 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
   /** Records the current item after all its processes and its sandbox have ended. */
   private void record(TaskOutcome how) throws IOException {
     try {
+      Map<String, Path> files = new HashMap<>();
       if (how instanceof TaskOutcome.Failed(String reason)) {
-        results.keep(number(), new StdoutFile(folders.root()), reason);
+        StdoutFile stdout = new StdoutFile(folders.root());
+        results.keep(number(), stdout, reason);
+        if (StoredAttempt.isKept(stdout, reason)) {
+          files.put(Batch.STDOUT, stdout.path());
+        }
       }
-      record(how, AttemptStore.outputsIn(folders));
+      files.putAll(AttemptStore.outputsIn(folders));
+      record(how, files);
     } catch (IllegalArgumentException | FileStoreException e) {
       record(StoredAttempt.failedBy(how, e), Map.of());
     }

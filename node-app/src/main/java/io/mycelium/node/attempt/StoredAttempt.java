@@ -262,9 +262,14 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     interruptibly(() -> outputs.addAll(store.collect(found, wait, runner::progress)));
   }
 
-  /** Adds a standard output that lines of a log can't hold, unless it may have filled the disk. */
+  /** Whether a failed program has printed something, and has not filled the disk with that. */
+  static boolean isKept(StdoutFile stdout, String reason) {
+    return stdout.sizeBytes() > 0 && !FailureCode.markOf(reason).equals(Optional.of("disk-limit"));
+  }
+
+  /** Adds a standard output that lines of a log can't hold. */
   static boolean addToOutputs(StdoutFile stdout, String reason) {
-    if (stdout.sizeBytes() == 0 || FailureCode.markOf(reason).equals(Optional.of("disk-limit"))) {
+    if (!isKept(stdout, reason)) {
       return false;
     }
     try {
