@@ -134,7 +134,9 @@ final class ResultsTest {
     String command = "job output j --output-dir " + temp;
     String name = "x".repeat(253);
     group("d/" + name, "right", "wrong");
-    assertThat(said(1, command)).contains("1 not fetched: a", "No node has the outputs of 1", "under a new name").doesNotContain("To fetch the rest");
+    assertThat(said(1, command))
+        .contains("1 not fetched: a", "No node has the outputs of 1", "under a new name")
+        .doesNotContain("To fetch the rest");
 
     group("d/" + name, "right", "right");
     assertThat(said(0, command)).contains("outputs of 1 items", "Made by app@1.0.1.");

@@ -56,7 +56,11 @@ final class ImagePublishingEndToEnd {
     assertThat(done("publish", FLEET.fleet().work().resolve("stopped").toString()))
         .contains("stopped.image 0.1.1 has");
     done("release", "revoke", "stopped.image", "0.1.0", "--reason", "unsafe", "--key", root());
-    assertThat(FLEET.fleet().verbs().refused("publish", FLEET.fleet().work().resolve("stopped").toString()))
+    assertThat(
+            FLEET
+                .fleet()
+                .verbs()
+                .refused("publish", FLEET.fleet().work().resolve("stopped").toString()))
         .contains("stopped.image 0.1.0", "revoked");
     for (String tag : new String[] {"one", "again"}) {
       assertThat(FLEET.fleet().verbs().refused("publish", folder("stopped", tag)))

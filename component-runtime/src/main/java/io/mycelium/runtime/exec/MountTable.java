@@ -47,7 +47,8 @@ record MountTable(List<Mount> mounts) {
                 others.stream()
                     .filter(each -> each.device().equals(part.device()))
                     .map(Mount::root)
-                    .anyMatch(root -> root.startsWith(part.root()) || part.root().startsWith(root)));
+                    .anyMatch(
+                        root -> root.startsWith(part.root()) || part.root().startsWith(root)));
   }
 
   /** The folder in its own file system, and the mounts below it. */
@@ -57,10 +58,12 @@ record MountTable(List<Mount> mounts) {
             .filter(mount -> folder.startsWith(mount.at()))
             // Of two mounts at one path, the later hides the earlier.
             .reduce((best, next) -> next.at().startsWith(best.at()) ? next : best)
-            .map(it -> new Mount(it.device(), it.root().resolve(it.at().relativize(folder)), folder))
+            .map(
+                it -> new Mount(it.device(), it.root().resolve(it.at().relativize(folder)), folder))
             .stream();
     return Stream.concat(
         own,
-        mounts.stream().filter(mount -> mount.at().startsWith(folder) && !mount.at().equals(folder)));
+        mounts.stream()
+            .filter(mount -> mount.at().startsWith(folder) && !mount.at().equals(folder)));
   }
 }

@@ -42,7 +42,9 @@ final class HostOffersTest {
     link("disk/up", "..");
     link("data", "disk/up/disk/./data");
     assertThat(inspect(offer("data", false)).problem()).contains("through a link", real.toString());
-    assertThat(of(new HostOffer(FOLDERS, "data", real, false, List.of(DEMO))).mount(FOLDERS, "data", DEMO))
+    assertThat(
+            of(new HostOffer(FOLDERS, "data", real, false, List.of(DEMO)))
+                .mount(FOLDERS, "data", DEMO))
         .containsExactly("--ro-bind", real.toString(), "/mycelium/folders/data");
   }
 
