@@ -68,10 +68,10 @@ final class BatchesEndToEnd {
 
   @Test
   void items_haveTheOutcomesFilesAndLogsThatTheyHaveAlone() throws IOException {
-    String look = "ls -A . /tmp $MYCELIUM_INPUTS; stat -c %a . /tmp; echo \"$LEFT\"; cat";
+    String look = "ls -A . /tmp /dev/shm $MYCELIUM_INPUTS; stat -c %a . /tmp; echo \"$LEFT\"; cat";
     List<String> scripts =
         List.of(
-            "echo a >out; touch /tmp/left .hidden; export LEFT=1; printf 'no line end~' >&2",
+            "echo a >out; touch /tmp/left /dev/shm/left .hidden; export LEFT=1; printf 'no line end~' >&2",
             look,
             "mkdir -p d/e /tmp/d/e; echo deep >d/e/f; ln -s d/e/f link",
             look,

@@ -165,7 +165,12 @@ final class ProgramAttempt implements RunningTask, Runnable {
     AttemptLimits measured =
         new AttemptLimits(
             slot,
-            List.of(folders.outputs(), folders.temporary(), stdout.path(), folders.overlay()),
+            List.of(
+                folders.outputs(),
+                folders.temporary(),
+                folders.sharedMemory(),
+                stdout.path(),
+                folders.overlay()),
             invocation.listener()::outOfRoom);
     AttemptOutput output = null;
     boolean drained;

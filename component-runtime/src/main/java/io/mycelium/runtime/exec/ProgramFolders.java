@@ -39,12 +39,17 @@ record ProgramFolders(
         createPrivate(root.resolve("tmp")));
   }
 
+  /** The sandbox shows it as {@code /dev/shm}; exists only if there is one. */
+  Path sharedMemory() {
+    return temporary.resolveSibling("shm");
+  }
+
   /** Takes the attempt's changes to its image; exists only if it has one. */
   Path overlay() {
     return temporary.resolveSibling("overlay");
   }
 
-  private static Path createPrivate(Path folder) throws IOException {
+  static Path createPrivate(Path folder) throws IOException {
     return Files.createDirectory(
         folder.toAbsolutePath(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -147,7 +147,8 @@ public final class Sandbox {
       words.addAll(mount("--bind", node.outputs(), inside.outputs()));
       words.addAll(mount("--bind", node.state(), inside.state()));
       // Writes to an in-memory file system would count towards no limit.
-      words.addAll(mount("--bind", node.temporary(), Path.of("/dev/shm")));
+      words.addAll(
+          mount("--bind", ProgramFolders.createPrivate(node.sharedMemory()), Path.of("/dev/shm")));
       words.addAll(
           List.of("--remount-ro", "/dev", "--remount-ro", root == null ? "/" : "/mycelium"));
       List<String> env = new ArrayList<>();

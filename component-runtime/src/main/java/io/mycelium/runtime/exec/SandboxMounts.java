@@ -113,6 +113,9 @@ record SandboxMounts(
     if (CHANGES_USER.matcher(lastLine).find()) {
       return ", perhaps because an image has only one user here, so chown and su fail (set 'user' in component.yaml to the one that it changes to, or skip that step with 'command')";
     }
+    if (lastLine.matches(".*exec: .*not found")) {
+      return ", perhaps because the image lacks the program, the interpreter in its first line, or its C library (conda's programs need glibc)";
+    }
     if (LOW_PORT.matcher(lastLine).find()) {
       return ", perhaps because it may not use a port below 1024 (let it listen on $PORT)";
     }

@@ -52,7 +52,6 @@ final class SharedSandbox implements AutoCloseable {
       throws AttemptException, IOException {
     this.slot = slot;
     this.folders = folders;
-    this.modes = modes(folders);
     // The empty line ends the pause of the process.
     this.prologue =
         """
@@ -68,6 +67,7 @@ final class SharedSandbox implements AutoCloseable {
         new AttemptProcess.Line(
             List.of(), Map.of(), AttemptProcess.line(slot, first, folders).declared());
     this.sandbox = AttemptProcess.start(slot, first, folders, shell, Path.of("/dev/stdin"));
+    this.modes = modes(folders);
     this.exit = sandbox.process().onExit().thenApply(Process::exitValue);
   }
 
@@ -118,21 +118,28 @@ final class SharedSandbox implements AutoCloseable {
     }
   }
 
-  /** Empties the temporary folder; false if the next item needs a new sandbox instead. */
+  /** Empties the temporary folders; false if the next item needs a new sandbox instead. */
   boolean reset() {
     if (last == null || !last.hasLeftSandboxIdle()) {
       return false;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folders.temporary())) {
+    try {
+      empty(folders.temporary());
+      empty(folders.sharedMemory());
+      return modes(folders).equals(modes);
+    } catch (IOException | DirectoryIteratorException | UncheckedIOException e) {
+      return false;
+    }
+  }
+
+  private void empty(Path folder) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
       for (Path file : files) {
         if (!hasOnlyMountPoints(file)) {
           // Fails for a folder with content: a running sandbox could replace it by a link.
           Files.delete(file);
         }
       }
-      return modes(folders).equals(modes);
-    } catch (IOException | DirectoryIteratorException | UncheckedIOException e) {
-      return false;
     }
   }
 
@@ -150,6 +157,7 @@ final class SharedSandbox implements AutoCloseable {
   private static List<Set<PosixFilePermission>> modes(ProgramFolders folders) throws IOException {
     return List.of(
         Files.getPosixFilePermissions(folders.temporary()),
+        Files.getPosixFilePermissions(folders.sharedMemory()),
         Files.getPosixFilePermissions(folders.outputs()));
   }
 

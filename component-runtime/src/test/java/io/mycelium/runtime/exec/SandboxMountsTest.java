@@ -210,6 +210,14 @@ final class SandboxMountsTest {
   }
 
   @Test
+  void script_whoseInterpreterTheImageLacks_failsWithThatHint() throws IOException {
+    open(PATH);
+    var _ = node.image(tree);
+    assertThat(node.start(node.load("#!/bin/bash\n", "run"), "").text())
+        .contains("status 127", "the interpreter in its first line");
+  }
+
+  @Test
   void program_withTheNetwork_isNoUnpacker() throws IOException {
     open(PATH);
     node.network = true;

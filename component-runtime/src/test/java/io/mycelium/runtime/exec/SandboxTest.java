@@ -49,6 +49,18 @@ final class SandboxTest extends ProgramContract {
   }
 
   @Test
+  void sharedMemory_isNotTheTemporaryFolder() throws IOException {
+    assertThat(node.run("seq 2 >/tmp/a; sort -r /tmp/a >/dev/shm/a; cat /tmp/a /dev/shm/a").text())
+        .isEqualTo("1\n2\n2\n1\n");
+  }
+
+  @Test
+  void sharedMemory_countsTowardsTheLimitOfTheDisk() throws IOException {
+    assertThat(node.run("head -c 9000000 /dev/zero >/dev/shm/a; sleep 600").text())
+        .contains("disk-limit");
+  }
+
+  @Test
   void settingsOfTheKernel_areReadOnly_alsoForRoot() throws IOException {
     assertThat(
             node.run(
