@@ -74,10 +74,10 @@ final class ImagePublishingEndToEnd {
 
   @Test
   void publishedProgram_keepsItsOwnImage_whateverHappensToDevelopmentBuilds() throws Exception {
-    done("dev", folder("both", "one"), "--once");
+    dev(folder("both", "one"));
     assertThat(done("publish", folder("both", "one"))).contains("both.image 0.1.1 has");
-    assertThat(done("dev", folder("both", "two"), "--once")).contains("both.image 0.1.2 has");
-    assertThat(done("dev", folder("both", "one"), "--once")).contains("both.image 0.1.3 has");
+    assertThat(dev(folder("both", "two"))).contains("both.image 0.1.2 has");
+    assertThat(dev(folder("both", "one"))).contains("both.image 0.1.3 has");
     assertThat(done("publish", folder("both", "one"))).contains("both.image 0.1.1 already has");
     assertThat(done("publish", folder("both", "other"), "--platform", "linux-s390x"))
         .contains("both.image 0.1.1 has");
@@ -219,6 +219,10 @@ final class ImagePublishingEndToEnd {
 
   private static String done(String... verb) {
     return FLEET.fleet().verbs().done(verb);
+  }
+
+  private static String dev(String folder) throws Exception {
+    return shell("mycelium dev '%s' --once".formatted(folder));
   }
 
   private static String shell(String commands) throws Exception {

@@ -55,8 +55,18 @@ final class ImagesEndToEnd {
         .contains("debian.image@", "numpy.conda@");
     assertThat(
             refused(
-                "sed -i /^user/d debian/component.yaml; mycelium publish debian; mycelium run debian serve --on worker-1"))
+"""
+sed -i /^user/d debian/component.yaml; mycelium publish debian
+mycelium run debian serve --on worker-1 --id root --timeout 120 ||
+  { mycelium audit why task root; mycelium task logs root; tail $WORK/home/worker/logs/*; false; }
+"""))
         .contains("debian.image 0.1.0 already has", "only one user", "set 'user'");
+    assertThat(refused("sed -i s/numpy/numpy=99/ numpy/environment.yml; mycelium publish numpy"))
+        .contains("numpy =99");
+    assertThat(
+            done(
+                "printf 'channels: [conda-forge]\\ndependencies: [tzdata]\\nvariables: {A: b}' >numpy/environment.yml; mycelium publish numpy"))
+        .contains("put them into 'env'");
   }
 
   @Test

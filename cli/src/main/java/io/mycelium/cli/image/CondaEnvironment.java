@@ -63,6 +63,11 @@ public final class CondaEnvironment implements ImageSource {
     this.lock = Path.of(file.toString().replaceFirst("\\.ya?ml$", "." + subdir + ".lock"));
     if (!lock.equals(file)) {
       String wanted = read(file);
+      if (wanted.lines().anyMatch(line -> line.startsWith("variables:"))) {
+        notes.accept(
+            "warning: the variables of %s are not set: put them into 'env' in component.yaml"
+                .formatted(file));
+      }
       String input = withoutLogins(String.join("\n", wanted.lines().toList()));
       String header =
           "# Solved by 'mycelium publish' for the input %s. Delete this file to solve again."
@@ -116,12 +121,15 @@ public final class CondaEnvironment implements ImageSource {
 
   private String solve(String environment) throws IOException {
     try (WorkFolder work = new WorkFolder()) {
-      String plan =
-          create(
-              work,
-              Files.writeString(work.path().resolve("environment.yml"), environment),
-              "--dry-run",
-              "--json");
+      Path wanted = Files.writeString(work.path().resolve("environment.yml"), environment);
+      String plan;
+      try {
+        plan = create(work, wanted, "--dry-run", "--quiet", "--json");
+      } catch (IOException e) {
+        // Only the output for people names the packages that conflict.
+        var _ = create(work, wanted, "--dry-run");
+        throw e;
+      }
       return Json.MAPPER
           .readTree(plan)
           .at("/actions/LINK")
@@ -139,11 +147,7 @@ public final class CondaEnvironment implements ImageSource {
   private String create(WorkFolder work, Path file, String... options) throws IOException {
     List<String> command =
         new ArrayList<>(
-            List.of(
-                System.getenv().getOrDefault("MAMBA_EXE", "micromamba"),
-                "create",
-                "--yes",
-                "--quiet"));
+            List.of(System.getenv().getOrDefault("MAMBA_EXE", "micromamba"), "create", "--yes"));
     command.addAll(
         List.of(
             "--platform",
