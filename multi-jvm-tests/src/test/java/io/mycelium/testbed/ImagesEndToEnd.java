@@ -58,7 +58,7 @@ final class ImagesEndToEnd {
 """
 sed -i /^user/d debian/component.yaml; mycelium publish debian
 mycelium run debian serve --on worker-1 --id root --timeout 120 ||
-  { mycelium audit why task root; mycelium task logs root; tail $WORK/home/worker/logs/*; false; }
+  { mycelium audit why task root; false; }
 """))
         .contains("debian.image 0.1.0 already has", "only one user", "set 'user'");
     assertThat(refused("sed -i s/numpy/numpy=99/ numpy/environment.yml; mycelium publish numpy"))

@@ -119,7 +119,8 @@ public final class DataPlane implements AutoCloseable {
   }
 
   private PeerEndpoint.Share share(Digest root, HeldBundles held) {
-    if (files.isComplete(root)) {
+    // A worker that got no offer just after a publication would run the version before.
+    if (files.isComplete(root) || source.has(root)) {
       return PeerEndpoint.Share.WHOLE;
     }
     return files.isOnItsWay(root) ? PeerEndpoint.Share.PART : held.share(root);

@@ -51,11 +51,19 @@ record SharedSource(
     }
   }
 
+  /** Whether the folder has a bundle now, also one that is newer than the last listing. */
+  boolean has(Digest root) {
+    return enabled && Files.exists(fileOf(root));
+  }
+
+  private Path fileOf(Digest root) {
+    return folder.resolve(root.hex() + ".bundle");
+  }
+
   /** Opens a bundle for a peer. Blocks. */
   Optional<SharedContent> share(Digest root) {
-    Path file = folder.resolve(root.hex() + ".bundle");
-    Optional<ContentLayout> layout =
-        enabled && Files.exists(file) ? layouts.apply(root) : Optional.empty();
+    Path file = fileOf(root);
+    Optional<ContentLayout> layout = has(root) ? layouts.apply(root) : Optional.empty();
     try {
       return layout.isEmpty()
           ? Optional.empty()

@@ -32,6 +32,8 @@ final class SharedSourceTest {
     SharedSource source = new SharedSource(folder, true, _ -> Optional.of(layout));
 
     assertThat(source.roots()).containsExactly(root);
+    assertThat(source.has(root)).isTrue();
+    assertThat(source.has(Digest.of(new byte[0]))).isFalse();
     try (SharedContent shared = source.share(root).orElseThrow()) {
       ByteBuffer read = ByteBuffer.allocate(9);
       shared.read(read, 2);
