@@ -30,6 +30,7 @@
     <module>components/distributed-ram</module>
     <module>components/empty</module>
     <module>components/image-tools</module>
+    <module>components/pipelines</module>
     <module>components/network-services</module>
     <module>components/security-services</module>
     <module>components/storage-management</module>
@@ -51,7 +52,7 @@
 
     <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
     <program.version>0.3.0</program.version>
-    <component-api.version>0.1.1</component-api.version>
+    <component-api.version>0.1.2</component-api.version>
     <!-- The API that a first-party component declares. One that uses a later addition overrides it. -->
     <component-api.range>^0.1.0</component-api.range>
 
@@ -191,6 +192,10 @@
       </dependency>
       <dependency>
         <groupId>io.mycelium</groupId><artifactId>network-services</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>pipelines</artifactId><version>0.1.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>component-api</artifactId>
-  <version>0.1.1</version>
+  <version>0.1.2</version>
   <name>Mycelium :: component-api</name>
   <description>What a component author compiles against. JDK only.</description>
 

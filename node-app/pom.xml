@@ -70,6 +70,7 @@
     <dependency><groupId>io.mycelium</groupId><artifactId>empty</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>image-tools</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>network-services</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>pipelines</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>security-services</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>text-search</artifactId><type>pom</type></dependency>

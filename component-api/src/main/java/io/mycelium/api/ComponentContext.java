@@ -109,4 +109,11 @@ public interface ComponentContext {
   default Kubernetes kubernetes() {
     throw new NotAvailableException(Facility.KUBERNETES, "this context does not provide it");
   }
+
+  /**
+   * The steps of a workflow; the manifest needs the permission {@code run-steps}. Since API 0.1.2.
+   */
+  default Steps steps() {
+    throw new NotAvailableException(Facility.STEPS, "this context does not provide it");
+  }
 }

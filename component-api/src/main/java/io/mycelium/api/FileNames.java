@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The rules for the names of a task's input and output files. Since API 0.1.1. */
 public final class FileNames {
-  /** The most input files of a task, and the most output files. */
+  /** The most inputs or outputs that a task names itself; {@link FileLists} hold more. */
   public static final int MAX_FILES = 1_000;
 
   /** The longest name, in bytes of UTF-8. */
@@ -22,9 +22,13 @@ public final class FileNames {
    * @throws IllegalArgumentException for too many names, a repeated one, or one that is invalid
    */
   public static void check(Collection<String> names) {
-    if (names.size() > MAX_FILES) {
+    check(names, MAX_FILES);
+  }
+
+  static void check(Collection<String> names, int most) {
+    if (names.size() > most) {
       throw new IllegalArgumentException(
-          "more than %d files, which is the limit; pack them into an archive".formatted(MAX_FILES));
+          "more than %d files, which is the limit; pack them into an archive".formatted(most));
     }
     Set<String> seen = new HashSet<>();
     for (String name : names) {

@@ -42,7 +42,9 @@ public final class NotAvailableException extends RuntimeException {
     /** {@link ComponentContext#updates()}. */
     UPDATES,
     /** {@link ComponentContext#kubernetes()}. */
-    KUBERNETES
+    KUBERNETES,
+    /** {@link ComponentContext#steps()}. Since API 0.1.2. */
+    STEPS
   }
 
   /**

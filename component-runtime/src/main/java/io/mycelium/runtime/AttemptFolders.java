@@ -1,5 +1,6 @@
 package io.mycelium.runtime;
 
+import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,13 +87,13 @@ public final class AttemptFolders {
     }
     try (Stream<Path> found =
         Files.find(folder, Integer.MAX_VALUE, (_, attributes) -> !attributes.isDirectory())) {
-      for (Path path : found.limit(FileNames.MAX_FILES + 1L).toList()) {
+      for (Path path : found.limit(FileLists.MAX_FILES + 1L).toList()) {
         files.put(folder.relativize(path).toString(), path);
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    FileNames.check(files.keySet());
+    FileLists.check(files.keySet());
     for (Map.Entry<String, Path> file : files.entrySet()) {
       // The search follows no link, so the path of a regular file is already real.
       if (Files.isRegularFile(file.getValue(), LinkOption.NOFOLLOW_LINKS)) {

@@ -41,6 +41,7 @@ import io.mycelium.actors.schedule.SchedulePorts;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.task.AwaitedJobs;
 import io.mycelium.actors.task.Processors;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
@@ -136,7 +137,8 @@ final class EntityTypes {
             granted ->
                 WorkerAgent.withRunner(
                     granted, process.gateway.placeholder(), process.gateway.board),
-            TaskKeys.NONE);
+            TaskKeys.NONE,
+            AwaitedJobs.NONE);
     add(
         TaskActor.KEY,
         new TaskCommand.Stop(),

@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.api.FileLists;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.StoredFile;
 import java.util.List;
@@ -24,5 +25,15 @@ public record TaskFile(String name, long sizeBytes, Digest digest) {
   /** The content of each file. */
   public static List<StoredFile> contents(List<TaskFile> files) {
     return files.stream().map(TaskFile::content).distinct().toList();
+  }
+
+  /** The file of a list's entry. */
+  public static TaskFile of(FileLists.Entry entry) {
+    return new TaskFile(entry.name(), entry.sizeBytes(), new Digest(entry.digest()));
+  }
+
+  /** The file as an entry of a list. */
+  public FileLists.Entry entry() {
+    return new FileLists.Entry(name, sizeBytes, digest.hex());
   }
 }

@@ -32,7 +32,7 @@ final class JobDecisions {
     if (state.submitted() == null) {
       return Verdict.of(request);
     }
-    return state.plan().withUploadUntil(null).equals(request.plan().withUploadUntil(null))
+    return state.plan().asRequested().equals(request.plan().asRequested())
         ? Verdict.of()
         : Verdict.refused("exists with other items or options; choose another name");
   }
@@ -62,8 +62,10 @@ final class JobDecisions {
   static List<JobEvent> collect(JobState state, Map<Integer, Launch> known) {
     List<Integer> succeeded = new ArrayList<>();
     List<JobEvent.Failure> failed = new ArrayList<>();
+    int reused = 0;
     for (int item : state.items().open()) {
       Launch launch = known.getOrDefault(item, Launch.OPEN);
+      reused += launch.isReused() ? 1 : 0;
       switch (launch.status()) {
         case SUCCEEDED -> succeeded.add(item);
         case FAILED -> failed.add(new JobEvent.Failure(item, launch.reason()));
@@ -76,7 +78,7 @@ final class JobDecisions {
     if (succeeded.isEmpty() && failed.isEmpty()) {
       return List.of();
     }
-    JobEvent ended = new JobEvent.ItemsEnded(succeeded, failed);
+    JobEvent ended = new JobEvent.ItemsEnded(succeeded, failed, reused == 0 ? null : reused);
     return state.after(ended).isOpen() ? List.of(ended) : List.of(ended, new JobEvent.Ended());
   }
 

@@ -1,10 +1,12 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The events of {@link JobActor}. */
 public sealed interface JobEvent {
@@ -17,9 +19,24 @@ public sealed interface JobEvent {
     }
   }
 
-  /** Open items have ended, and the next ones take their places. */
-  @EventType(name = "job.items-ended")
-  record ItemsEnded(List<Integer> succeeded, List<Failure> failed) implements JobEvent {}
+  /**
+   * Open items have ended, and the next ones take their places.
+   *
+   * @param reused how many of them have succeeded by a task of other work; null for none
+   */
+  @EventType(name = "job.items-ended", version = 2, baseVersion = 1)
+  record ItemsEnded(List<Integer> succeeded, List<Failure> failed, @Added @Nullable Integer reused)
+      implements JobEvent, Extensible {
+    /** Ends without reuse. */
+    public ItemsEnded(List<Integer> succeeded, List<Failure> failed) {
+      this(succeeded, failed, null);
+    }
+
+    @Override
+    public boolean usesAddedFields() {
+      return reused != null;
+    }
+  }
 
   /** A job that follows the fleet has this many open items from now on; none is stopped for it. */
   @EventType(name = "job.resized")

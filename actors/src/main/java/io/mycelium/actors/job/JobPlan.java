@@ -1,7 +1,9 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
+import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.distribution.Digest;
 import java.time.Instant;
 import java.util.List;
@@ -16,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param webhook the webhook that is told of each end; null for none
  * @param uploadUntil until then, items wait for input files that the fleet lacks; null if it had
  *     all
+ * @param recipe of a job with the option {@code reuse}, as at its submission; else null
  */
 public record JobPlan(
     NetworkTask template,
     List<Page> pages,
     int parallel,
     @Added @Nullable String webhook,
-    @Added @Nullable Instant uploadUntil) {
+    @Added @Nullable Instant uploadUntil,
+    @Added @Nullable Recipe recipe) {
   /** The fewest open items of a job that follows the fleet, and the default of version 0.2.0. */
   public static final int MIN_WIDTH = 16;
 
@@ -36,7 +40,7 @@ public record JobPlan(
 
   /** A plan whose files the fleet has. */
   public JobPlan(NetworkTask template, List<Page> pages, int parallel, @Nullable String webhook) {
-    this(template, pages, parallel, webhook, null);
+    this(template, pages, parallel, webhook, null, null);
   }
 
   /** A plan whose end nobody is told of. */
@@ -46,12 +50,12 @@ public record JobPlan(
 
   /** The same plan with another template. */
   public JobPlan with(NetworkTask other) {
-    return new JobPlan(other, pages, parallel, webhook, uploadUntil);
+    return new JobPlan(other, pages, parallel, webhook, uploadUntil, recipe);
   }
 
   /** The same plan with a fixed number of open items. */
   public JobPlan withParallel(int fixed) {
-    return new JobPlan(template, pages, fixed, webhook, uploadUntil);
+    return new JobPlan(template, pages, fixed, webhook, uploadUntil, recipe);
   }
 
   /** Whether the number of open items follows the fleet's processors. */
@@ -61,7 +65,13 @@ public record JobPlan(
 
   /** Whether a node of version 0.2.0 would misread the plan. */
   public boolean usesAdditions() {
-    return webhook != null || followsFleet() || uploadUntil != null || batch() > 1;
+    Scheduling options = template.work().options();
+    return webhook != null
+        || followsFleet()
+        || uploadUntil != null
+        || batch() > 1
+        || options.afterJob() != null
+        || options.reuse() != null;
   }
 
   /** The number of items. */
@@ -71,7 +81,22 @@ public record JobPlan(
 
   /** The same plan with another end of its upload. */
   public JobPlan withUploadUntil(@Nullable Instant time) {
-    return new JobPlan(template, pages, parallel, webhook, time);
+    return new JobPlan(template, pages, parallel, webhook, time, recipe);
+  }
+
+  /** The same plan with another recipe. */
+  public JobPlan withRecipe(@Nullable Recipe other) {
+    return new JobPlan(template, pages, parallel, webhook, uploadUntil, other);
+  }
+
+  /** The plan without the facts of the moment of its submission. */
+  JobPlan asRequested() {
+    return new JobPlan(template, pages, parallel, webhook);
+  }
+
+  /** The key of an item of a job that has a recipe. */
+  public Digest keyOf(ItemPage.Item item) {
+    return Objects.requireNonNull(recipe).key(item.task(template).work(), "");
   }
 
   /** How many items share a task; 1 without batches. */

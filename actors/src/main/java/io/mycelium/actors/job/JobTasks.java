@@ -1,6 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -11,7 +12,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -19,6 +22,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * <p>Of a batch, only the first item without an outcome has an open task: the batch's, and after
  * that its own.
+ *
+ * <p>The task of an item that reuses work may belong to others too. When it ends or the job is
+ * cancelled, the item is launched again, and the launcher says what that means for it.
  */
 final class JobTasks {
   /** The most launches under way, so that a wide job sends no burst to the journal. */
@@ -34,6 +40,9 @@ final class JobTasks {
   private final Map<Integer, CompletableFuture<Launch>> launching = new HashMap<>();
   private final Map<Integer, Launch> known = new HashMap<>();
   private final Map<TaskId, Integer> followed = new HashMap<>();
+
+  /** The open tasks of the items that reuse work. */
+  private final Map<Integer, TaskId> shared = new TreeMap<>();
 
   /** The first items of the open batches whose tasks have ended, or were never made. */
   private final Set<Integer> endedBatches = new HashSet<>();
@@ -53,6 +62,7 @@ final class JobTasks {
     launching.clear();
     known.clear();
     followed.clear();
+    shared.clear();
     endedBatches.clear();
   }
 
@@ -112,7 +122,10 @@ final class JobTasks {
       return;
     }
     known.put(item, launch);
-    if (launch.status() == Launch.Status.OPEN) {
+    if (launch.status() == Launch.Status.OPEN && launch.shared() != null) {
+      shared.put(item, launch.shared().task());
+      tell(launch.shared().task(), new TaskCommand.AwaitEnd(replyTo));
+    } else if (launch.status() == Launch.Status.OPEN) {
       TaskId task = isBatch ? name.batch(state.plan(), item) : name.task(item);
       followed.put(task, item);
       follow(state, task);
@@ -130,10 +143,22 @@ final class JobTasks {
   void repeat(JobState state) {
     known.values().removeIf(JobTasks::isDelayed);
     followed.keySet().forEach(task -> follow(state, task));
+    relaunch(_ -> state.cancelledBy() != null);
+    shared.values().forEach(task -> tell(task, new TaskCommand.AwaitEnd(replyTo)));
     followed.entrySet().stream()
         .min(Map.Entry.comparingByValue())
-        .ifPresent(oldest -> tell(oldest.getKey(), new TaskCommand.Describe(replyTo)));
+        .map(Map.Entry::getKey)
+        .or(() -> shared.values().stream().findFirst())
+        .ifPresent(oldest -> tell(oldest, new TaskCommand.Describe(replyTo)));
     advance(state);
+  }
+
+  private void relaunch(Predicate<TaskId> which) {
+    if (shared
+        .entrySet()
+        .removeIf(item -> which.test(item.getValue()) && known.remove(item.getKey()) != null)) {
+      wake.run();
+    }
   }
 
   private void follow(JobState state, TaskId task) {
@@ -152,7 +177,9 @@ final class JobTasks {
                 ? "task %s: %s".formatted(task.task(), task.detail())
                 : "";
         Launch launch = Launch.of(task);
-        if (JobName.isBatch(task.task())) {
+        if (StepId.isOne(task.task())) {
+          relaunch(id -> task.hasEnded() && id.equals(task.task()));
+        } else if (JobName.isBatch(task.task())) {
           Integer item = task.hasEnded() ? followed.remove(task.task()) : null;
           if (item != null) {
             endBatch(state, item, BatchTasks.outcomes(task, state));
@@ -163,6 +190,7 @@ final class JobTasks {
           settle(task.task(), launch);
         }
       }
+      case TaskReply.Unknown(var task) when StepId.isOne(task) -> relaunch(task::equals);
       case TaskReply.Unknown(var task) ->
           settle(task, Launch.delayed("task %s is submitted again".formatted(task)));
       case TaskReply.Accepted _, TaskReply.Refused _ -> {}

@@ -1,9 +1,15 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.TaskId;
+import org.jspecify.annotations.Nullable;
 
-/** The result of an attempt to submit an item of a job or a run of a schedule. */
-public record Launch(Status status, String reason) {
+/**
+ * The result of an attempt to submit an item of a job or a run of a schedule.
+ *
+ * @param shared the item's task if the job reuses work; else null
+ */
+public record Launch(Status status, String reason, @Nullable Shared shared) {
   /** The work is submitted. */
   public static final Launch OPEN = new Launch(Status.OPEN, "");
 
@@ -22,11 +28,19 @@ public record Launch(Status status, String reason) {
     FAILED
   }
 
+  /** A task that is named after its work; {@code own} if this job has started it. */
+  public record Shared(TaskId task, boolean own) {}
+
   /** Keeps the beginning of the reason's first line. */
   public Launch {
     int[] kept =
         reason.lines().findFirst().orElse("").codePoints().limit(MAX_REASON_LENGTH).toArray();
     reason = new String(kept, 0, kept.length);
+  }
+
+  /** The result for work with a task of its own. */
+  public Launch(Status status, String reason) {
+    this(status, reason, null);
   }
 
   /** The work is tried again later. */
@@ -52,5 +66,10 @@ public record Launch(Status status, String reason) {
   /** Whether the work has succeeded or failed. */
   public boolean hasEnded() {
     return status == Status.SUCCEEDED || status == Status.FAILED;
+  }
+
+  /** Whether the work has succeeded without a task of this job. */
+  boolean isReused() {
+    return status == Status.SUCCEEDED && shared != null && !shared.own();
   }
 }

@@ -1,16 +1,21 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.api.TaskId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the predecessors of one task for their outcomes. */
 final class PredecessorClient {
   private final TaskPorts ports;
   private final Runnable wake;
   private final Map<TaskId, CompletableFuture<TaskReply>> asked = new HashMap<>();
+
+  private @Nullable CompletableFuture<Optional<AwaitedJobs.End>> job;
 
   /** {@code wake} is called on any thread when {@link #poll} has something to do. */
   PredecessorClient(TaskPorts ports, Runnable wake) {
@@ -20,9 +25,13 @@ final class PredecessorClient {
 
   /** The event of one predecessor that has ended; without one, all have been asked. */
   Optional<TaskEvent> poll(TaskState.Waiting waiting) {
+    Scheduling options = waiting.order().options();
     for (TaskId predecessor : waiting.order().awaited()) {
+      if (!options.after().contains(predecessor)) {
+        return pollJob(waiting, predecessor, Objects.requireNonNull(options.afterJob()));
+      }
       CompletableFuture<TaskReply> reply = asked.get(predecessor);
-      if (reply != null && !reply.isDone()) {
+      if (reply != null && (!reply.isDone() || awaitsUpgrade(reply))) {
         continue;
       }
       asked.remove(predecessor);
@@ -38,9 +47,32 @@ final class PredecessorClient {
     return Optional.empty();
   }
 
+  /** A node before version 0.3.0 would take a list of outputs for a file. */
+  private boolean awaitsUpgrade(CompletableFuture<TaskReply> reply) {
+    return !reply.isCompletedExceptionally()
+        && reply.join() instanceof TaskReply.Description task
+        && ListedFiles.hasList(task.outputs())
+        && !ports.fleet().readsCodes();
+  }
+
+  private Optional<TaskEvent> pollJob(TaskState.Waiting waiting, TaskId predecessor, String name) {
+    CompletableFuture<Optional<AwaitedJobs.End>> before = job;
+    if (before != null && !before.isDone()) {
+      return Optional.empty();
+    }
+    job = null;
+    if (before != null && before.join().isPresent()) {
+      return PredecessorDecisions.heard(waiting, predecessor, before.join().orElseThrow());
+    }
+    job = ports.jobs().endOf(name);
+    var _ = job.thenRun(wake);
+    return Optional.empty();
+  }
+
   /** Drops all replies: a predecessor may be retried before this task is. */
   void forget() {
     asked.clear();
+    job = null;
   }
 
   private void ask(TaskId predecessor) {

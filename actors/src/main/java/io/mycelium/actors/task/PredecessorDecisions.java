@@ -1,7 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.api.FileNames;
+import io.mycelium.api.FileLists;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.exec.KilledMarker;
@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /** The rules for a waiting task when a task of its option {@code after} ends. */
 public final class PredecessorDecisions {
-  private static final String FAILED = "predecessor-failed";
-  private static final String UNAVAILABLE = "inputs-unavailable";
+  static final String FAILED = "predecessor-failed";
+  static final String UNAVAILABLE = "inputs-unavailable";
 
   private PredecessorDecisions() {}
 
@@ -52,6 +52,20 @@ public final class PredecessorDecisions {
     };
   }
 
+  /** The event for the end of the job that this predecessor stands for. */
+  static Optional<TaskEvent> heard(TaskState.Waiting waiting, TaskId job, AwaitedJobs.End end) {
+    if (!end.failure().isEmpty()) {
+      return Optional.of(new TaskEvent.Failed(0, TaskDecisions.cut(end.failure())));
+    }
+    try {
+      return Optional.of(
+          new TaskEvent.PredecessorSucceeded(
+              job, added(waiting.order().body().work(), job, "", end.outputs())));
+    } catch (IllegalArgumentException e) {
+      return failed(UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+
   /**
    * The input files that a successful predecessor adds to the work. With several predecessors, each
    * has a folder of its name, because tasks of one operation name their outputs alike.
@@ -65,12 +79,17 @@ public final class PredecessorDecisions {
           "predecessor %s is archived, and no longer lists its output files; submit its work under a new id, or give the files with --file"
               .formatted(id));
     }
-    String folder = work.options().after().size() == 1 ? "" : id + "/";
+    String folder = work.options().predecessors().size() == 1 ? "" : id + "/";
+    return added(work, id, folder, predecessor.outputs());
+  }
+
+  private static List<TaskFile> added(Work work, TaskId id, String folder, List<TaskFile> outputs) {
     Set<TaskFile> present = Set.copyOf(work.files());
     List<TaskFile> added =
-        predecessor.outputs().stream()
+        outputs.stream()
             .filter(file -> !file.name().equals(KilledMarker.NAME))
             .map(file -> TaskFile.of(folder + file.name(), file.content()))
+            .map(file -> beside(work.files(), file))
             .filter(file -> !present.contains(file))
             .toList();
     for (TaskFile file : added) {
@@ -81,13 +100,29 @@ public final class PredecessorDecisions {
       }
     }
     try {
-      FileNames.check(
+      FileLists.checkPacked(
           Stream.concat(work.files().stream(), added.stream()).map(TaskFile::name).toList());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "the outputs of predecessor %s can't become inputs: %s".formatted(id, e.getMessage()), e);
     }
     return added;
+  }
+
+  /** The task's own lists are numbered from 1 too, so those of a predecessor follow them. */
+  private static TaskFile beside(List<TaskFile> own, TaskFile added) {
+    String name = added.name();
+    if (!FileLists.isList(name)) {
+      return added;
+    }
+    int digits = name.lastIndexOf('-') + 1;
+    String stem = name.substring(0, digits);
+    List<TaskFile> lists = own.stream().filter(file -> file.name().startsWith(stem)).toList();
+    int number = lists.size() + Integer.parseInt(name.substring(digits));
+    return lists.stream()
+        .filter(list -> list.content().equals(added.content()))
+        .findFirst()
+        .orElse(TaskFile.of(stem + number, added.content()));
   }
 
   private static Optional<TaskEvent> failed(String code, String text) {

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Lets all dependants on this node share one request for the end of a task. Thread-safe. */
-final class SharedWaits {
+/** Lets all who wait on this node share one request for the end of a task. Thread-safe. */
+public final class SharedWaits {
   /** A request is lost when the task's entity moves, and is repeated after this time. */
   static final Duration LIMIT = Duration.ofSeconds(20);
 
   private final Map<TaskId, CompletableFuture<TaskReply>> open = new ConcurrentHashMap<>();
 
   /** The reply to {@link TaskCommand.AwaitEnd}; fails after at most {@link #LIMIT}. */
-  CompletableFuture<TaskReply> endOf(TaskId task, Entities entities) {
+  public CompletableFuture<TaskReply> endOf(TaskId task, Entities entities) {
     CompletableFuture<TaskReply> reply =
         open.compute(
             task,

@@ -151,7 +151,11 @@ final class TaskDescriptions {
     Scheduling options = waiting.order().options();
     if (!awaited.isEmpty()) {
       String more = awaited.size() == 1 ? "" : " and %d more".formatted(awaited.size() - 1);
-      return Optional.of("waits for task %s%s to succeed".formatted(awaited.getFirst(), more));
+      String first =
+          options.after().contains(awaited.getFirst())
+              ? "task " + awaited.getFirst()
+              : "job " + options.afterJob();
+      return Optional.of("waits for %s%s to succeed".formatted(first, more));
     }
     if (waiting.isDeferred() && options.at() != null && options.at().isAfter(now)) {
       return Optional.of("waits until " + options.at());

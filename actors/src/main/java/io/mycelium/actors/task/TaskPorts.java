@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
  * @param observer follows the task's states
  * @param runners gives a grant on a worker the runner through which this member reaches it
  * @param keys the keys of erasable tasks
+ * @param jobs the ends of the jobs that tasks wait for
  */
 public record TaskPorts(
     Entities entities,
@@ -31,8 +32,9 @@ public record TaskPorts(
     Consumer<String> recovering,
     TaskObserver observer,
     UnaryOperator<LeaseReply.Granted> runners,
-    TaskKeys keys) {
-  /** Ports without workers and keys, of a task that nobody observes. */
+    TaskKeys keys,
+    AwaitedJobs jobs) {
+  /** Ports without workers, keys and jobs, of a task that nobody observes. */
   public TaskPorts(
       Entities entities,
       FleetViews fleet,
@@ -51,6 +53,7 @@ public record TaskPorts(
         recovering,
         TaskObserver.NONE,
         UnaryOperator.identity(),
-        TaskKeys.NONE);
+        TaskKeys.NONE,
+        AwaitedJobs.NONE);
   }
 }

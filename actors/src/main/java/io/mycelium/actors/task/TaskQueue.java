@@ -195,7 +195,7 @@ public final class TaskQueue {
   }
 
   static boolean isItem(TaskId task) {
-    return task.value().startsWith(ITEM_PREFIX);
+    return task.value().startsWith(ITEM_PREFIX) || StepId.isOne(task);
   }
 
   private void countWaiter(TaskId task, Waiter waiter, int change) {

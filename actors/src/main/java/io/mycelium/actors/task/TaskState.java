@@ -64,7 +64,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
           cause,
           List.of(),
           List.of(),
-          body.work().options().after(),
+          body.work().options().predecessors(),
           null,
           List.of());
     }
@@ -74,7 +74,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     }
 
     Lane lane() {
-      String id = task.value();
+      String id = StepId.isOne(task) ? StepId.PREFIX : task.value();
       return new Lane(
           cause.principal(), TaskQueue.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
     }

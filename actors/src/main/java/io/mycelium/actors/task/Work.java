@@ -5,7 +5,7 @@ import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.api.FileNames;
+import io.mycelium.api.FileLists;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes; not copied, so nobody writes to
  *     it
  * @param timeLimit how long an attempt may run, measured since it started or its task recovered
- * @param files the input files, sorted by name
+ * @param files the input files or {@linkplain FileLists lists} of them, sorted by name
  * @param scheduling null if no such option is set; {@link #options} is never null
  */
 public record Work(
@@ -63,7 +63,7 @@ public record Work(
     scheduling = Scheduling.NONE.equals(scheduling) ? null : scheduling;
     files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
     if (!files.isEmpty()) {
-      FileNames.check(files.stream().map(TaskFile::name).toList());
+      FileLists.checkPacked(files.stream().map(TaskFile::name).toList());
       files = files.stream().sorted(Comparator.comparing(TaskFile::name)).toList();
     }
   }

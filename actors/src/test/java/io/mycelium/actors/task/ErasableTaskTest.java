@@ -57,7 +57,8 @@ final class ErasableTaskTest {
                   _ -> {},
                   TaskObserver.NONE,
                   UnaryOperator.identity(),
-                  keys),
+                  keys,
+                  AwaitedJobs.NONE),
               ACTORS.createTestProbe(ClusterSharding.ShardCommand.class).ref()));
 
   private static final class MemoryKeys implements TaskKeys {

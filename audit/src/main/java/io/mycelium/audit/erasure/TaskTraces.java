@@ -1,5 +1,6 @@
 package io.mycelium.audit.erasure;
 
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
@@ -7,6 +8,7 @@ import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -33,8 +36,9 @@ public record TaskTraces(
   private static final String PREFIX = TaskActor.KEY.name() + "|";
   private static final int PAGE = 500;
 
-  /** Reads the events of a task; empty if the journal has none. Blocks. */
-  public static Optional<TaskTraces> of(JournalReader journal, TaskId task) {
+  /** Reads the events and the lists of files of a task; empty if the journal has none. Blocks. */
+  public static Optional<TaskTraces> of(
+      JournalReader journal, TaskId task, Function<StoredFile, byte[]> lists) {
     List<TaskEvent> events = new ArrayList<>();
     journal.forEach(
         PREFIX + task, 1, row -> events.add(TaskActor.EVENTS.decode(row.envelope().payload())));
@@ -43,7 +47,7 @@ public record TaskTraces(
     Set<Digest> files = new LinkedHashSet<>();
     for (TaskEvent event : events) {
       state = state.after(event);
-      files(event).forEach(files::add);
+      files(event, lists).forEach(files::add);
       if (event instanceof TaskEvent.Placed placed) {
         nodes.add(placed.node());
       }
@@ -67,7 +71,7 @@ public record TaskTraces(
     return new TaskTraces(erasable, ended, attempts, nodes, all);
   }
 
-  private static Stream<Digest> files(TaskEvent event) {
+  private static Stream<Digest> files(TaskEvent event, Function<StoredFile, byte[]> lists) {
     Stream<TaskFile> files =
         switch (event) {
           case TaskEvent.Submitted submitted -> submitted.body().work().files().stream();
@@ -80,7 +84,9 @@ public record TaskTraces(
                           Stream.concat(left.outputs().stream(), Stream.ofNullable(left.log())));
           default -> Stream.empty();
         };
-    return files.filter(file -> file.sizeBytes() > 0).map(TaskFile::digest);
+    return ListedFiles.reachable(files.toList(), lists).stream()
+        .filter(file -> file.sizeBytes() > 0)
+        .map(TaskFile::digest);
   }
 
   /**
@@ -109,7 +115,11 @@ public record TaskTraces(
   }
 
   /** Searches the events of all other tasks for these files. Blocks. */
-  public Shared sharedWith(JournalReader journal, TaskId own, LongConsumer progress) {
+  public Shared sharedWith(
+      JournalReader journal,
+      TaskId own,
+      Function<StoredFile, byte[]> lists,
+      LongConsumer progress) {
     Map<TaskId, Set<NodeId>> erased = erased(journal);
     erased.put(own, nodes);
     Shared shared = new Shared(new HashMap<>(), new TreeSet<>(nodes));
@@ -121,7 +131,7 @@ public record TaskTraces(
         TaskId task = new TaskId(row.persistenceId().substring(PREFIX.length()));
         Set<NodeId> ranOn = erased.get(task);
         for (Digest file :
-            files(TaskActor.EVENTS.decode(row.envelope().payload()))
+            files(TaskActor.EVENTS.decode(row.envelope().payload()), lists)
                 .filter(files::contains)
                 .toList()) {
           if (ranOn == null) {

@@ -1,6 +1,7 @@
 package io.mycelium.audit.option;
 
 import io.mycelium.actors.capability.Cpus;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.operator.Durations;
@@ -41,6 +42,26 @@ public interface OptionType<T> {
     @Override
     public String parse(String option, String text) {
       return text;
+    }
+  }
+
+  /** An option whose flag has no value. */
+  record Flag() implements OptionType<Boolean> {
+    @Override
+    public Boolean parse(String option, String text) {
+      if (!text.matches("true|false")) {
+        throw new IllegalArgumentException(
+            "option %s is '%s'; give true or false".formatted(option, text));
+      }
+      return Boolean.valueOf(text);
+    }
+  }
+
+  /** The name of a job. */
+  record Job() implements OptionType<String> {
+    @Override
+    public String parse(String option, String text) {
+      return new JobName(text).value();
     }
   }
 

@@ -9,6 +9,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.OptionType.AnyPeriod;
 import io.mycelium.audit.option.OptionType.ByteCount;
+import io.mycelium.audit.option.OptionType.Flag;
+import io.mycelium.audit.option.OptionType.Job;
 import io.mycelium.audit.option.OptionType.Names;
 import io.mycelium.audit.option.OptionType.NodeLabels;
 import io.mycelium.audit.option.OptionType.Nodes;
@@ -140,6 +142,21 @@ public final class TaskOptionTable {
           .withHelp("For a job of short programs: runs N items in one task and one sandbox.", "100")
           .withFact();
 
+  public static final TaskOption<String> AFTER_JOB =
+      option("after-job", "0.3.0", new Job(), work -> work.options().afterJob())
+          .withFlag("--after-job", "JOB")
+          .withHelp(
+              "A job that must succeed first. The outputs of its items become inputs, named ITEM/FILE.",
+              "parts")
+          .withFact();
+
+  public static final TaskOption<Boolean> REUSE =
+      option("reuse", "0.3.0", new Flag(), work -> work.options().reuse())
+          .withFlag("--reuse", "")
+          .withHelp(
+              "Takes the result of an earlier task with equal release, operation, arguments, settings and input files.",
+              "true");
+
   private record Facts(Map<String, Object> fields) implements ApiRecord {}
 
   private TaskOptionTable() {}
@@ -165,7 +182,9 @@ public final class TaskOptionTable {
         AFTER.read(options).orElse(List.of()),
         CPUS.read(options).orElse(0),
         WHERE.read(options).orElse(List.of()),
-        BATCH.read(options).filter(items -> items > 1).orElse(null));
+        BATCH.read(options).filter(items -> items > 1).orElse(null),
+        AFTER_JOB.read(options).orElse(null),
+        REUSE.read(options).filter(on -> on).orElse(null));
   }
 
   /** The work with these options; refuses wrong values, and ignores unknown names. */

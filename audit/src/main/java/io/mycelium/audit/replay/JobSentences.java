@@ -21,7 +21,7 @@ final class JobSentences {
     return switch (recorded.event()) {
       case JobEvent.Submitted(var plan, _, _) ->
           "%s submitted job %s: %s.".formatted(who, name, work(plan));
-      case JobEvent.ItemsEnded(_, var failed) ->
+      case JobEvent.ItemsEnded(_, var failed, _) ->
           failed.stream()
                   .limit(MAX_FAILURES)
                   .map(

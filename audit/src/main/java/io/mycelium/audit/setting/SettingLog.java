@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -68,6 +69,24 @@ public final class SettingLog {
           }
         });
     return List.copyOf(recent);
+  }
+
+  /** The settings of a component from each time on, in milliseconds; the first has none. */
+  public NavigableMap<Long, Map<SettingId, String>> timeline(String component) {
+    NavigableMap<Long, Map<SettingId, String>> timeline =
+        new TreeMap<>(Map.of(Long.MIN_VALUE, Map.of()));
+    journal.forEach(
+        ENTITY,
+        1,
+        row -> {
+          if (EVENTS.decode(row.envelope().payload()) instanceof KeyValueEvent.Put put
+              && SettingChange.of(put).id().component().equals(component)) {
+            Map<SettingId, String> next = new HashMap<>(timeline.lastEntry().getValue());
+            SettingChange.of(put).applyTo(next);
+            timeline.put(Math.max(timeline.lastKey(), row.envelope().time().wallMs()), next);
+          }
+        });
+    return timeline;
   }
 
   private static Optional<SettingChangeFacts> facts(Envelope envelope) {

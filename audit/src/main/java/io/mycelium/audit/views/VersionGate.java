@@ -34,13 +34,20 @@ public final class VersionGate {
   private static final Version EXTENSIONS = Version.parse("0.2.0");
 
   /**
-   * The first version that reads a manifest of version 3, or of a program that needs the sandbox.
+   * The first version that reads a manifest of version 3, of a program that needs the sandbox, or
+   * of a component that runs steps.
    */
   private static final Version ARCHIVES = Version.parse("0.3.0");
 
   /** For each version of the component API, the first version of the program that has it. */
   static final Map<Version, Version> APIS =
-      Map.of(Version.parse("0.1.0"), FIRST, Version.parse("0.1.1"), Version.parse("0.2.0"));
+      Map.of(
+          Version.parse("0.1.0"),
+          FIRST,
+          Version.parse("0.1.1"),
+          Version.parse("0.2.0"),
+          Version.parse("0.1.2"),
+          ARCHIVES);
 
   private final Supplier<List<Resource>> nodes;
   private final Supplier<NodeNames> names;
@@ -123,7 +130,10 @@ public final class VersionGate {
           case EACH_ENTRY -> ARCHIVES;
         };
     return Collections.max(
-        List.of(form, manifest.needsSandbox() ? ARCHIVES : FIRST, since(manifest.api())));
+        List.of(
+            form,
+            manifest.needsSandbox() || manifest.runsSteps() ? ARCHIVES : FIRST,
+            since(manifest.api())));
   }
 
   /** The first program version with this API. An unknown API passes, as no upgrade would help. */

@@ -15,9 +15,11 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** The files and nodes that an erasure finds in the journal. */
 final class TaskTracesTest {
+  private final Map<StoredFile, byte[]> lists = new HashMap<>();
   private static final TaskId OWN = new TaskId("own");
   private static final TaskId OTHER = new TaskId("other");
   private static final ComponentId COMPONENT = new ComponentId("count");
@@ -64,11 +67,11 @@ final class TaskTracesTest {
   }
 
   private TaskTraces traces(TaskId task) {
-    return TaskTraces.of(journal, task).orElseThrow();
+    return TaskTraces.of(journal, task, lists::get).orElseThrow();
   }
 
   private TaskTraces.Shared shared() {
-    return traces(OWN).sharedWith(journal, OWN, _ -> {});
+    return traces(OWN).sharedWith(journal, OWN, lists::get, _ -> {});
   }
 
   @Test
@@ -97,7 +100,7 @@ final class TaskTracesTest {
     submit(OTHER, reading());
 
     assertThat(traces(OTHER)).isEqualTo(new TaskTraces(false, false, 0, Set.of(), Set.of()));
-    assertThat(TaskTraces.of(journal, OWN)).isEmpty();
+    assertThat(TaskTraces.of(journal, OWN, lists::get)).isEmpty();
   }
 
   @Test
@@ -115,7 +118,7 @@ final class TaskTracesTest {
     submit(OTHER, reading(INPUT, file("unrelated")));
     List<Long> progress = new ArrayList<>();
 
-    assertThat(traces(OWN).sharedWith(journal, OWN, progress::add))
+    assertThat(traces(OWN).sharedWith(journal, OWN, lists::get, progress::add))
         .isEqualTo(new TaskTraces.Shared(Map.of(INPUT.digest(), OTHER), Set.of(node(1))));
     assertThat(progress).containsExactly(2L, 4L);
   }

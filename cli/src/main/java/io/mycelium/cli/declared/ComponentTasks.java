@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.LocalInputs;
@@ -16,6 +17,7 @@ import io.mycelium.distribution.extension.Scope;
 import io.mycelium.distribution.extension.Step;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
@@ -70,8 +72,7 @@ record ComponentTasks(
 
   /** Runs an operation, and returns its result: JSON, or else text. */
   Object run(Step.Run step, Scope scope) throws InterruptedException {
-    String name = "%.80s".formatted(extension.verb() + "-" + step.operation()).replace('$', '-');
-    TaskId id = new TaskId(name + "-" + UUID.randomUUID());
+    TaskId id = newId(step);
     Task task = submit(id, step, scope, QUIET);
     if (!task.hasEnded()) {
       if (!scope.texts(step.options()).isEmpty()) {
@@ -79,12 +80,42 @@ record ComponentTasks(
       }
       task = await(id, step.input().containsValue("{timeout}"));
     }
+    return result(task);
+  }
+
+  private TaskId newId(Step.Run step) {
+    String name = "%.80s".formatted(extension.verb() + "-" + step.operation()).replace('$', '-');
+    return new TaskId(name + "-" + UUID.randomUUID());
+  }
+
+  /** Submits an operation, and returns at once. */
+  TaskId submit(Step.Run step, Scope scope) {
+    return submit(newId(step), step, scope, Duration.ZERO).id();
+  }
+
+  /** The whole id of one of the component's tasks. */
+  TaskId own(String typed) {
+    TaskId id = new TaskId(Names.whole(client, ResourceKind.TASKS, typed));
+    Task task = new FleetClient(client).await(id, Duration.ZERO);
+    if (!task.facts(TaskStatusFacts.Details.class)
+        .loads()
+        .getFirst()
+        .startsWith(extension.component() + " ")) {
+      throw new RefusedException(
+          "task %s is not one of %s; 'mycelium get tasks --component %s' lists those"
+              .formatted(id, extension.component(), extension.component()));
+    }
+    return id;
+  }
+
+  /** The result of a task that has ended: JSON, or else text. Throws the task's failure. */
+  static Object result(Task task) {
     if (!task.hasSucceeded()) {
       String message = task.facts(TaskStatusFacts.Failure.class).message();
       throw new RefusedException(
           message.isEmpty()
               ? "task %s is %s: %s"
-                  .formatted(id, task.state(), Display.withoutFrames(task.reason()))
+                  .formatted(task.id(), task.state(), Display.withoutFrames(task.reason()))
               : message);
     }
     try {

@@ -4,6 +4,7 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.InputFile;
+import io.mycelium.cli.task.StepReport;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.extension.Command;
 import io.mycelium.distribution.extension.Extension;
@@ -72,7 +73,7 @@ final class DeclaredCommand extends FleetCommand {
           case TEXT, NODE -> String.class;
           case NUMBER -> Long.class;
           case FLAG -> boolean.class;
-          case TEXT_FILE, FILE, NEW_FILE -> Path.class;
+          case TEXT_FILE, FILE, NEW_FILE, OUTPUT_FOLDER -> Path.class;
           case INPUT_FILES -> Path[].class;
         };
     String help =
@@ -144,6 +145,7 @@ final class DeclaredCommand extends FleetCommand {
           case NODE -> fleet.nodeId(given.toString());
           case TEXT_FILE -> text((Path) given);
           case FILE -> given.toString();
+          case OUTPUT_FOLDER -> StepReport.created((Path) given);
           case INPUT_FILES -> Stream.of((Path[]) given).map(Path::toString).toList();
           case NEW_FILE -> requireNew((Path) given);
         });

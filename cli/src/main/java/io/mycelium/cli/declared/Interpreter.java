@@ -4,14 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.task.StepReport;
 import io.mycelium.distribution.extension.Scope;
 import io.mycelium.distribution.extension.Step;
 import io.mycelium.distribution.extension.Table;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +40,8 @@ final class Interpreter {
   private final Map<String, Path> files;
   private @Nullable Current current;
   private @Nullable ImageFile opened;
+  private @Nullable Task ended;
+  private @Nullable Path outputFolder;
 
   /** The row of the last step {@code find} or {@code start}, and how long to await it. */
   private record Current(Rows rows, String task, Duration patience) {}
@@ -58,6 +63,10 @@ final class Interpreter {
   /** Returns the text to print: that of the printing step, or else the last result. */
   String run(List<Step> steps) throws InterruptedException {
     for (Step step : steps) {
+      outputFolder =
+          step.action() instanceof Step.Fetch fetch ? files.get(fetch.option()) : outputFolder;
+    }
+    for (Step step : steps) {
       try {
         Optional<String> text = scope.holds(step.when()) ? act(step.action()) : Optional.empty();
         if (text.isPresent()) {
@@ -77,6 +86,21 @@ final class Interpreter {
   private Optional<String> act(Step.Action action) throws InterruptedException {
     switch (action) {
       case Step.Run run -> scope.with(run.as(), run.paged() ? pages(run) : tasks.run(run, scope));
+      case Step.Submit(Step.Run task) -> scope.with("task", tasks.submit(task, scope).value());
+      case Step.Progress(String task) -> {
+        TaskId id = tasks.own(scope.text(task));
+        Task last = report().follow(id, tasks.limit(), outputFolder);
+        ended = last;
+        scope.with("task", id.value()).with("result", ComponentTasks.result(last));
+      }
+      case Step.Fetch(String option) -> {
+        if (ended == null) {
+          throw faulty("has no step 'progress' before 'fetch'");
+        }
+        if (files.containsKey(option)) {
+          report().fetch(ended, file(option));
+        }
+      }
       case Step.Start start ->
           choose(tasks.rows(start.table()), tasks.start(start, scope), tasks.limit());
       case Step.Find(String table, String name) ->
@@ -120,6 +144,10 @@ final class Interpreter {
       }
     }
     return Optional.empty();
+  }
+
+  private StepReport report() {
+    return new StepReport(fleet, output, tasks.command().commandLine());
   }
 
   private Object pages(Step.Run step) throws InterruptedException {

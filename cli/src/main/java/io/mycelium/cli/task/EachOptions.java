@@ -6,6 +6,7 @@ import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.distribution.TextFile;
+import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.JobClient;
@@ -205,7 +206,7 @@ final class EachOptions {
                 }
               } catch (RefusedException e) {
                 String remedy =
-                    e.getCause() instanceof RunInput.UnknownInputException unknown
+                    e.getCause() instanceof OperationArguments.UnknownInputException unknown
                             && unknown.key.equals("line")
                         ? "; name one with --as KEY"
                         : "";

@@ -1,5 +1,7 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileNames;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
@@ -103,14 +105,16 @@ final class FileOptions {
   /** Fetches a task's outputs, names the other files in the folder, and returns a sentence. */
   static String fetch(
       ApiClient client, FleetOptions fleet, Task task, OutputFolder into, PrintWriter err) {
+    FileTransfers transfers = new FileTransfers(client).of(task.id());
+    List<NamedFile> outputs = transfers.expand(task.outputs());
     String done =
-        task.outputs().isEmpty()
+        outputs.isEmpty()
             ? "Task %s has no output files.".formatted(task.id())
             : Unfinished.fetch(into, "task output " + FleetOptions.word(task.id().value()), fleet)
-                .during(err, () -> download(client, task, into, err));
+                .during(err, () -> download(transfers, outputs, into, err));
     // The current folder holds the user's own files.
     if (!into.root().toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath())) {
-      Set<String> names = task.outputs().stream().map(NamedFile::name).collect(Collectors.toSet());
+      Set<String> names = outputs.stream().map(NamedFile::name).collect(Collectors.toSet());
       OtherFiles.notice(into.root(), names).map(TerminalText::line).ifPresent(err::println);
     }
     return task.hasSucceeded() || task.outputs().isEmpty()
@@ -118,18 +122,22 @@ final class FileOptions {
         : done + "; the task has not succeeded, so its files may be partial";
   }
 
-  private static String download(ApiClient client, Task task, OutputFolder into, PrintWriter err) {
-    List<NamedFile> outputs = task.outputs();
+  private static String download(
+      FileTransfers transfers, List<NamedFile> outputs, OutputFolder into, PrintWriter err) {
     return ProgressLines.during(
         err,
         "",
         status -> {
-          into.fetch(outputs, new FileTransfers(client).of(task.id()), status);
-          return "Fetched %s into %s".formatted(listed(outputs), into.root());
+          int unchanged = outputs.size() - into.fetch(outputs, List.of(), transfers, status);
+          return "Fetched %s into %s%s"
+              .formatted(listed(outputs), into.root(), OutputFolder.had(unchanged));
         });
   }
 
   private static String listed(List<NamedFile> outputs) {
+    if (outputs.stream().anyMatch(file -> FileLists.isList(file.name()))) {
+      return "more than %d output files".formatted(FileNames.MAX_FILES);
+    }
     return outputs.size() == 1
         ? "the output file '%s'".formatted(outputs.getFirst().name())
         : outputs.size() + " output files";

@@ -9,6 +9,7 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Task;
@@ -44,6 +45,10 @@ final class JobOutputs {
   private final FleetClient client;
   private final FleetOptions fleet;
   private final OutputFolder folder;
+
+  /** False if the folder may have most of the outputs, so that only the others are downloaded. */
+  private final boolean wantsContents;
+
   private final Set<String> files = new HashSet<>();
 
   /** The release of each fetched item. */
@@ -61,16 +66,20 @@ final class JobOutputs {
   /** How many of the items that were not fetched have an output that no node has. */
   private int lost;
 
+  /** How many of the fetched items the folder had already. */
+  private int unchanged;
+
   /** The outcome in a sentence, and the exit code, which is 0 only if no item is missing. */
   record Fetched(String sentence, int exitCode) {}
 
   /** The release that made an item's outputs, and their paths in the folder. */
-  private record Written(int index, String release, List<String> files) {}
+  private record Written(int index, String release, List<String> files, boolean wasThere) {}
 
   JobOutputs(FleetClient client, FleetOptions fleet, OutputFolder folder) {
     this.client = client;
     this.fleet = fleet;
     this.folder = folder;
+    this.wantsContents = folder.isEmpty();
   }
 
   /** Fetches with progress, and prints the notices. */
@@ -101,7 +110,8 @@ final class JobOutputs {
     }
     return missing.isEmpty()
         ? new Fetched(
-            "Fetched the outputs of %d items into %s".formatted(releases.size(), folder.root()),
+            "Fetched the outputs of %d items into %s%s"
+                .formatted(releases.size(), folder.root(), OutputFolder.had(unchanged)),
             ExitCodes.DONE)
         : new Fetched(
             "Fetched the outputs of only %d of %d items into %s"
@@ -153,7 +163,7 @@ final class JobOutputs {
           .results(
               job.job(),
               numbers,
-              true,
+              wantsContents,
               results -> {
                 results.stream()
                     .filter(result -> result.task() != null || result.state().equals("failed"))
@@ -201,6 +211,7 @@ final class JobOutputs {
     fetched.set(item.index());
     releases.add(item.release());
     files.addAll(item.files());
+    unchanged += item.wasThere() ? 1 : 0;
   }
 
   /** Returns the number of items that can't be fetched; they do not keep the others back. */
@@ -255,17 +266,19 @@ final class JobOutputs {
       throw new RefusedException("its task " + gone.get());
     }
     OutputFolder own = folder.below(item.item());
-    List<NamedFile> outputs = task.outputs();
-    own.fetch(outputs, item.contents(), client.files().of(task.id()), status);
+    FileTransfers transfers = client.files().of(task.id());
+    List<NamedFile> outputs = transfers.expand(task.outputs());
+    int fetched = own.fetch(outputs, item.contents(), transfers, status);
     List<String> names = new ArrayList<>(outputs.stream().map(NamedFile::name).toList());
     byte[] result = task.result();
     if (result.length > 0) {
       names.add(names.contains(StdoutFile.NAME) ? StdoutFile.OTHER_NAME : StdoutFile.NAME);
-      own.write(names.getLast(), result);
+      fetched += own.write(names.getLast(), result);
     }
     return new Written(
         item.number() - 1,
         ResultVersions.release(task),
-        names.stream().map(name -> item.item() + "/" + name).toList());
+        names.stream().map(name -> item.item() + "/" + name).toList(),
+        fetched == 0 && !names.isEmpty());
   }
 }

@@ -206,7 +206,9 @@ final class JobReport {
   }
 
   private String retryAdvice(JobFacts job) {
-    return "To run what has not succeeded: " + command("retry", job);
+    return "To run what has not succeeded: "
+        + command("retry", job)
+        + (job.reused() == null ? "" : "\nAfter a new release, run the job again instead.");
   }
 
   private JobFacts await(JobFacts first, Duration limit, @Nullable JobOutputs outputs) {
@@ -260,7 +262,8 @@ final class JobReport {
           "  %s (task %s): %s"
               .formatted(
                   TerminalText.line(failure.item()), failure.task(), line(failure.reason())));
-      log(failure).forEach(text -> lines.add("    | " + TerminalText.line(text)));
+      logEnd(client, new TaskId(failure.task()))
+          .forEach(text -> lines.add("    | " + TerminalText.line(text)));
     }
     if (job.failed() > failures.size()) {
       lines.add("To list all failures: %s --state failed".formatted(command("items", job)));
@@ -271,9 +274,10 @@ final class JobReport {
     return String.join("\n", lines);
   }
 
-  private List<String> log(JobItemFacts item) {
+  /** The last lines of a task's log. */
+  static List<String> logEnd(FleetClient client, TaskId task) {
     try {
-      return client.log(new TaskId(item.task()), LOG_END).map(TasksApi.LogLineFacts::line).toList();
+      return client.log(task, LOG_END).map(TasksApi.LogLineFacts::line).toList();
     } catch (RefusedException e) {
       // An item that was refused has no task.
       return ApiError.NOT_FOUND.caused(e)
@@ -288,6 +292,9 @@ final class JobReport {
 
   private String counts(JobFacts job) {
     return "%d of %d succeeded".formatted(job.succeeded(), job.items())
+        + (job.reused() == null
+            ? ""
+            : " (%d ran, %d reused)".formatted(job.succeeded() - job.reused(), job.reused()))
         + count(job.failed(), "failed")
         + count(job.running(), "running")
         + count(job.waiting(), "not started")

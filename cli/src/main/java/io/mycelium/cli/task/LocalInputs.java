@@ -1,6 +1,6 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.api.FileNames;
+import io.mycelium.api.FileLists;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TransferProgress;
 import io.mycelium.fleet.api.NamedFile;
@@ -53,7 +53,7 @@ public record LocalInputs(SortedMap<String, Path> files) {
       }
     }
     try {
-      FileNames.check(files.keySet());
+      FileLists.check(files.keySet());
     } catch (IllegalArgumentException e) {
       throw new RefusedException("--file: " + e.getMessage(), e);
     }
@@ -69,7 +69,7 @@ public record LocalInputs(SortedMap<String, Path> files) {
     try (Stream<Path> all =
         Files.find(
             path, Integer.MAX_VALUE, (_, is) -> !is.isDirectory(), FileVisitOption.FOLLOW_LINKS)) {
-      found = all.limit(FileNames.MAX_FILES + 1L).toList();
+      found = all.limit(FileLists.MAX_FILES + 1L).toList();
     }
     if (found.isEmpty()) {
       throw new RefusedException(
@@ -106,8 +106,9 @@ public record LocalInputs(SortedMap<String, Path> files) {
         transfers.uploadAll(
             List.copyOf(files.values()),
             index -> new TransferProgress(status, names.get(index), index, names.size()));
-    return IntStream.range(0, names.size())
-        .mapToObj(index -> stored.get(index).named(names.get(index)))
-        .toList();
+    return transfers.pack(
+        IntStream.range(0, names.size())
+            .mapToObj(index -> stored.get(index).named(names.get(index)))
+            .toList());
   }
 }

@@ -2,6 +2,7 @@ package io.mycelium.cli.task;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.Refusals;
@@ -11,6 +12,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.FilesApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A local folder that receives the outputs of a task. No link below it is followed.
@@ -43,21 +46,35 @@ record OutputFolder(Path root, boolean overwrite) {
         + (overwrite ? " --overwrite" : "");
   }
 
-  /** Downloads the missing outputs. Writes nothing if a file is in the way of any of them. */
-  void fetch(List<NamedFile> outputs, FileTransfers transfers, Consumer<String> status) {
-    fetch(outputs, List.of(), transfers, status);
+  /** Whether the folder has nothing, or does not exist. */
+  boolean isEmpty() {
+    try (Stream<Path> files = Files.list(root)) {
+      return files.findAny().isEmpty();
+    } catch (IOException _) {
+      return true;
+    }
   }
 
-  /** The same; an output whose content has arrived already is not downloaded. */
-  void fetch(
+  /** The end of a sentence on fetched things, of which the folder had so many before. */
+  static String had(int unchanged) {
+    return unchanged == 0
+        ? ""
+        : "; %d %s there already".formatted(unchanged, unchanged == 1 ? "was" : "were");
+  }
+
+  /**
+   * Downloads the missing outputs, and returns their number. Writes nothing if a file is in the way
+   * of any of them.
+   *
+   * @param arrived contents that need no download
+   */
+  int fetch(
       List<NamedFile> outputs,
       List<byte[]> arrived,
       FileTransfers transfers,
       Consumer<String> status) {
-    Map<String, byte[]> contents = new HashMap<>();
-    arrived.forEach(content -> contents.put(Digest.of(content).hex(), content));
     try {
-      FileNames.check(outputs.stream().map(NamedFile::name).toList());
+      FileLists.check(outputs.stream().map(NamedFile::name).toList());
       create();
       List<NamedFile> missing = new ArrayList<>();
       for (int i = 0; i < outputs.size(); i++) {
@@ -66,22 +83,50 @@ record OutputFolder(Path root, boolean overwrite) {
           missing.add(file);
         }
       }
+      Map<String, byte[]> contents = new HashMap<>();
       for (int i = 0; i < missing.size(); i++) {
+        if (i % FilesApi.MAX_FETCHED_FILES == 0) {
+          contents = contents(missing.subList(i, missing.size()), arrived, transfers);
+        }
         NamedFile file = missing.get(i);
         byte[] content = contents.get(file.digest());
-        Path target = root.resolve(file.name());
         if (file.name().contains("/")) {
-          createFolder(target.resolveSibling(""));
+          createFolder(root.resolve(file.name()).resolveSibling(""));
         }
+        TransferProgress progress = new TransferProgress(status, file.name(), i, missing.size());
         if (content == null) {
-          download(file, transfers, new TransferProgress(status, file.name(), i, missing.size()));
+          download(file, transfers, progress);
         } else {
+          progress.progress(FileTransfers.Step.DOWNLOADING, file.sizeBytes(), file.sizeBytes());
           store(file, content);
         }
       }
+      return missing.size();
     } catch (IllegalArgumentException e) {
       throw new RefusedException("an output can't be stored here: " + e.getMessage(), e);
     }
+  }
+
+  /** The contents that have arrived, and those of the small files among the next, by digest. */
+  private static Map<String, byte[]> contents(
+      List<NamedFile> next, List<byte[]> arrived, FileTransfers transfers) {
+    Map<String, byte[]> contents = new HashMap<>();
+    arrived.forEach(content -> contents.put(Digest.of(content).hex(), content));
+    List<NamedFile> small =
+        next.stream()
+            .limit(FilesApi.MAX_FETCHED_FILES)
+            .filter(
+                file ->
+                    file.sizeBytes() <= FilesApi.MAX_GROUPED_BYTES
+                        && !contents.containsKey(file.digest()))
+            .toList();
+    if (!small.isEmpty()) {
+      // An older node has no groups, and the download of each file reports any other failure.
+      EarlierWork.find(() -> transfers.contents(small))
+          .orElse(List.of())
+          .forEach(content -> contents.put(Digest.of(content).hex(), content));
+    }
+    return contents;
   }
 
   /** The folder of one item of a job. */
@@ -101,12 +146,16 @@ record OutputFolder(Path root, boolean overwrite) {
     return new OutputFolder(folder, overwrite);
   }
 
-  /** Stores bytes by the same rules as a downloaded output. */
-  void write(String name, byte[] content) {
+  /**
+   * Stores bytes by the same rules as a downloaded output; returns 0 if they were there, else 1.
+   */
+  int write(String name, byte[] content) {
     NamedFile file = new NamedFile(name, content.length, Digest.of(content).hex());
-    if (needs(file, FileTransfers.Listener.NONE)) {
-      store(file, content);
+    if (!needs(file, FileTransfers.Listener.NONE)) {
+      return 0;
     }
+    store(file, content);
+    return 1;
   }
 
   /** Leaves an equal file as it is, with its time. */
@@ -148,15 +197,13 @@ record OutputFolder(Path root, boolean overwrite) {
     if (!Files.isRegularFile(target, NOFOLLOW_LINKS)) {
       throw inTheWay(target, "exists and is not a regular file");
     }
-    if (overwrite) {
-      return true;
-    }
-    if (!holds(target, file, listener)) {
+    boolean isThere = holds(target, file, listener);
+    if (!isThere && !overwrite) {
       throw new RefusedException(
           "%s exists with other content, so nothing was written; add --overwrite, or give another --output-dir"
               .formatted(target));
     }
-    return false;
+    return !isThere;
   }
 
   private static boolean holds(Path target, NamedFile file, FileTransfers.Listener listener) {

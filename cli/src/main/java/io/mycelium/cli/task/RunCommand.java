@@ -1,6 +1,7 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.SecondsConverter;
@@ -102,8 +103,7 @@ public final class RunCommand extends FleetCommand {
     TaskSubmission task = files.upload(client, task(inputs(client).apply(fields)));
     FleetClient tasks = new FleetClient(client);
     Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
-    Unfinished unfinished = Unfinished.task(task.id(), fleet, files.outputFolder().orElse(null));
-    Task ended = new Task(new TaskWaiting(limit, spec()).run(client, task, unfinished, err()));
+    Task ended = run(client, task);
     ResultVersions made = ResultVersions.of(ended, tasks, versions);
     if (earlier.isPresent()) {
       requireCurrent(ended, made);
@@ -130,13 +130,23 @@ public final class RunCommand extends FleetCommand {
       throw new RefusedException(
           "task %s %s: %s%s\n%s"
               .formatted(
-                  task.id(),
+                  ended.id(),
                   ended.state(),
                   Display.withoutFrames(ended.reason()),
                   ResidentProblems.of(component, client),
                   TaskOutputCommand.whereItsOutputIs(ended, fleet)));
     }
     return ExitCodes.of(succeeded);
+  }
+
+  private Task run(ApiClient client, TaskSubmission task) {
+    TaskWaiting waiting = new TaskWaiting(limit, spec());
+    OutputFolder folder = files.outputFolder().orElse(null);
+    if (!Reuse.isWanted(task)) {
+      return new Task(waiting.run(client, task, Unfinished.task(task.id(), fleet, folder), err()));
+    }
+    TaskId shared = Reuse.submit(client, task, id != null, err()).id();
+    return new Task(waiting.await(client, shared, Unfinished.task(shared, fleet, folder), err()));
   }
 
   /**
@@ -187,6 +197,9 @@ public final class RunCommand extends FleetCommand {
     JobBody body = new JobBody(name, template, each.parallel(), List.of(), pages, webhook);
     JobFacts submitted =
         Unfinished.job(name, fleet, folder).submitting(err(), () -> report.jobs().submit(body));
+    if (Reuse.isWanted(task)) {
+      note(Reuse.notice(component, submitted.leftOut()));
+    }
     if (earlier.isPresent()) {
       report.requireCurrent(submitted, versions);
       note(EarlierWork.notice(earlier.get()));
@@ -199,7 +212,11 @@ public final class RunCommand extends FleetCommand {
   }
 
   private Function<List<String>, byte[]> inputs(ApiClient client) {
-    return RunInput.reader(client, component, versions, operation);
+    Function<List<String>, byte[]> reader = RunInput.reader(client, component, versions, operation);
+    // The order of the arguments must not change the key.
+    return line().getParseResult().hasMatchedOption(TaskOptionTable.REUSE.flag())
+        ? given -> reader.apply(given.stream().sorted().toList())
+        : reader;
   }
 
   private TaskSubmission task(byte[] input) {

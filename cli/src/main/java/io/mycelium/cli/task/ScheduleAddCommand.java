@@ -97,6 +97,12 @@ final class ScheduleAddCommand extends FleetCommand {
       description = "The webhook that is told when a run ends; see 'mycelium notify list'.")
   private @Nullable String webhook;
 
+  @Option(
+      names = "--input-file",
+      paramLabel = "FILE",
+      description = "A text file as the input, instead of KEY=VALUE; for example a pipeline.")
+  private @Nullable Path inputFile;
+
   @Option(names = "--replace", description = "Replaces another rule of this name.")
   private boolean replace;
 
@@ -105,8 +111,16 @@ final class ScheduleAddCommand extends FleetCommand {
     var _ = Refusals.ofIllegal(() -> new ScheduleName(name));
     CronLine line = Refusals.ofIllegal(() -> CronLine.parse(cron, timeZone));
     boolean isJob = each.isJob();
+    Path file = inputFile;
+    if (file != null
+        && (!fields.isEmpty() || line().getParseResult().hasMatchedOption("--each-line"))) {
+      throw usage("--input-file is the whole input; leave out KEY=VALUE and --each-line");
+    }
     ApiClient client = fleet.client();
-    Function<List<String>, byte[]> inputs = RunInput.reader(client, component, versions, operation);
+    Function<List<String>, byte[]> inputs =
+        file == null
+            ? RunInput.reader(client, component, versions, operation)
+            : _ -> InputFile.read(file, false);
     EachOptions.Items items = isJob ? each.read(inputs, fields) : null;
     TaskTemplate task =
         template(client, items == null ? inputs.apply(fields) : items.commonInput());
@@ -140,7 +154,9 @@ final class ScheduleAddCommand extends FleetCommand {
                         input,
                         Map.of())),
             fleet);
-    if (task.options().containsKey("at") || task.options().containsKey("after")) {
+    if (task.options().containsKey("at")
+        || task.options().containsKey("after")
+        || task.options().containsKey("after-job")) {
       throw new RefusedException(
           "a schedule takes no --at or --after, because its cron line says when it runs; leave them out");
     }

@@ -56,6 +56,9 @@ public final class TaskOptions {
             .paramLabel(option.label())
             .description(option.help())
             .userObject(this);
+    if (option.type() instanceof OptionType.Flag) {
+      return flag.type(Boolean.class).arity("0").build();
+    }
     return option.type() instanceof OptionType.Items
         ? flag.type(List.class).auxiliaryTypes(String.class).splitRegex(",").build()
         : flag.type(String.class).build();

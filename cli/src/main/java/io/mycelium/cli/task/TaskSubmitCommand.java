@@ -73,12 +73,20 @@ final class TaskSubmitCommand extends FleetCommand {
     }
     FleetClient tasks = new FleetClient(client);
     Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
-    Unfinished unfinished = Unfinished.task(task.id(), fleet, files.outputFolder().orElse(null));
-    JsonNode answer =
-        waits
-            ? waiting.run(client, task, unfinished, err())
-            : unfinished.submitting(
-                err(), () -> client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task))));
+    Task shared = Reuse.isWanted(task) ? Reuse.submit(client, task, id != null, err()) : null;
+    Unfinished unfinished =
+        Unfinished.task(
+            shared == null ? task.id() : shared.id(), fleet, files.outputFolder().orElse(null));
+    JsonNode answer;
+    if (shared != null) {
+      answer = waits ? waiting.await(client, shared.id(), unfinished, err()) : shared.json();
+    } else if (waits) {
+      answer = waiting.run(client, task, unfinished, err());
+    } else {
+      answer =
+          unfinished.submitting(
+              err(), () -> client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task))));
+    }
     earlier.ifPresent(this::note);
     print(output.one(answer, trace));
     if (waits) {

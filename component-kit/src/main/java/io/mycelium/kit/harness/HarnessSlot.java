@@ -1,6 +1,6 @@
 package io.mycelium.kit.harness;
 
-import io.mycelium.api.FileNames;
+import io.mycelium.api.FileLists;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Isolation;
@@ -101,7 +101,7 @@ public final class HarnessSlot {
   }
 
   private static void stage(Map<String, byte[]> files, AttemptFolders folders) {
-    FileNames.check(files.keySet());
+    FileLists.check(files.keySet());
     try {
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         var _ = Files.write(folders.input(file.getKey()), file.getValue()).toFile().setReadOnly();

@@ -20,6 +20,7 @@ import io.mycelium.api.Processes;
 import io.mycelium.api.Registration;
 import io.mycelium.api.Secrets;
 import io.mycelium.api.Services;
+import io.mycelium.api.Steps;
 import io.mycelium.api.Tasks;
 import io.mycelium.api.Timers;
 import io.mycelium.api.Updates;
@@ -240,6 +241,11 @@ public final class SlotContext implements ComponentContext {
   @Override
   public Tasks tasks() {
     return ports.get(Facility.TASKS, Tasks.class);
+  }
+
+  @Override
+  public Steps steps() {
+    return ports.get(Facility.STEPS, Steps.class);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.mycelium.api.Kubernetes;
 import io.mycelium.api.NotAvailableException;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
+import io.mycelium.api.Steps;
 import io.mycelium.api.Tasks;
 import io.mycelium.api.Updates;
 import java.util.Map;
@@ -28,6 +29,7 @@ public record SlotPorts(Map<Facility, Object> provided) implements AutoCloseable
       case AUDIT -> Audit.class;
       case ENDPOINTS -> Endpoints.class;
       case TASKS -> Tasks.class;
+      case STEPS -> Steps.class;
       case UPDATES -> Updates.class;
       case KUBERNETES -> Kubernetes.class;
       case KEY_VALUE, CONFIGURATION, METRICS, SERVICES, MEMBERS, PROCESSES ->
@@ -44,6 +46,7 @@ public record SlotPorts(Map<Facility, Object> provided) implements AutoCloseable
           switch (facility) {
             case TASKS -> "the component's manifest lacks the permission 'submit-tasks'";
             case UPDATES -> "it needs a fleet, and the permission 'manage-updates' in the manifest";
+            case STEPS -> "it needs a fleet, and the permission 'run-steps' in the manifest";
             case KUBERNETES -> "the component's manifest lacks the permission 'kubernetes'";
             default -> "this node does not provide it to the component";
           });

@@ -42,9 +42,12 @@ public record Extras(
   /** Allows {@code updates()}. */
   public static final String MANAGE_UPDATES = "manage-updates";
 
+  /** Allows {@code steps()}. */
+  public static final String RUN_STEPS = "run-steps";
+
   /** All permissions. */
   public static final List<String> PERMISSIONS =
-      List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
+      List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, RUN_STEPS, SUBMIT_TASKS);
 
   /** The extras of a component that declares none. */
   public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());

@@ -194,4 +194,9 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
   public long offsetOf(int chunkIndex) {
     return chunks().stream().limit(chunkIndex).mapToLong(Chunk::lengthBytes).sum();
   }
+
+  /** Whether its tasks are runs, which start steps with the rights of their submitters. */
+  public boolean runsSteps() {
+    return declaration().extras().permissions().contains(Extras.RUN_STEPS);
+  }
 }

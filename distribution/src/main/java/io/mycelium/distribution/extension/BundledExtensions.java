@@ -24,6 +24,7 @@ public final class BundledExtensions {
       List.of(
           new ComponentId("advanced-consensus"),
           new ComponentId("network-services"),
+          new ComponentId("pipelines"),
           VOLUMES,
           MACHINES);
 

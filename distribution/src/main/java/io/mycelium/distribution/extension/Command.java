@@ -40,7 +40,9 @@ public record Command(String name, String description, List<Option> options, Lis
     /** A file that must not exist, for the step {@code download}. */
     NEW_FILE,
     /** Files and folders, for the tasks of steps with {@code files}; may be repeated. */
-    INPUT_FILES
+    INPUT_FILES,
+    /** A folder for the step {@code fetch}. */
+    OUTPUT_FOLDER
   }
 
   /**
@@ -125,6 +127,8 @@ public record Command(String name, String description, List<Option> options, Lis
       requireOption(open.option(), Type.FILE);
     } else if (step.action() instanceof Step.Download download) {
       requireOption(download.option(), Type.NEW_FILE);
+    } else if (step.action() instanceof Step.Fetch fetch) {
+      requireOption(fetch.option(), Type.OUTPUT_FOLDER);
     } else if (step.action() instanceof Step.Node node) {
       requireOption(node.option(), Type.TEXT);
     }

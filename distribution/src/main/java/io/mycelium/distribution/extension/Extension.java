@@ -115,6 +115,7 @@ public record Extension(
   Stream<Step.Run> runs() {
     return actions()
         .map(action -> action instanceof Step.Start start ? start.task() : action)
+        .map(action -> action instanceof Step.Submit submit ? submit.task() : action)
         .filter(Step.Run.class::isInstance)
         .map(Step.Run.class::cast);
   }

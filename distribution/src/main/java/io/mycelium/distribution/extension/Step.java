@@ -49,6 +49,22 @@ public record Step(String when, Action action, String hint) {
     }
   }
 
+  /** Submits an operation of the component as a task, and sets {@code task} to its id. */
+  public record Submit(Run task) implements Action {}
+
+  /**
+   * Shows the progress of one of the component's tasks and of its steps, until it ends or the time
+   * is over. Sets {@code result} and {@code task}, or fails with the task.
+   */
+  public record Progress(String task) implements Action {}
+
+  /**
+   * Fetches the outputs of the task of the last step {@code progress} into the folder that an
+   * option names, if the user has given it. Only the user's flag {@code --overwrite} replaces
+   * files.
+   */
+  public record Fetch(String option) implements Action {}
+
   /** Submits the task of a new row of a table of tasks, and sets {@code row}. */
   public record Start(String table, String name, Run task) implements Action {}
 
@@ -122,6 +138,12 @@ public record Step(String when, Action action, String hint) {
       return new Start(in.text("start"), in.text("name"), Run.read(in, in.text("run"), usualInput));
     } else if (in.has("run")) {
       return Run.read(in, in.text("run"), usualInput);
+    } else if (in.has("submit")) {
+      return new Submit(Run.read(in, in.text("submit"), usualInput));
+    } else if (in.has("progress")) {
+      return new Progress(in.text("progress"));
+    } else if (in.has("fetch")) {
+      return new Fetch(in.text("fetch"));
     } else if (in.has("find")) {
       return new Find(in.text("find"), in.text("name"));
     } else if (in.has("await")) {
@@ -152,8 +174,8 @@ public record Step(String when, Action action, String hint) {
     }
     Extension.require(
         in.has("table"),
-        "a step has one of the fields run, start, find, await, cancel, node, open, upload,"
-            + " download, fail, print, columns and table");
+        "a step has one of the fields run, submit, progress, fetch, start, find, await, cancel, node,"
+            + " open, upload, download, fail, print, columns and table");
     return new PrintTable(in.text("table"), Scope.checked(in.text("all", "{all}")));
   }
 

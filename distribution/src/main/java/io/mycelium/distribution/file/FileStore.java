@@ -2,6 +2,8 @@ package io.mycelium.distribution.file;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.download.Progress;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -34,6 +36,20 @@ public interface FileStore {
    * starts its retention anew. The files may be on any node, so this also checks that they exist.
    */
   void keep(Collection<StoredFile> files);
+
+  /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
+  default void keepAll(List<StoredFile> files) {
+    keep(files);
+  }
+
+  /** The content of a file that is small enough for memory. */
+  default byte[] read(StoredFile file) {
+    try {
+      return Files.readAllBytes(fetch(file, Progress.NONE));
+    } catch (IOException e) {
+      throw FileStoreException.io("read file " + file.digest(), e);
+    }
+  }
 
   /**
    * The verified file on this node, downloaded from its peers if necessary. The path is read-only

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,6 +158,28 @@ public final class FileTransfers {
    */
   public List<Stored> uploadAll(List<Path> files, IntFunction<Listener> listeners) {
     return new GroupedUpload(fleet, files, listeners).run();
+  }
+
+  /** The inputs for a task: these uploaded files, or lists of them if they are too many. */
+  public List<NamedFile> pack(List<NamedFile> files) {
+    return new StoredLists(this).pack(files);
+  }
+
+  /** The inputs or outputs of a task, with the files of each of its lists in that list's place. */
+  public List<NamedFile> expand(List<NamedFile> files) {
+    return new StoredLists(this).expand(files);
+  }
+
+  /** The contents of up to {@value FilesApi#MAX_FETCHED_FILES} small files; some may be missing. */
+  public List<byte[]> contents(List<NamedFile> files) {
+    String asked =
+        files.stream()
+            .map(file -> file.digest() + ":" + file.sizeBytes())
+            .collect(Collectors.joining(","));
+    return fleet
+        .send(FilesApi.GET_FILE_GROUP.at().query("files", asked).query("task", task))
+        .as(FilesApi.FileContentsFacts.class)
+        .contents();
   }
 
   /** The file with this digest, if the fleet has it. */

@@ -28,9 +28,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -144,13 +146,17 @@ public final class FleetClient {
    */
   public Task run(TaskSubmission task, Duration limit) {
     AtomicBoolean accepted = new AtomicBoolean();
+    // With the option reuse, the fleet chooses the id.
+    AtomicReference<TaskId> id = new AtomicReference<>(task.id());
     AtomicBoolean mayExist = new AtomicBoolean();
     try {
       return untilEnded(
           limit,
           wait -> {
             try {
-              Task now = accepted.get() ? get(task.id(), wait) : post(task, wait);
+              Task now =
+                  accepted.get() ? get(Objects.requireNonNull(id.get()), wait) : post(task, wait);
+              id.set(now.id());
               accepted.set(true);
               return now;
             } catch (UndecidedException e) {
@@ -302,7 +308,8 @@ public final class FleetClient {
   private Task post(TaskSubmission task, Duration wait) {
     JsonNode answer = api.json(waiting(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)), wait));
     // A node of version 0.1.0 does not wait, and answers without the details.
-    return answer.path("facts").has("operation") ? new Task(answer) : get(task.id(), Duration.ZERO);
+    Task known = new Task(answer);
+    return answer.path("facts").has("operation") ? known : get(known.id(), Duration.ZERO);
   }
 
   private Task get(TaskId task, Duration wait) {

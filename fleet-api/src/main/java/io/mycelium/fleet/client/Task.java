@@ -58,7 +58,7 @@ public record Task(JsonNode json) {
         result.resultBase64(), result.result().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The output files of a task that has ended, sorted by name. */
+  /** The output files of an ended task, sorted by name; see {@link FileTransfers#expand}. */
   public List<NamedFile> outputs() {
     return Objects.requireNonNullElse(facts(TaskStatusFacts.Files.class).outputs(), List.of());
   }

@@ -19,6 +19,9 @@ public final class FilesApi {
   /** The most bytes of a group's files that surely fit into a request. */
   public static final int MAX_GROUP_BYTES = 512 << 10;
 
+  /** The most files of a group that is downloaded. */
+  public static final int MAX_FETCHED_FILES = 50;
+
   private static final Group API = new Group("files");
   private static final Detail DIGEST =
       Detail.path("digest", String.class, "The SHA-256 of the file, as sha256sum prints it");
@@ -96,6 +99,23 @@ public final class FilesApi {
               "Stores small files on two nodes, and answers with their digests")
           .takes(Body.json(FileGroup.class), Protocol.MAX_PART_BYTES)
           .with(Detail.IDEMPOTENT);
+
+  public static final Operation<Void, Resource> GET_FILE_GROUP =
+      API.get(
+              "/v1/file-groups",
+              "getFileGroup",
+              Body.resource(FileContentsFacts.class),
+              "The contents of small files; download any that it lacks singly")
+          .with(
+              Detail.query(
+                  "files",
+                  String.class,
+                  "Up to 50 files of at most 64 KiB, each as DIGEST:SIZE, with commas between them"),
+              TASK)
+          .fails(ApiError.INVALID, ApiError.UNAVAILABLE);
+
+  /** Contents, which are known by their digests. */
+  public record FileContentsFacts(List<byte[]> contents) implements ApiRecord {}
 
   /** The SHA-256 and the length of a file. */
   @Field(closed = true)

@@ -239,8 +239,34 @@ public final class JobsApi {
       Instant submitted,
       String principal,
       @Field("Why an open item does not run") String reason,
-      @Field("The first ten failures; absent in lists") @Nullable List<JobItemFacts> failures)
+      @Field("The first ten failures; absent in lists") @Nullable List<JobItemFacts> failures,
+      @Field(
+              "With the option reuse, after the job's end: the items that did not run; absent in lists")
+          @Nullable Integer reused,
+      @Field("With the option reuse: the inputs of the component that the key does not cover")
+          @Nullable List<String> leftOut)
       implements ApiRecord {
+    /** A job without reuse. */
+    public JobFacts(
+        String job,
+        String component,
+        String operation,
+        String state,
+        int items,
+        int succeeded,
+        int failed,
+        int running,
+        int waiting,
+        int parallel,
+        Instant submitted,
+        String principal,
+        String reason,
+        @Nullable List<JobItemFacts> failures) {
+      this(
+          job, component, operation, state, items, succeeded, failed, running, waiting, parallel,
+          submitted, principal, reason, failures, null, null);
+    }
+
     /** Whether no item is open. */
     public boolean hasEnded() {
       return running == 0;

@@ -229,7 +229,11 @@ public final class AgentAssembly {
             ports.streams(),
             ports.facilities());
     Slots loading =
-        new AttemptSlots(runtime.slots(bundles.disk(), facilities::of), ports.attempts(), logs);
+        new AttemptSlots(
+            runtime.slots(bundles.disk(), facilities::of),
+            ports.attempts(),
+            logs,
+            wanted -> context.manifest(wanted).filter(is -> is.manifest().runsSteps()).isPresent());
     PolicyFacts facts = PolicyFacts.of(context);
     DeniedSlots denied = new DeniedSlots(ports.policy(), facts, context.node());
     context.repeatBlocking(

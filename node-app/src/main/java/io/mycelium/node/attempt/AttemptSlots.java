@@ -13,12 +13,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
-/** Gives the attempts in other slots their folder, their files and their log. */
-public record AttemptSlots(Slots slots, AttemptStore store, AttemptLogs logs) implements Slots {
+/**
+ * Gives the attempts in other slots their folder, their files and their log.
+ *
+ * @param runsSteps whether the tasks of a release are runs, which pass files on by their digests
+ */
+public record AttemptSlots(
+    Slots slots, AttemptStore store, AttemptLogs logs, Predicate<Wanted> runsSteps)
+    implements Slots {
   @Override
   public Loaded load(Wanted wanted) {
-    return new Slot(slots.load(wanted), this, ConcurrentHashMap.newKeySet());
+    return new Slot(
+        slots.load(wanted), this, runsSteps.test(wanted), ConcurrentHashMap.newKeySet());
   }
 
   @Override
@@ -31,7 +39,8 @@ public record AttemptSlots(Slots slots, AttemptStore store, AttemptLogs logs) im
     return slots.demand(wanted);
   }
 
-  private record Slot(Loaded slot, AttemptSlots node, Set<StoredAttempt> open) implements Loaded {
+  private record Slot(Loaded slot, AttemptSlots node, boolean runsSteps, Set<StoredAttempt> open)
+      implements Loaded {
     @Override
     public SlotTasks tasks() {
       return (call, listener) -> {
@@ -39,7 +48,11 @@ public record AttemptSlots(Slots slots, AttemptStore store, AttemptLogs logs) im
             new StoredAttempt(
                 call, listener, node.store(), node.logs().open(call.holder()), open::remove);
         open.add(attempt);
-        attempt.start(slot.tasks(), slot.protectsInputs());
+        if (runsSteps) {
+          attempt.startRun(slot.tasks());
+        } else {
+          attempt.start(slot.tasks(), slot.protectsInputs());
+        }
         return attempt;
       };
     }

@@ -1,7 +1,10 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileNames;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
@@ -11,6 +14,7 @@ import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
 import java.io.File;
 import java.io.IOException;
@@ -25,9 +29,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,7 +127,11 @@ public final class AttemptStore {
    *
    * @param link whether the attempt may get the store's own files, because it can't change them
    */
-  void stage(List<TaskFile> inputs, AttemptFolders folders, boolean link, Steps steps) {
+  void stage(List<TaskFile> packed, AttemptFolders folders, boolean link, Steps steps) {
+    List<TaskFile> inputs = new ArrayList<>();
+    patiently(
+        () -> inputs.addAll(ListedFiles.expand(packed, files::read)),
+        why -> steps.progress(0, why));
     long copiedBytes = link ? 0 : inputs.stream().mapToLong(TaskFile::sizeBytes).sum();
     if (copiedBytes > 0) {
       patiently(() -> copies.reserve(folders.root(), copiedBytes), why -> steps.progress(0, why));
@@ -184,7 +194,7 @@ public final class AttemptStore {
   }
 
   /**
-   * Stores the outputs on two nodes.
+   * Stores the outputs on two nodes, and returns them, or lists of them if they are too many.
    *
    * @param found the files, in the order of their names
    * @param wait whether to wait for nodes that do not answer
@@ -206,8 +216,48 @@ public final class AttemptStore {
       names.forEach(name -> outputs.add(TaskFile.of(name, added.next())));
     }
     steps.progress(1, "copying the outputs to a second node");
-    run.accept(() -> files.keep(TaskFile.contents(outputs)));
-    return outputs;
+    List<TaskFile> packed = outputs.size() > FileNames.MAX_FILES ? packed(outputs) : outputs;
+    run.accept(
+        () ->
+            files.keep(
+                TaskFile.contents(Stream.concat(outputs.stream(), packed.stream()).toList())));
+    return packed;
+  }
+
+  /** The node's own outputs stay outside of the lists, where readers look for them. */
+  private List<TaskFile> packed(List<TaskFile> outputs) {
+    Set<String> own = Set.of(KilledMarker.NAME, StdoutFile.NAME, StdoutFile.OTHER_NAME);
+    List<TaskFile> listed = outputs.stream().filter(file -> !own.contains(file.name())).toList();
+    return Stream.concat(
+            ListedFiles.pack(listed, 0, this::addList).stream(),
+            outputs.stream().filter(file -> own.contains(file.name())))
+        .toList();
+  }
+
+  private void addList(byte[] list) {
+    try {
+      Path file = Files.createTempFile(root, "list", null);
+      try {
+        var _ = addOutputs(List.of(Files.write(file, list)));
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw FileStoreException.io("write the list of outputs", e);
+    }
+  }
+
+  /** The outputs that a run names by their digests; its steps have stored them. */
+  static List<TaskFile> namedIn(AttemptFolders folders) {
+    Path file = outputsIn(folders).get(io.mycelium.api.Steps.OUTPUTS);
+    try {
+      List<TaskFile> named =
+          file == null ? List.of() : ListedFiles.files(FileLists.decode(Files.readAllBytes(file)));
+      FileLists.checkPacked(named.stream().map(TaskFile::name).toList());
+      return named;
+    } catch (IOException e) {
+      throw FileStoreException.io("read the list of outputs", e);
+    }
   }
 
   private List<StoredFile> addOutputs(List<Path> outputs) {

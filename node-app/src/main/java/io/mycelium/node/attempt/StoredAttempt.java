@@ -48,6 +48,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   private volatile SlotTasks.Running running = () -> {};
   private volatile @Nullable BatchAttempt batch;
+  private volatile boolean isRun;
   private boolean cancelled;
   private boolean ended;
 
@@ -68,6 +69,12 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     this.log = log;
     this.reported = reported;
     this.folder = store.folderOf(call.holder());
+  }
+
+  /** Starts the attempt of a run, whose steps get and store its files. Returns at once. */
+  void startRun(SlotTasks slot) {
+    isRun = true;
+    run(slot);
   }
 
   /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
@@ -256,6 +263,10 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   private void collect(List<TaskFile> outputs, boolean wait) {
+    if (isRun) {
+      outputs.addAll(AttemptStore.namedIn(new AttemptFolders(folder)));
+      return;
+    }
     BatchAttempt items = batch;
     SortedMap<String, Path> found =
         items == null ? AttemptStore.outputsIn(new AttemptFolders(folder)) : items.outputs();

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.HybridClock;
@@ -21,8 +22,8 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.distribution.file.FileStore;
 import io.mycelium.machine.identity.FleetCertificates;
+import io.mycelium.node.api.actors.FollowedJobs;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
 import io.mycelium.node.wiring.NodeContext;
@@ -66,7 +67,7 @@ final class EntityWiring {
   }
 
   /** Starts the shard regions. */
-  FleetEntities start(ObservationSigner observations, FileStore files) {
+  FleetEntities start(ObservationSigner observations, FleetFiles files) {
 
     ComponentRegistry registry = context.registry();
     Supplier<SporeFleetViews.Reach> reach = context.reach();
@@ -98,6 +99,7 @@ final class EntityWiring {
             taskQueue(reach),
             tasks,
             StoredTaskKeys.of(context),
+            new FollowedJobs(context, files),
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             context.folders().settledClock(),

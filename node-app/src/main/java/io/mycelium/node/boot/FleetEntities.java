@@ -31,6 +31,7 @@ import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.task.AwaitedJobs;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
@@ -96,6 +97,7 @@ final class FleetEntities implements Regions {
    * @param queue the open tasks whose entities live here
    * @param observer follows these tasks
    * @param taskKeys the keys of erasable tasks
+   * @param jobs the ends of the jobs that tasks wait for
    * @param instances the current settings of instances
    * @param clock stamps events
    * @param settledClock the clock for irreversible decisions
@@ -116,6 +118,7 @@ final class FleetEntities implements Regions {
       TaskQueue queue,
       TaskObserver observer,
       TaskKeys taskKeys,
+      AwaitedJobs jobs,
       Supplier<ComponentSettings> instances,
       InstantSource clock,
       InstantSource settledClock,
@@ -221,7 +224,8 @@ final class FleetEntities implements Regions {
             ReadAhead.of(system)::expect,
             ports.observer(),
             this::withRunner,
-            ports.taskKeys());
+            ports.taskKeys(),
+            ports.jobs());
     spread(
         TaskActor.KEY,
         new TaskCommand.Stop(),

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.FleetApi;
@@ -13,6 +14,7 @@ import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.actors.Regions;
 import io.mycelium.node.api.actors.ResourceTypes;
+import io.mycelium.node.api.actors.StepPorts;
 import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
@@ -104,7 +106,8 @@ final class MemberApi implements AutoCloseable {
                 features.dataPlane.access(),
                 features.security.policy(),
                 features.agent.files().fleet(),
-                features.kubernetes::evictOn));
+                features.kubernetes::evictOn,
+                component -> features.ports.secrets().port(component).names()));
     this.remote = new RemoteWiring(context, features, fleet.gate(), started);
   }
 
@@ -127,11 +130,7 @@ final class MemberApi implements AutoCloseable {
     routes.addAll(kinds(regions, settings));
     routes.add(
         ErasureWiring.start(
-            context,
-            agent.erasure(),
-            agent.files().fleet().peers(),
-            features.files,
-            proof.journal()));
+            context, agent.erasure(), agent.files().fleet(), features.files, proof.journal()));
     routes.addAll(
         named(
             new RemovalWiring(context, roster, fleet, settings, security)
@@ -146,7 +145,8 @@ final class MemberApi implements AutoCloseable {
         context.self().keptPort(),
         remote.tokens().with(login),
         OpenApi.serving(
-            new ComponentScope(fleet.queries()::describe)
+            new ComponentScope(
+                    fleet.queries()::describe, this::runsSteps, agent.files().fleet()::read)
                 .over(RecordedRoutes.over(all, security::record))),
         security::refused);
   }
@@ -162,8 +162,11 @@ final class MemberApi implements AutoCloseable {
     KindPorts kinds =
         new KindPorts(
             context, fleet, policy, dashboard.tasks(), regions, jobs, features.address::whyTaken);
+    StepPorts steps = new StepPorts(kinds);
+    features.ports.serveSteps(steps::of);
     return Stream.of(
             named(ResourceTypes.start(kinds)),
+            steps.routes(),
             notices.start(jobs.ends(), jobs::schedulesOf, started),
             FleetFileRoutes.over(new LiveFleetFile(kinds, settings, notices.webhooks())))
         .flatMap(List::stream)
@@ -206,6 +209,14 @@ final class MemberApi implements AutoCloseable {
         features.agent.erasure()::serve,
         KubernetesWiring.EVICT,
         _ -> features.kubernetes.evict());
+  }
+
+  private boolean runsSteps(String component) {
+    ReleaseLog log = context.registry().verified();
+    return log.components().stream()
+        .filter(each -> each.value().equals(component))
+        .flatMap(each -> log.releases(each).stream())
+        .anyMatch(release -> release.verified().manifest().runsSteps());
   }
 
   private List<Route> named(List<Route> routes) {

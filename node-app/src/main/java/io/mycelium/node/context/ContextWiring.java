@@ -6,6 +6,7 @@ import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.api.Steps;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.machine.settings.EndpointSettings;
@@ -15,6 +16,7 @@ import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.security.PastTasks;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.runtime.services.PortCalls;
 import io.mycelium.runtime.stream.StreamExchange;
 import java.net.InetAddress;
 import java.security.SecureRandom;
@@ -24,6 +26,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /**
  * Wires the facilities that only a member can run: secrets, endpoints, audit, tasks and updates.
@@ -41,6 +44,9 @@ public final class ContextWiring {
   private final CompletableFuture<FleetCommands> commands = new CompletableFuture<>();
   private final CompletableFuture<FleetQueries> queries = new CompletableFuture<>();
   private final CompletableFuture<PastTasks> pastTasks = new CompletableFuture<>();
+
+  private final CompletableFuture<BiFunction<ComponentId, NodeId, Steps>> steps =
+      new CompletableFuture<>();
 
   /** {@code host} is the address on which the endpoints of components listen. */
   public ContextWiring(NodeContext context, MemberChannels channels, InetAddress host) {
@@ -72,6 +78,11 @@ public final class ContextWiring {
     context.repeat(KEYS_EVERY, KEYS_EVERY, () -> secrets.fetchMissingKeys(context.blocking()));
   }
 
+  /** Hands over the ports of runs, which are made after the kinds of resource. */
+  public void serveSteps(BiFunction<ComponentId, NodeId, Steps> ports) {
+    steps.complete(ports);
+  }
+
   /** The ports that this member can also run for a slot on a worker. */
   public Map<Facility, Object> fleetPorts(Manifest manifest, NodeId node) {
     ComponentId component = manifest.component();
@@ -82,6 +93,11 @@ public final class ContextWiring {
     ports.put(Facility.AUDIT, audit(component, node, permissions.contains(Extras.READ_AUDIT)));
     if (permissions.contains(Extras.SUBMIT_TASKS)) {
       ports.put(Facility.TASKS, new FleetTaskPort(commands::join, context.entities(), component));
+    }
+    if (manifest.runsSteps()) {
+      ports.put(
+          Facility.STEPS,
+          PortCalls.guarded(Steps.class, () -> steps.join().apply(component, node)));
     }
     if (permissions.contains(Extras.MANAGE_UPDATES)) {
       ports.put(

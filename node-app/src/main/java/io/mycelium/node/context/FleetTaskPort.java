@@ -1,5 +1,6 @@
 package io.mycelium.node.context;
 
+import com.nimbusds.oauth2.sdk.id.State;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -121,6 +122,10 @@ public record FleetTaskPort(
 
   /** A component names predecessors as it names its tasks, so it gets no outputs of others. */
   private Map<String, String> withOwnPredecessors(Map<String, String> options) {
+    if (options.containsKey("after-job") || options.containsKey("reuse")) {
+      throw new IllegalArgumentException(
+          "the tasks of a component take neither after-job nor reuse; use steps() for shared work");
+    }
     Map<String, String> own = new HashMap<>(options);
     own.computeIfPresent(
         "after",

@@ -1,6 +1,6 @@
 package io.mycelium.node.erasure;
 
-import io.mycelium.actors.agent.file.FilePeers;
+import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.file.FileWiring;
@@ -21,7 +21,7 @@ public final class ErasureWiring {
   public static Route start(
       NodeContext context,
       LocalErasure local,
-      FilePeers peers,
+      FleetFiles store,
       FileWiring files,
       JournalReader archived) {
     NodeRelay relay = NodeRelay.of(context);
@@ -32,11 +32,11 @@ public final class ErasureWiring {
                 context.entities(),
                 StoredTaskKeys.of(context),
                 who -> context.store(Erasure.STORE, who),
-                peers,
+                store,
                 files::needed,
                 relay,
                 () ->
-                    peers.names().get().keySet().stream()
+                    store.peers().names().get().keySet().stream()
                         .filter(node -> context.workers().find(node).isEmpty())
                         .collect(Collectors.toSet())));
     context.repeatBlocking(

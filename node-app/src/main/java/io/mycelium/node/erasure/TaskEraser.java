@@ -1,7 +1,10 @@
 package io.mycelium.node.erasure;
 
-import io.mycelium.actors.agent.file.FilePeers;
+import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.step.StoredTask;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskKeys;
@@ -38,6 +41,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Erases tasks on request. A request that finds the work under way reports its progress. */
 public final class TaskEraser {
@@ -60,7 +64,7 @@ public final class TaskEraser {
       Entities entities,
       TaskKeys keys,
       Function<String, KeyValueStore> store,
-      FilePeers files,
+      FleetFiles files,
       Supplier<Optional<Set<Digest>>> needed,
       RelayedLogs.Relay relay,
       Supplier<Set<NodeId>> members) {}
@@ -118,21 +122,31 @@ public final class TaskEraser {
     requireErasable(task, traces(task));
     KeyValueStore log = ports.store().apply(who);
     append(log, new Erasure(task, false, 0, List.of(), List.of(), 0));
-    TaskReply reply =
-        ports
-            .entities()
-            .<TaskCommand, TaskReply>ask(
-                TaskActor.KEY, task.value(), TaskCommand.Erase::new, ENTITY_LIMIT)
-            .toCompletableFuture()
-            .join();
-    if (!(reply instanceof TaskReply.Description erased) || !erased.hasEnded()) {
+    // A step may have passed its result on as a file, which no event of its own names.
+    List<Digest> printed =
+        StepId.isOne(task)
+                && ask(task, TaskCommand.Describe::new) instanceof TaskReply.Description step
+                && step.result() != null
+            ? StoredTask.printed(step.outputs(), step.result()).map(TaskFile::digest).stream()
+                .toList()
+            : List.of();
+    if (!(ask(task, TaskCommand.Erase::new) instanceof TaskReply.Description erased)
+        || !erased.hasEnded()) {
       throw open(task);
     }
     // The entity repeats no deletion of a key that it can't read, but the store may have half done
     // it.
     ports.keys().destroy(task).toCompletableFuture().join();
     // Without its key the task takes no more events, so these are all.
-    return deleteFiles(task, traces(task), log, read);
+    return deleteFiles(task, traces(task).with(printed), log, read);
+  }
+
+  private TaskReply ask(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {
+    return ports
+        .entities()
+        .ask(TaskActor.KEY, task.value(), command, ENTITY_LIMIT)
+        .toCompletableFuture()
+        .join();
   }
 
   /** Erases the files that a node names when it learns of an erasure late. Blocks. */
@@ -142,7 +156,9 @@ public final class TaskEraser {
             true, true, erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(files));
     // An entry for files that stay would make the node name them again, without end.
     if (!files.isEmpty()
-        && !kept(traces, traces.sharedWith(ports.journal(), erasure.task(), _ -> {}))
+        && !kept(
+                traces,
+                traces.sharedWith(ports.journal(), erasure.task(), ports.files()::read, _ -> {}))
             .keySet()
             .containsAll(files.stream().map(Digest::hex).toList())) {
       var _ = deleteFiles(erasure.task(), traces, ports.store().apply("core"), new AtomicLong());
@@ -167,7 +183,8 @@ public final class TaskEraser {
   private TasksApi.ErasureFacts deleteFiles(
       TaskId task, TaskTraces traces, KeyValueStore log, AtomicLong read) {
     long untilMs = lastKeptMs(traces.files());
-    TaskTraces.Shared shared = traces.sharedWith(ports.journal(), task, read::set);
+    TaskTraces.Shared shared =
+        traces.sharedWith(ports.journal(), task, ports.files()::read, read::set);
     Map<String, String> kept = kept(traces, shared);
     List<Digest> files =
         traces.files().stream().filter(file -> !kept.containsKey(file.hex())).toList();
@@ -197,8 +214,14 @@ public final class TaskEraser {
 
   /** A holder's clock may be ahead of this node's. */
   private long lastKeptMs(Set<Digest> files) {
-    long nowMs = ports.files().folder().nowMs();
-    return ports.files().survey(List.copyOf(files), false, ANSWER_AFTER).copies().values().stream()
+    long nowMs = ports.files().peers().folder().nowMs();
+    return ports
+        .files()
+        .peers()
+        .survey(List.copyOf(files), false, ANSWER_AFTER)
+        .copies()
+        .values()
+        .stream()
         .flatMap(copies -> copies.values().stream())
         .mapToLong(FileCopy::keptAtMs)
         .reduce(nowMs, Math::max);
@@ -211,7 +234,7 @@ public final class TaskEraser {
   }
 
   private TaskTraces traces(TaskId task) {
-    return TaskTraces.of(ports.journal(), task)
+    return TaskTraces.of(ports.journal(), task, ports.files()::read)
         .orElseThrow(
             () ->
                 ports.journal().stub(TaskActor.KEY.name() + "|" + task).isPresent()

@@ -53,8 +53,9 @@ public final class FileWiring {
     this.files = local.fleet();
     files.fetcher().early().follow(uploads);
     JournalReader journal = context.journal();
-    PlannedFiles planned = new PlannedFiles(journal, limits.retention(), InstantSource.system());
-    this.needed = () -> new OpenTaskFiles(journal).get().flatMap(planned::and);
+    PlannedFiles planned =
+        new PlannedFiles(journal, files::read, limits.retention(), InstantSource.system());
+    this.needed = () -> new OpenTaskFiles(journal, files::read).get().flatMap(planned::and);
     this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
     this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);

@@ -1,12 +1,14 @@
 package io.mycelium.node.file;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.Work;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.audit.Replay;
@@ -14,10 +16,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Reads from the journal which files the open tasks need; empty while it can't be reached. */
-record OpenTaskFiles(JournalReader journal) implements Supplier<Optional<Set<Digest>>> {
+record OpenTaskFiles(JournalReader journal, Function<StoredFile, byte[]> lists)
+    implements Supplier<Optional<Set<Digest>>> {
   private static final String PREFIX = TaskActor.KEY.name() + "|";
   private static final int PAGE = 500;
   private static final Replay<TaskEvent, TaskState> TASKS =
@@ -29,7 +33,10 @@ record OpenTaskFiles(JournalReader journal) implements Supplier<Optional<Set<Dig
     try {
       List<String> page = journal.openIds(PREFIX, PREFIX, PAGE);
       while (!page.isEmpty()) {
-        page.forEach(task -> inputs(task).forEach(file -> digests.add(file.digest())));
+        page.forEach(
+            task ->
+                ListedFiles.reachable(inputs(task), lists)
+                    .forEach(file -> digests.add(file.digest())));
         page = journal.openIds(PREFIX, page.getLast(), PAGE);
       }
       return Optional.of(digests);
@@ -47,7 +54,7 @@ record OpenTaskFiles(JournalReader journal) implements Supplier<Optional<Set<Dig
     }
     Work work = submitted.body().work();
     // Predecessors add their files by later events.
-    return !work.options().after().isEmpty()
+    return !work.options().predecessors().isEmpty()
             && TASKS.latest(journal, task).state() instanceof TaskState.Known known
         ? known.order().body().work().files()
         : work.files();

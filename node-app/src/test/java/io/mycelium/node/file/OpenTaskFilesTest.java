@@ -64,7 +64,7 @@ final class OpenTaskFilesTest {
         head = Audited.at(next, "");
       }
 
-      assertThat(new OpenTaskFiles(store.reader()).get())
+      assertThat(new OpenTaskFiles(store.reader(), _ -> new byte[0]).get())
           .contains(Set.of(own.digest(), inherited.digest()));
     }
   }

@@ -11,7 +11,10 @@ import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,9 +91,26 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     }
   }
 
-  /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
+  @Override
   public void keepAll(List<StoredFile> files) {
     keep(lacking(files));
+  }
+
+  /** Needs no room on this node. */
+  @Override
+  public byte[] read(StoredFile file) {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    try {
+      fetcher.read(file, 0, file.sizeBytes(), content);
+    } catch (IOException e) {
+      throw FileStoreException.io("read file " + file.digest(), e);
+    }
+    return content.toByteArray();
+  }
+
+  /** Stores contents of at most one chunk each on two nodes. */
+  public void write(List<byte[]> contents) {
+    keepAll(InlineFiles.store(peers.folder(), contents, peers.folder().nowMs()));
   }
 
   /** Starts the retention of files anew, and returns those that have too few copies or none. */
@@ -100,6 +120,12 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
     return files.stream()
         .filter(file -> survey.holders(file).isEmpty() || !nodes.suffice(survey.holders(file)))
         .toList();
+  }
+
+  /** The files that no node which answers has. */
+  public List<StoredFile> absent(List<StoredFile> files) {
+    FilePeers.Survey survey = peers.survey(digests(files), false, FilePeers.ANSWER_LIMIT);
+    return files.stream().filter(file -> survey.holders(file).isEmpty()).toList();
   }
 
   private void copyPatiently(FileCopy copy, Set<NodeId> holders) {

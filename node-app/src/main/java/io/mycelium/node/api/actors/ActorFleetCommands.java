@@ -55,6 +55,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final TaskPrerequisites prerequisites;
   private final NeededResidents needed;
   private final NodeDrains drains;
+  private final SharedTasks shared;
   private final BooleanSupplier erasable;
   private final RecentPass erasureIsKnown = new RecentPass(System::nanoTime);
 
@@ -69,7 +70,9 @@ final class ActorFleetCommands implements FleetCommands {
       SubmissionPace pace,
       InputFiles inputs,
       BooleanSupplier erasable,
-      MoveOrders moves) {
+      MoveOrders moves,
+      SharedTasks shared) {
+    this.shared = shared;
     this.erasable = erasable;
     this.asking = asking;
     this.registry = registry;
@@ -140,6 +143,15 @@ final class ActorFleetCommands implements FleetCommands {
           prerequisites.refusalOfNode(body.work()).or(() -> admit(task, body, who));
       if (denied.isPresent()) {
         return denied.get();
+      }
+      if (body.work().options().reuse() != null) {
+        return body instanceof NetworkTask.RunComponent
+            ? prerequisites
+                .refusal(task, body.work())
+                .orElseGet(() -> shared.submit(task, body, who, erasable.getAsBoolean()))
+            : refused(
+                Outcome.Reason.INVALID,
+                "the option reuse needs the kind run-component; leave it out");
       }
       TaskReply reply = submit(task, body, cause);
       long tries = KnownLog.LIMIT.dividedBy(ASK_AGAIN);

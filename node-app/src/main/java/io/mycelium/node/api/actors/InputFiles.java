@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
@@ -12,6 +13,7 @@ import java.util.Optional;
 /** Makes sure that the input files of a task are on two nodes before the task is accepted. */
 record InputFiles(FileStore store, VersionGate gate) {
   private static final Version SINCE = Version.parse("0.2.0");
+  private static final Version LISTS_SINCE = Version.parse("0.3.0");
 
   /** Starts the retention of the files anew, or says why the task can't have them. Blocks. */
   Optional<Outcome> refusal(List<TaskFile> files) {
@@ -19,11 +21,20 @@ record InputFiles(FileStore store, VersionGate gate) {
       return Optional.empty();
     }
     try {
-      Optional<Outcome.Refused> tooNew = gate.refusal("a task with input files", SINCE);
-      if (tooNew.isEmpty()) {
+      boolean hasList = ListedFiles.hasList(files);
+      Optional<Outcome.Refused> tooNew =
+          hasList
+              ? gate.refusal("a task with more than 1,000 input files", LISTS_SINCE)
+              : gate.refusal("a task with input files", SINCE);
+      if (tooNew.isEmpty() && hasList) {
+        ListedFiles.keep(files, store);
+      } else if (tooNew.isEmpty()) {
         store.keep(TaskFile.contents(files));
       }
       return tooNew.map(Outcome.class::cast);
+    } catch (IllegalArgumentException e) {
+      return Optional.of(
+          new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage())));
     } catch (FileStoreException e) {
       return Optional.of(refused(e, files));
     }

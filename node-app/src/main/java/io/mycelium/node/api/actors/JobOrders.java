@@ -27,7 +27,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Admits the requests for jobs, and sends them to the entities. */
-record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
+record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipes recipes) {
 
   /** Stores a page of items. */
   Resource store(List<JobItem> items, Submitter by) {
@@ -63,8 +63,8 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) {
           .ifPresent(Outcome::orThrow);
     }
     JobPlan plan =
-        admission
-            .admit(name.task(0), asked, by, _ -> !isUploading)
+        recipes
+            .applied(admission.admit(name.task(0), asked, by, _ -> !isUploading))
             .withUploadUntil(
                 isUploading
                     ? InstantSource.system().instant().plus(ArrivingFiles.UPLOAD_LIMIT)

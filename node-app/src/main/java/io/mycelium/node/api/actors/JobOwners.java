@@ -10,6 +10,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,26 @@ final class JobOwners {
     return !hasToken(owner);
   }
 
+  /** The present rights of whoever has submitted a task under this name. Blocks. */
+  Principal rightsOf(String name) {
+    if (name.contains(":")) {
+      return token(name)
+          .orElse(new Principal(name, name.startsWith("machine:") ? Role.ADMIN : Role.OPERATOR));
+    }
+    require(new Submitter(name, Role.OPERATOR.name(), ""), ApiError.UNAVAILABLE, "cancel the run");
+    return token(name)
+        .filter(token -> token.role() != Role.VIEWER)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ApiError.UNAVAILABLE, "the token '%s' is revoked".formatted(name)));
+  }
+
   private boolean hasToken(Principal owner) {
+    return token(owner.name()).filter(is -> is.role().compareTo(owner.role()) >= 0).isPresent();
+  }
+
+  private Optional<Principal> token(String name) {
     return asking.<TokenCommand, TokenReply>untilAnswered(
                 TokenActor.KEY,
                 TokenActor.ID,
@@ -66,10 +86,10 @@ final class JobOwners {
                     new TokenCommand.Merge(
                         List.of(), List.of(), -1, TokenActor.FROM_DIRECTORY, replyTo))
             instanceof TokenReply.Current current
-        && current.tokens().stream()
-            .anyMatch(
-                token ->
-                    token.name().equals(owner.name())
-                        && Role.valueOf(token.role()).compareTo(owner.role()) >= 0);
+        ? current.tokens().stream()
+            .filter(token -> token.name().equals(name))
+            .map(token -> new Principal(name, Role.valueOf(token.role()), token.components(), ""))
+            .max(Comparator.comparing(Principal::role))
+        : Optional.empty();
   }
 }

@@ -16,6 +16,7 @@ import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
@@ -59,6 +60,7 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate, We
     if (json != null && item.input() != null) {
       throw new IllegalArgumentException("it has both 'input' and 'input-json'; give one of them");
     }
+    FileNames.check(item.files().stream().map(NamedFile::name).toList());
     return new ItemPage.Item(
         item.name(),
         json == null ? item.input() : Json.write(json).getBytes(UTF_8),

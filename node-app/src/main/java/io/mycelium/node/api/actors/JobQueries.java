@@ -7,6 +7,7 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.step.Recipe;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListPage;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -159,10 +161,10 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             .toList());
   }
 
-  private static JobItemFacts item(JobName name, JobState job, int item, ItemReader reader) {
+  private JobItemFacts item(JobName name, JobState job, int item, ItemReader reader) {
     return new JobItemFacts(
         reader.item(job.plan(), item).name(),
-        name.task(item).value(),
+        new StoredTasks(journal).ofItem(name, job, item, reader).value(),
         job.statusOf(item).text(),
         job.failures().stream()
             .filter(failure -> failure.item() == item)
@@ -171,10 +173,11 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             .orElse(""));
   }
 
-  private static Resource summary(
+  private Resource summary(
       JobName name, JobReply.Description described, @Nullable List<JobItemFacts> failures) {
     JobState job = described.state();
     JobPlan plan = job.plan();
+    Recipe recipe = plan.recipe();
     int succeeded = job.items().succeeded();
     int running = job.items().open().size();
     return Resource.of(
@@ -193,6 +196,25 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             Objects.requireNonNull(job.submitted()).time(),
             job.submitter().name(),
             job.isOpen() ? described.delay() : "",
-            failures));
+            failures,
+            recipe == null || failures == null || job.isOpen() ? null : reused(name),
+            recipe == null ? null : recipe.leftOut()));
+  }
+
+  private int reused(JobName name) {
+    AtomicInteger items = new AtomicInteger();
+    return EntityClient.reading(
+        () -> {
+          journal.forEach(
+              names().prefix() + name,
+              1,
+              row -> {
+                if (JobActor.EVENTS.decode(row.envelope().payload())
+                    instanceof JobEvent.ItemsEnded ended) {
+                  items.addAndGet(Objects.requireNonNullElse(ended.reused(), 0));
+                }
+              });
+          return items.get();
+        });
   }
 }

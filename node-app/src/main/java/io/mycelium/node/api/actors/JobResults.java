@@ -41,6 +41,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
   ListPage of(JobName name, String numbers, boolean withContents) {
     JobState job = jobs.require(name);
     BatchedItems batched = new BatchedItems(jobs.asking());
+    ItemReader reader = new ItemReader(jobs.journal());
     List<Found> found = new ArrayList<>();
     Iterator<List<Integer>> rest =
         items(numbers, job.plan().items()).stream()
@@ -51,7 +52,9 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
           rest.next().stream()
               .gather(
                   Gatherers.mapConcurrent(
-                      ASKED_AT_ONCE, item -> find(name, job, item, withContents, batched)))
+                      ASKED_AT_ONCE,
+                      item ->
+                          found(item, describe(name, job, item, batched, reader), withContents)))
               .toList()) {
         if (bytes < ANSWER_BYTES) {
           found.add(next);
@@ -61,7 +64,6 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
     }
     Map<StoredFile, byte[]> contents =
         files.read(found.stream().flatMap(each -> each.outputs().stream()).toList());
-    ItemReader reader = new ItemReader(jobs.journal());
     return ListPage.of(
         found.stream()
             .map(
@@ -78,15 +80,21 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
             .toList());
   }
 
-  private Found find(
-      JobName name, JobState job, int item, boolean withContents, BatchedItems batched) {
-    Optional<Resource> described =
-        job.statusOf(item) == JobState.Status.SUCCEEDED
-            ? batched
-                .succeeded(name, job.plan(), item)
-                .map(TaskListing::ofItem)
-                .or(() -> tasks.describe(ResourceKind.TASKS, name.task(item).value()))
-            : Optional.empty();
+  private Optional<Resource> describe(
+      JobName name, JobState job, int item, BatchedItems batched, ItemReader reader) {
+    StoredTasks stored = new StoredTasks(jobs.journal());
+    return job.statusOf(item) == JobState.Status.SUCCEEDED
+        ? batched
+            .succeeded(name, job.plan(), item)
+            .map(TaskListing::ofItem)
+            .or(
+                () ->
+                    tasks.describe(
+                        ResourceKind.TASKS, stored.ofItem(name, job, item, reader).value()))
+        : Optional.empty();
+  }
+
+  private static Found found(int item, Optional<Resource> described, boolean withContents) {
     if (described.isEmpty()) {
       return new Found(item, null, List.of());
     }

@@ -27,7 +27,12 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Submits the items of jobs and the runs of schedules. Calls block, and may be repeated. */
-record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, JobOwners owners) {
+record Launches(
+    EntityClient asking,
+    JobAdmission admission,
+    JobQueries jobs,
+    JobOwners owners,
+    SharedTasks shared) {
   private static final String BY_SCHEDULE = "schedule";
 
   /** The policy of this moment judges each item. */
@@ -158,9 +163,10 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
           plan.template());
     }
     jobs.requireRoom();
+    JobPlan keyed = shared.recipes().applied(plan);
     var _ =
         asking.<JobCommand, JobReply>untilAnswered(
-            JobActor.KEY, run, replyTo -> new JobCommand.Submit(plan, by, replyTo));
+            JobActor.KEY, run, replyTo -> new JobCommand.Submit(keyed, by, replyTo));
     return Launch.OPEN;
   }
 
@@ -190,7 +196,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
     return admission.released(body).equals(body) && refusal.lacksReleaseOf(body);
   }
 
-  private static Launch refused(ApiException refusal) {
+  static Launch refused(ApiException refusal) {
     String reason = String.valueOf(refusal.getMessage());
     return refusal.error() == ApiError.UNAVAILABLE || refusal.error() == ApiError.OVERLOADED
         ? Launch.delayed(reason)

@@ -1,12 +1,13 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.download.Swarms;
-import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.fleet.api.Readiness;
@@ -23,6 +24,7 @@ import io.mycelium.node.log.LogSources;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.node.wiring.NodeContext;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * @param gate refuses new formats while some node can't read them
  * @param drains the fleet as drains and removals need it
+ * @param shared the tasks that equal work shares
  */
 public record LiveFleet(
     FleetQueries queries,
@@ -40,7 +43,8 @@ public record LiveFleet(
     EventFeed feed,
     FleetRoles roles,
     VersionGate gate,
-    DrainedFleet drains) {
+    DrainedFleet drains,
+    SharedTasks shared) {
   /**
    * The features that the queries read.
    *
@@ -65,6 +69,7 @@ public record LiveFleet(
    * @param journalAnswers whether the event log has answered a moment ago
    * @param access decides which node may have which bundle
    * @param eviction has a node evict its pods
+   * @param secrets the names of a component's secrets
    */
   public record Orders(
       ActorRef<NodeAgent.Command> agent,
@@ -72,8 +77,9 @@ public record LiveFleet(
       SubmissionPace pace,
       BundleAccess access,
       PolicyGate policy,
-      FileStore files,
-      Function<NodeId, DrainedFleet.Pods> eviction) {}
+      FleetFiles files,
+      Function<NodeId, DrainedFleet.Pods> eviction,
+      Function<ComponentId, Set<String>> secrets) {}
 
   /** The ports of one member. */
   public static LiveFleet of(NodeContext context, Readings readings, Orders orders) {
@@ -83,6 +89,9 @@ public record LiveFleet(
     ActorFleetQueries queries = new ActorFleetQueries(context, readings, asking, reach);
     VersionGate gate = new VersionGate(() -> queries.list(ResourceKind.NODES), context.names());
     MoveOrders moves = new MoveOrders(asking, registry, queries, orders.eviction());
+    TaskAdmission admission = new TaskAdmission(orders.policy(), PolicyFacts.of(context), asking);
+    SharedTasks shared =
+        new SharedTasks(new Recipes(context, asking, orders.secrets()), admission, orders.files());
     FleetCommands commands =
         new ActorFleetCommands(
             new EntityClient(context.entities(), context.journal(), orders.journalAnswers()),
@@ -93,11 +102,12 @@ public record LiveFleet(
             new PreheatOrders(
                 asking, registry, context.spores(), context.workers(), reach, orders.access()),
             new ResidentOrders(asking, registry),
-            new TaskAdmission(orders.policy(), PolicyFacts.of(context), asking),
+            admission,
             orders.pace(),
             new InputFiles(orders.files(), gate),
             context.live().reading(LiveKeys::erasesTasks)::get,
-            moves);
+            moves,
+            shared);
     TaskLogs logs = new TaskLogs(context, readings.tasks(), readings.logs(), asking);
     return new LiveFleet(
         queries,
@@ -105,6 +115,7 @@ public record LiveFleet(
         new JournalEventFeed(context.journal(), logs, System::nanoTime),
         new RoleOrders(asking),
         gate,
-        moves.fleet(commands));
+        moves.fleet(commands),
+        shared);
   }
 }

@@ -56,12 +56,21 @@ public final class LiveJobs {
             journal);
     this.plans = new JobPlans(asking, journal, gate, webhooks);
     this.launches =
-        new Launches(asking, admission, new JobQueries(asking, journal), new JobOwners(asking));
+        new Launches(
+            asking,
+            admission,
+            new JobQueries(asking, journal),
+            new JobOwners(asking),
+            fleet.shared());
     this.schedules = new ScheduleQueries(asking, journal, InstantSource.system());
   }
 
   JobOrders jobs() {
-    return new JobOrders(plans, launches.admission(), launches.jobs());
+    return new JobOrders(plans, launches.admission(), launches.jobs(), launches.shared().recipes());
+  }
+
+  Launches launches() {
+    return launches;
   }
 
   ScheduleOrders schedules() {
@@ -85,6 +94,7 @@ public final class LiveJobs {
     ItemReader reader = new ItemReader(context.journal());
     ArrivingFiles files =
         new ArrivingFiles(name, launches.admission().files(), reader, InstantSource.system());
+    SharedItems shared = new SharedItems(name, launches.shared(), launches.owners());
     return new JobPorts.Launcher() {
       @Override
       public CompletableFuture<Launch> launch(JobState job, int item) {
@@ -92,7 +102,11 @@ public final class LiveJobs {
             () ->
                 files
                     .await(job, Set.of(item))
-                    .orElseGet(() -> launches.item(name, job, item, reader)));
+                    .orElseGet(
+                        () ->
+                            job.plan().recipe() == null
+                                ? launches.item(name, job, item, reader)
+                                : shared.launch(job, reader.item(job.plan(), item))));
       }
 
       @Override

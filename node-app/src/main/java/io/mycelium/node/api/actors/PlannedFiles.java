@@ -1,22 +1,27 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.step.StepLogActor;
+import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,11 +30,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Reads from the journal which files the open jobs and the schedules need. */
+/** Reads from the journal which files the open jobs, the open runs and the schedules need. */
 public final class PlannedFiles {
   private final JournalReader journal;
+  private final Function<StoredFile, byte[]> lists;
   private final Duration retention;
   private final InstantSource clock;
 
@@ -39,7 +47,12 @@ public final class PlannedFiles {
   private record Read(long sequenceNr, ScheduleState state) {}
 
   /** The reader of a node whose files expire after {@code retention}. */
-  public PlannedFiles(JournalReader journal, Duration retention, InstantSource clock) {
+  public PlannedFiles(
+      JournalReader journal,
+      Function<StoredFile, byte[]> lists,
+      Duration retention,
+      InstantSource clock) {
+    this.lists = lists;
     this.journal = journal;
     this.retention = retention;
     this.clock = clock;
@@ -48,7 +61,8 @@ public final class PlannedFiles {
   /** These digests and the needed ones; empty while the journal can't be reached. Blocks. */
   public synchronized Optional<Set<Digest>> and(Set<Digest> others) {
     Set<Digest> digests = new HashSet<>(others);
-    Consumer<List<TaskFile>> add = files -> files.forEach(file -> digests.add(file.digest()));
+    Consumer<List<TaskFile>> add =
+        files -> ListedFiles.reachable(files, lists).forEach(file -> digests.add(file.digest()));
     EntityNames jobs = new EntityNames(journal, JobActor.KEY);
     try {
       // Schedules come first, because one may hand its files to a job and be removed meanwhile.
@@ -64,6 +78,7 @@ public final class PlannedFiles {
       }
       plans.forEach(plan -> add.accept(plan.template().work().files()));
       plans.forEach(plan -> new ItemReader(journal).files(plan, _ -> true, add));
+      new EntityNames(journal, TaskActor.KEY).open().forEach(task -> outputsOfSteps(task, add));
       return Optional.of(digests);
     } catch (UnavailableException | JournalUnavailableException e) {
       return Optional.empty();
@@ -93,10 +108,22 @@ public final class PlannedFiles {
         .toList();
   }
 
-  /** Reading every task is slow, and no output of a young job is about to expire. */
+  /** Reading every task is slow, and no output of young work is about to expire. */
+  private boolean isOld(Instant submitted) {
+    return submitted.plus(retention.dividedBy(2)).isBefore(clock.instant());
+  }
+
   private void outputs(JobName name, JobEvent.Submitted job, Consumer<List<TaskFile>> add) {
-    if (job.time().plus(retention.dividedBy(2)).isBefore(clock.instant())) {
-      IntStream.range(0, job.plan().items()).mapToObj(name::task).map(this::outputsOf).forEach(add);
+    if (isOld(job.time())) {
+      JobState state =
+          new EntityNames(journal, JobActor.KEY)
+              .replay(name.value(), JobActor.EVENTS, JobState.EMPTY);
+      ItemReader reader = new ItemReader(journal);
+      IntStream.range(0, state.items().reached())
+          .forEach(
+              item ->
+                  add.accept(
+                      outputsOf(new StoredTasks(journal).ofItem(name, state, item, reader))));
       if (job.plan().batch() > 1) {
         IntStream.iterate(0, item -> item < job.plan().items(), item -> item + job.plan().batch())
             .forEach(item -> add.accept(outputsOf(name.batch(job.plan(), item))));
@@ -104,16 +131,32 @@ public final class PlannedFiles {
     }
   }
 
-  private List<TaskFile> outputsOf(TaskId task) {
-
-    for (Envelope event :
-        journal.envelopes(
-            TaskActor.KEY.name() + "|" + task, 1, Long.MAX_VALUE, JournalReader.MAX_LIMIT)) {
-      if (TaskActor.EVENTS.decode(event.payload()) instanceof TaskEvent.Succeeded end
-          && end.files() != null) {
-        return end.files().outputs();
-      }
+  /** Adds the outputs of the steps of all attempts, if this task is a run. */
+  private void outputsOfSteps(String run, Consumer<List<TaskFile>> add) {
+    EntityNames records = new EntityNames(journal, StepLogActor.KEY);
+    if (records.first(run).filter(first -> isOld(first.time().wall())).isPresent()) {
+      Set<String> tasks = new HashSet<>();
+      journal.forEach(
+          records.prefix() + run,
+          1,
+          row ->
+              StepLogActor.EVENTS.decode(row.envelope().payload()).steps().stream()
+                  .flatMap(step -> step.changed().stream())
+                  .map(StepsRecorded.Item::task)
+                  .filter(task -> !task.isEmpty() && tasks.add(task))
+                  .forEach(task -> add.accept(outputsOf(new TaskId(task)))));
     }
-    return List.of();
+  }
+
+  private List<TaskFile> outputsOf(TaskId id) {
+    return new StoredTasks(journal)
+        .find(id).stream()
+            .filter(StoredTask::hasSucceeded)
+            .flatMap(
+                task ->
+                    Stream.concat(
+                        task.outputs().stream(),
+                        StoredTask.printed(task.outputs(), task.result()).stream()))
+            .toList();
   }
 }

@@ -76,6 +76,10 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
     if (!options.equals(options.immediate())) {
       throw takesNoTime();
     }
+    if (options.reuse() != null && rule.plan().pages().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a schedule takes the option reuse only for a job; add --each or --each-line, or leave it out");
+    }
     return rule;
   }
 

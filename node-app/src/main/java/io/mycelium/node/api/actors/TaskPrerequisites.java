@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
@@ -8,6 +9,7 @@ import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.PredecessorDecisions;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -71,6 +73,7 @@ record TaskPrerequisites(
     return ScheduleName.ofRun(task.value())
         .filter(name -> asking.names(ScheduleActor.KEY).has(name.value()))
         .map(name -> "the runs of schedule " + name)
+        .or(() -> Optional.of("work that is reused").filter(_ -> StepId.isOne(task)))
         .or(
             () ->
                 new BatchedItems(asking)
@@ -102,6 +105,13 @@ record TaskPrerequisites(
 
   /** A predecessor must exist before its dependant does, which rules out cycles. */
   private Optional<Outcome> refusalOfInputs(TaskId task, Work work, boolean again) {
+    String job = work.options().afterJob();
+    if (job != null && !asking.names(JobActor.KEY).has(job)) {
+      return refused(
+          Outcome.Reason.NOT_FOUND,
+          "option after-job: there is no job '%s'; submit it first, or take a name from 'mycelium get jobs'"
+              .formatted(job));
+    }
     Work known = work;
     for (TaskId id : work.options().after()) {
       if (id.equals(task)) {

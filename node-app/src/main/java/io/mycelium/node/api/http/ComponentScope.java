@@ -1,7 +1,11 @@
 package io.mycelium.node.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.instance.ListedFiles;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -17,10 +21,13 @@ import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.ViewsApi;
+import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +63,28 @@ public final class ComponentScope {
 
   private final BiFunction<ResourceKind, String, Optional<Resource>> describe;
 
-  /** A scope that looks up the component of a named resource; {@code describe} may block. */
-  public ComponentScope(BiFunction<ResourceKind, String, Optional<Resource>> describe) {
+  private final Predicate<String> runsSteps;
+  private final Function<StoredFile, byte[]> lists;
+
+  /** The files of the task that was asked for last, since a client fetches one after the other. */
+  private volatile SoftReference<@Nullable Listed> last = new SoftReference<>(null);
+
+  private record Listed(List<TaskFile> packed, Set<String> digests) {}
+
+  /**
+   * A scope that looks up the component of a named resource. The functions may block.
+   *
+   * @param runsSteps whether the work of a component holds results of other components, and so is
+   *     only for its own submitter
+   * @param lists reads a list of files
+   */
+  public ComponentScope(
+      BiFunction<ResourceKind, String, Optional<Resource>> describe,
+      Predicate<String> runsSteps,
+      Function<StoredFile, byte[]> lists) {
     this.describe = describe;
+    this.runsSteps = runsSteps;
+    this.lists = lists;
   }
 
   /** The same routes behind the check. */
@@ -104,7 +130,7 @@ public final class ComponentScope {
       return Optional.empty();
     }
     if (operation.equals(TasksApi.SUBMIT_TASK) || operation.equals(TasksApi.SUBMIT_TASKS)) {
-      return Optional.of(ofTasks(operation, body(request)));
+      return Optional.of(ofTasks(operation, request));
     }
     ResourceKind added = operation.addedKind().filter(ResourceKind::isWork).orElse(null);
     if (added != null) {
@@ -112,14 +138,26 @@ public final class ComponentScope {
       String name = request.path().getOrDefault(added.singular(), body.path("name").asText());
       // The name may be that of another component's work, which the request would replace.
       return Optional.of(
-          Stream.concat(ofWork(body.has("task") ? body.path("task") : body), existing(added, name))
+          Stream.concat(
+                  ofWork(body.has("task") ? body.path("task") : body, Set.of(), request),
+                  existing(added, name, request))
               .toList());
     }
     if (operation.equals(TasksApi.SEARCH_LOGS)) {
+      if (runsSteps.test(required(request, "component"))) {
+        throw refusal(request, "these logs include the runs of others; name one with 'task logs'");
+      }
       return Optional.of(List.of(required(request, "component")));
     }
     if (operation.equals(FilesApi.GET_FILE) || operation.equals(FilesApi.GET_FILE_CONTENT)) {
-      return Optional.of(List.of(ofFile(request)));
+      return Optional.of(List.of(ofFiles(request, List.of(request.path("digest")))));
+    }
+    if (operation.equals(FilesApi.GET_FILE_GROUP)) {
+      return Optional.of(
+          List.of(
+              ofFiles(
+                  request,
+                  FileRoutes.group(request).stream().map(is -> is.digest().hex()).toList())));
     }
     if (operation.equals(ResourcesApi.GET_RESOURCE)) {
       if (ResourceKind.named(request.path("kind")).equals(Optional.of(ResourceKind.INSTANCES))) {
@@ -129,16 +167,17 @@ public final class ComponentScope {
           ResourceKind.named(request.path("kind"))
               .filter(kind -> kind.isWork() || kind == ResourceKind.PROBLEMS)
               .stream()
-              .map(kind -> componentOf(found(kind, request.path("name"))))
+              .map(kind -> componentOf(found(kind, request.path("name")), request))
               .toList());
     }
     return Stream.of(ResourceKind.values())
         .filter(kind -> kind.isWork() && request.path().containsKey(kind.singular()))
         .findFirst()
-        .map(kind -> List.of(componentOf(found(kind, request.path(kind.singular())))));
+        .map(kind -> List.of(componentOf(found(kind, request.path(kind.singular())), request)));
   }
 
-  private List<String> ofTasks(Operation<?, ?> operation, JsonNode body) {
+  private List<String> ofTasks(Operation<?, ?> operation, ApiRequest request) {
+    JsonNode body = body(request);
     Stream<JsonNode> tasks =
         operation.equals(TasksApi.SUBMIT_TASK) ? Stream.of(body) : body.path("tasks").valueStream();
     Set<String> ids =
@@ -150,43 +189,64 @@ public final class ComponentScope {
         .flatMap(
             task ->
                 Stream.concat(
-                    ofWork(task, ids), existing(ResourceKind.TASKS, task.path("id").asText())))
+                    ofWork(task, ids, request),
+                    existing(ResourceKind.TASKS, task.path("id").asText(), request)))
         .toList();
   }
 
-  private Stream<String> ofWork(JsonNode work) {
-    return ofWork(work, Set.of());
-  }
-
   /** The work's own component, and those of its predecessors, whose outputs it would get. */
-  private Stream<String> ofWork(JsonNode work, Set<String> submittedWith) {
+  private Stream<String> ofWork(JsonNode work, Set<String> submittedWith, ApiRequest request) {
     Stream<String> predecessors =
         Stream.of(work.path("after"), work.at("/options/after"))
             .flatMap(after -> after.isArray() ? after.valueStream() : Stream.of(after))
             .flatMap(after -> Stream.of(after.asText().split(",")))
             .map(String::strip)
             .filter(id -> !id.isEmpty() && !submittedWith.contains(id))
-            .map(id -> componentOf(found(ResourceKind.TASKS, id)));
+            .map(id -> componentOf(found(ResourceKind.TASKS, id), request));
+    Stream<String> job =
+        Stream.of(work.path("after-job"), work.at("/options/after-job"))
+            .filter(name -> !name.isMissingNode() && !name.isNull())
+            .map(
+                name ->
+                    componentOf(found(ResourceKind.JOBS, TasksApi.TaskBody.option(name)), request));
     return Stream.concat(
         Stream.of(
             NetworkTask.COMPONENT_OF_KIND.getOrDefault(
                 work.path("kind").asText(), work.path("component").asText())),
-        predecessors);
+        Stream.concat(predecessors, job));
   }
 
-  private String ofFile(ApiRequest request) {
+  private String ofFiles(ApiRequest request, List<String> digests) {
     Resource task = found(ResourceKind.TASKS, required(request, "task"));
     JsonNode facts = Json.MAPPER.valueToTree(task.facts());
-    if (Stream.of("inputs", "outputs", "logs")
-        .noneMatch(
-            list -> facts.path(list).findValuesAsText("digest").contains(request.path("digest")))) {
+    List<TaskFile> packed =
+        Stream.of("inputs", "outputs", "logs")
+            .flatMap(list -> facts.path(list).valueStream())
+            .map(
+                file ->
+                    new TaskFile(
+                        file.path("name").asText(),
+                        file.path("size-bytes").asLong(),
+                        new Digest(file.path("digest").asText())))
+            .toList();
+    Listed known = last.get();
+    if (known == null || !known.packed().equals(packed) || !known.digests().containsAll(digests)) {
+      known =
+          new Listed(
+              packed,
+              ListedFiles.reachable(packed, lists).stream()
+                  .map(file -> file.digest().hex())
+                  .collect(Collectors.toSet()));
+      last = new SoftReference<>(known);
+    }
+    if (!known.digests().containsAll(digests)) {
       throw refusal(request, "task %s does not list this file".formatted(task.name()));
     }
-    return componentOf(task);
+    return componentOf(task, request);
   }
 
-  private Stream<String> existing(ResourceKind kind, String name) {
-    return describe.apply(kind, name).map(ComponentScope::componentOf).stream();
+  private Stream<String> existing(ResourceKind kind, String name, ApiRequest request) {
+    return describe.apply(kind, name).map(work -> componentOf(work, request)).stream();
   }
 
   private Resource found(ResourceKind kind, String name) {
@@ -198,10 +258,15 @@ public final class ComponentScope {
                     ApiError.NOT_FOUND, "there is no '%s' in %s".formatted(name, kind.path())));
   }
 
-  private static String componentOf(Resource work) {
-    return work.facts().get("loads") instanceof List<?> loads
-        ? String.valueOf(loads.getFirst()).replaceFirst(" .*", "")
-        : work.text("component");
+  private String componentOf(Resource work, ApiRequest request) {
+    String component =
+        work.facts().get("loads") instanceof List<?> loads
+            ? String.valueOf(loads.getFirst()).replaceFirst(" .*", "")
+            : work.text("component");
+    if (runsSteps.test(component) && !work.text("principal").equals(request.who().name())) {
+      throw refusal(request, "another token has submitted " + work.name());
+    }
+    return component;
   }
 
   private static JsonNode body(ApiRequest request) {

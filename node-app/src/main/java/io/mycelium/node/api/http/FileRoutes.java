@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.actors.agent.file.FileGroups;
 import io.mycelium.actors.agent.file.FileJobs;
 import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
@@ -18,6 +19,7 @@ import io.mycelium.fleet.routes.FilesApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The routes that upload, describe and download files. */
@@ -44,6 +46,7 @@ public final class FileRoutes {
     return Stream.of(
             Route.of(FilesApi.GET_FILE, routes::describe),
             Route.responding(FilesApi.GET_FILE_CONTENT, routes::content),
+            Route.of(FilesApi.GET_FILE_GROUP, routes::contents),
             Route.of(FilesApi.STORE_FILE, routes::store),
             Route.of(FilesApi.FIND_MISSING_FILES, (_, list) -> routes.missing(list.files())),
             Route.of(FilesApi.UPLOAD_FILE_GROUP, (_, group) -> routes.storeGroup(group.contents())),
@@ -114,6 +117,25 @@ public final class FileRoutes {
             throw refusal(e);
           }
         });
+  }
+
+  /** The files that a request for a group names. */
+  static List<StoredFile> group(ApiRequest request) {
+    List<String> asked = List.of(request.query("files", "").split(",", -1));
+    if (asked.size() > FilesApi.MAX_FETCHED_FILES
+        || !asked.stream().allMatch(file -> file.matches("[0-9a-f]{64}:[0-9]{1,9}"))) {
+      throw new IllegalArgumentException(
+          "give 1 to %d files, each as DIGEST:SIZE".formatted(FilesApi.MAX_FETCHED_FILES));
+    }
+    return asked.stream()
+        .map(file -> file.split(":", -1))
+        .map(file -> new StoredFile(new Digest(file[0]), Long.parseLong(file[1])))
+        .toList();
+  }
+
+  private Resource contents(ApiRequest request) {
+    Map<StoredFile, byte[]> found = new FileGroups(files.peers()).read(group(request));
+    return Resource.of("files", new FilesApi.FileContentsFacts(List.copyOf(found.values())));
   }
 
   private Resource store(ApiRequest request) {

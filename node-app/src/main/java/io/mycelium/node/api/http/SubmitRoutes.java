@@ -55,7 +55,11 @@ final class SubmitRoutes {
             .submission()
             .traced(request.traceparent());
     Supplier<ApiResponse> submit =
-        () -> answer.apply(task.id(), commands.submit(task, request.who()).orThrow());
+        () -> {
+          // With the option reuse, the task has another id than its request.
+          Resource accepted = commands.submit(task, request.who()).orThrow();
+          return answer.apply(new TaskId(accepted.name()), accepted);
+        };
     Supplier<ApiResponse> submitLater =
         () -> {
           requireValid(request);
@@ -148,7 +152,8 @@ final class SubmitRoutes {
       commands.delayOf(task).ifPresent(Runnable::run);
       requireValid(request);
       Resource accepted = commands.submit(task, request.who()).orThrow();
-      return new Submitted(body.id(), String.valueOf(accepted.facts().get("state")), null, null);
+      return new Submitted(
+          accepted.name(), String.valueOf(accepted.facts().get("state")), null, null);
     } catch (ApiException e) {
       return refused(body, e.error(), e.getMessage());
     } catch (IllegalArgumentException e) {

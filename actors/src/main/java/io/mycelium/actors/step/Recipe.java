@@ -1,0 +1,118 @@
+package io.mycelium.actors.step;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.release.Release;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The part of a key that all tasks of one component share.
+ *
+ * @param version the release that new tasks run; the key has only its content
+ * @param content see {@link #contentOf}
+ * @param settings a digest of the component's live settings
+ * @param leftOut the inputs of the component that no key covers, in words
+ * @param byNode whether it reads folders, devices or settings that differ between nodes, so that
+ *     the key has a task's placement options
+ */
+public record Recipe(
+    ComponentId component,
+    Version version,
+    Digest content,
+    Digest settings,
+    List<String> leftOut,
+    boolean byNode) {
+  /** Copies the list. */
+  public Recipe {
+    leftOut = List.copyOf(leftOut);
+  }
+
+  /** The key of work; only work with the same {@code salt} shares it. */
+  public Digest key(Work work, String salt) {
+    Stream<Object> common =
+        Stream.of(
+            component,
+            content,
+            settings,
+            leftOut,
+            byNode ? List.of(work.requirements(), work.options().where()) : "",
+            salt,
+            work.operation(),
+            Digest.of(work.input()));
+    return digest(
+        Stream.concat(common, work.files().stream().map(file -> file.digest() + file.name())));
+  }
+
+  /** The task for this work, which runs exactly this version. */
+  public NetworkTask task(Work work) {
+    return new NetworkTask.RunComponent(
+        component, VersionRange.exactly(version), work.with(work.options().unbatched()));
+  }
+
+  /** A digest of the files and commands of a release and its dependencies, without versions. */
+  public static Digest contentOf(List<Release> releases) {
+    return digest(
+        releases.stream()
+            .flatMap(Release::bundles)
+            .map(bundle -> contentOf(bundle.verified().manifest()))
+            .sorted());
+  }
+
+  private static Digest contentOf(Manifest manifest) {
+    return digest(
+        Stream.concat(
+            Stream.of(
+                manifest.component(), manifest.platform(), manifest.root(), manifest.mainClass()),
+            Stream.concat(
+                manifest.entries().stream(),
+                manifest.program().stream().flatMap(Recipe::fieldsOf))));
+  }
+
+  private static Stream<Object> fieldsOf(Program program) {
+    return Stream.of(
+        digest(
+            new TreeMap<>(program.operations())
+                .entrySet().stream()
+                    .map(each -> each.getKey() + digest(each.getValue().command().stream()))),
+        digest(program.env()),
+        program.network(),
+        digest(program.executables().stream().sorted()),
+        digest(program.links()),
+        program.sandbox().user(),
+        digest(program.sandbox().workdirs()),
+        program.sandbox().folders(),
+        program.sandbox().devices());
+  }
+
+  /** A digest of keys and values, in the order of the keys. */
+  public static Digest digest(Map<String, String> fields) {
+    return digest(
+        new TreeMap<>(fields)
+            .entrySet().stream().flatMap(is -> Stream.of(is.getKey(), is.getValue())));
+  }
+
+  /** Each text follows its length, so that no two sequences have the same encoding. */
+  private static Digest digest(Stream<?> fields) {
+    MessageDigest sha = Digest.sha256();
+    fields.forEach(
+        field -> {
+          byte[] text = field.toString().getBytes(UTF_8);
+          sha.update(ByteBuffer.allocate(Integer.BYTES).putInt(text.length).array());
+          sha.update(text);
+        });
+    return Digest.ofRaw(sha.digest());
+  }
+}

@@ -1,0 +1,87 @@
+package io.mycelium.actors.step;
+
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Judges whether a task with the right key may stand for new work. Pure. */
+public final class ReuseDecisions {
+  /** A change of a live setting has reached the running nodes after this time. */
+  public static final Duration SETTLE = Duration.ofSeconds(3);
+
+  private ReuseDecisions() {}
+
+  /**
+   * Why a task can't be awaited or reused; empty if it can, as long as its outputs exist.
+   *
+   * @param own whether the asker has started it, and so takes its outcome as that of any task
+   * @param settings the digest of the component's settings from each time on, in milliseconds
+   */
+  public static Optional<String> objection(
+      StoredTask task,
+      Recipe recipe,
+      boolean own,
+      ReleaseLog log,
+      NavigableMap<Long, Digest> settings) {
+    if (!task.first().cause().command().equals(StepId.COMMAND)) {
+      return Optional.of("a task with other work has its id");
+    }
+    if (!(task.state() instanceof TaskState.Ended end)) {
+      NetworkTask.Need need = task.first().body().loads().getFirst();
+      return log.releases(need.component()).stream()
+              .anyMatch(is -> is.isUsable() && need.range().contains(is.declaration().version()))
+          ? Optional.empty()
+          : Optional.of("the release of the earlier task is withdrawn");
+    }
+    return switch (end.outcome()) {
+      case FAILED -> Optional.of("the earlier task failed").filter(_ -> !own);
+      case CANCELLED -> Optional.of("the earlier task was cancelled").filter(_ -> !own);
+      case SUCCEEDED ->
+          distrust(task, log).or(() -> mismatch(task, recipe, log, settings).filter(_ -> !own));
+    };
+  }
+
+  private static Optional<String> distrust(StoredTask task, ReleaseLog log) {
+    NodeId node = task.leases().getFirst().node();
+    if (log.revokedNodes().stream().anyMatch(revoked -> revoked.node().equals(node))) {
+      return Optional.of("the node of the earlier task is revoked");
+    }
+    return task.leases().stream()
+        .filter(lease -> releaseOf(lease, log).filter(Release::isUsable).isEmpty())
+        .findFirst()
+        .map(
+            lease ->
+                "the earlier task ran %s@%s, which is withdrawn"
+                    .formatted(lease.component(), lease.version()));
+  }
+
+  /** The key says what the task was meant to run with; its events say what it did run with. */
+  private static Optional<String> mismatch(
+      StoredTask task, Recipe recipe, ReleaseLog log, NavigableMap<Long, Digest> settings) {
+    List<Release> ran =
+        task.leases().stream().flatMap(lease -> releaseOf(lease, log).stream()).distinct().toList();
+    if (!Recipe.contentOf(ran).equals(recipe.content())) {
+      return Optional.of("the earlier task ran with other dependencies");
+    }
+    long fromMs = Objects.requireNonNull(settings.floorKey(task.startedMs() - SETTLE.toMillis()));
+    return settings.subMap(fromMs, true, Math.max(fromMs, task.changedMs()), true).values().stream()
+            .allMatch(recipe.settings()::equals)
+        ? Optional.empty()
+        : Optional.of("the settings changed while the earlier task ran");
+  }
+
+  private static Optional<Release> releaseOf(Lease lease, ReleaseLog log) {
+    return log.bundle(lease.component(), lease.version())
+        .flatMap(bundle -> log.release(lease.component(), bundle.declaration().version()));
+  }
+}

@@ -1,0 +1,46 @@
+package io.mycelium.actors.step;
+
+import io.mycelium.actors.event.EventType;
+import io.mycelium.api.Steps;
+import java.util.List;
+
+/**
+ * The steps of a run that have changed; the only event of a {@link StepLogActor}.
+ *
+ * @param attempt the run's attempt; each one records all steps anew
+ * @param request identifies the submission or retry of the run
+ */
+@EventType(name = "run.steps-recorded")
+public record StepsRecorded(long attempt, String request, List<Step> steps) {
+  /** Copies the list. */
+  public StepsRecorded {
+    steps = List.copyOf(steps);
+  }
+
+  /** See {@link io.mycelium.api.Steps.Progress}. */
+  public record Step(
+      String name,
+      List<String> needs,
+      String release,
+      String operation,
+      String state,
+      int items,
+      String reason,
+      List<Item> changed) {
+    /** The stored form of a step's progress. */
+    public static Step of(Steps.Progress step) {
+      return new Step(
+          step.step(),
+          List.copyOf(step.needs()),
+          step.release(),
+          step.operation(),
+          step.state(),
+          step.items(),
+          step.reason(),
+          step.changed().stream().map(is -> new Item(is.item(), is.task(), is.state())).toList());
+    }
+  }
+
+  /** See {@link io.mycelium.api.Steps.ItemState}. */
+  public record Item(String name, String task, String state) {}
+}

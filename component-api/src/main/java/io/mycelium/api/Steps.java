@@ -1,0 +1,141 @@
+package io.mycelium.api;
+
+import io.mycelium.api.FileLists.Entry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs the steps of a workflow, and reuses equal work. Since API 0.1.2.
+ *
+ * <p>A <em>run</em> is a task of this component with an attempt on this node. Its steps have the
+ * rights of whoever submitted it. A step's task is named after its work, so a later attempt that
+ * repeats the calls finds the same tasks. The run gets no folder of inputs: it passes files on by
+ * their digests, and names its own outputs in the file {@value #OUTPUTS}.
+ *
+ * <p>A call that the fleet does not answer throws {@link java.io.UncheckedIOException}, and can be
+ * repeated. A refusal is an {@link IllegalArgumentException}.
+ */
+public interface Steps {
+  /**
+   * The output file of a run whose content, as {@link FileLists#encode} writes it, is its outputs.
+   */
+  String OUTPUTS = ".mycelium-outputs";
+
+  /** The most files in the arguments of one call, and the most tasks. */
+  int MAX_PER_CALL = 2 * FileNames.MAX_FILES;
+
+  /**
+   * The fields that all tasks of a step share.
+   *
+   * @param versions a range; for {@link #start}, the version that {@link #resolve} has chosen
+   * @param arguments each like {@code key=text} or {@code key:=JSON}
+   * @param options the options of a task; nodes may be given by name
+   * @param reuse whether earlier work is taken; if empty, only if the key covers all its inputs
+   */
+  record Step(
+      String name,
+      String component,
+      String versions,
+      String operation,
+      List<String> arguments,
+      Map<String, String> options,
+      Optional<Boolean> reuse) {}
+
+  /**
+   * The release of a step.
+   *
+   * @param content a digest of the release and its dependencies
+   * @param settings a digest of the component's live settings
+   * @param whyNotReused empty if the step takes earlier work
+   * @param parallel how many open tasks keep the fleet busy
+   */
+  record Resolved(
+      String version, String content, String settings, String whyNotReused, int parallel) {}
+
+  /** One task of a step, with its input files or {@linkplain FileLists lists} of them. */
+  record Item(String name, List<Entry> files) {}
+
+  /** How far the task of an item is. */
+  enum State {
+    /** There is no task yet, because this is a dry run or the fleet can't take it now. */
+    NEW,
+    /** The task has not ended. */
+    OPEN,
+    /** The task has succeeded. */
+    SUCCEEDED,
+    /** The task was refused, has failed or was cancelled. */
+    FAILED
+  }
+
+  /**
+   * The task of an item.
+   *
+   * @param task its id; empty if it was refused
+   * @param own whether this run has started it since its submission or latest retry
+   * @param reason why it has failed or can't start, or why an earlier task is not reused
+   * @param outputs files or lists; of a task that wrote none, its result as the file {@code stdout}
+   */
+  record Status(State state, String task, boolean own, String reason, List<Entry> outputs) {}
+
+  /**
+   * The progress of a step.
+   *
+   * @param needs the steps whose outputs it reads
+   * @param release as {@code COMPONENT@VERSION}
+   * @param state {@code waiting}, {@code running}, {@code succeeded}, {@code failed} or {@code
+   *     stopped}
+   * @param items how many are known so far
+   * @param reason why it runs, waits or has failed
+   * @param changed the items whose state is new
+   */
+  record Progress(
+      String step,
+      List<String> needs,
+      String release,
+      String operation,
+      String state,
+      int items,
+      String reason,
+      List<ItemState> changed) {}
+
+  /**
+   * An item's task, and its state: {@code running}, {@code ran}, {@code reused} or {@code failed}.
+   */
+  record ItemState(String item, String task, String state) {}
+
+  /** The input files of a run, or lists of them. */
+  List<Entry> inputs(TaskId run);
+
+  /** The content of a list. */
+  byte[] read(TaskId run, Entry list);
+
+  /** Stores a list on two nodes. */
+  Entry write(TaskId run, byte[] list);
+
+  /** Checks a step, and chooses its version; that of an earlier attempt, if one has recorded it. */
+  Resolved resolve(TaskId run, Step step);
+
+  /**
+   * Finds the tasks of these items, and submits the missing ones unless this is a dry run.
+   *
+   * @return in the order of the items; a large answer ends early, so ask again for the rest
+   */
+  List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun);
+
+  /**
+   * Waits until one of these tasks has ended, and returns some that have, each as not the run's
+   * own. Unless {@link #start} has said that it is, ask that again: it checks whether the task may
+   * be reused.
+   */
+  List<Status> await(TaskId run, List<String> tasks, Duration atMost);
+
+  /**
+   * Adds to the run's record in the event log, from which its progress and its history are shown.
+   */
+  void record(TaskId run, long attempt, List<Progress> steps);
+
+  /** If the run is cancelled or has ended, cancels those of these tasks that it has started. */
+  void cancel(TaskId run, List<String> tasks);
+}

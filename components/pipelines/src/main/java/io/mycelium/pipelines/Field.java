@@ -1,0 +1,189 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskFailedException;
+import io.mycelium.api.json.Json;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/**
+ * A field of a pipeline's YAML. Values stay as they are written, and every error names the line.
+ *
+ * @param path such as {@code steps.count.run}; empty for the whole file
+ */
+record Field(String path, int line, Node value) {
+  private static final int MAX_ALIASES = 1_000;
+  private static final Pattern LITERAL =
+      Pattern.compile("true|false|null|-?(0|[1-9][0-9]{0,17})(\\.[0-9]*[1-9])?");
+
+  /** The only document of a text. */
+  static Field parse(String text) {
+    LoaderOptions options = new LoaderOptions();
+    options.setMaxAliasesForCollections(MAX_ALIASES);
+    List<Field> documents = new ArrayList<>();
+    try {
+      Composer composer =
+          new Composer(new ParserImpl(new StreamReader(text), options), new Resolver(), options);
+      while (composer.checkNode()) {
+        Node root = composer.getNode();
+        if (!root.getTag().equals(Tag.NULL)) {
+          documents.add(new Field("", lineOf(root), root));
+        }
+      }
+    } catch (MarkedYAMLException e) {
+      throw refusal(e.getProblemMark().getLine() + 1, "", advice(e));
+    } catch (ReaderException e) {
+      long line = text.substring(0, text.indexOf(e.getCodePoint()) + 1).lines().count();
+      throw refusal((int) line, "", "remove the character U+%04X".formatted(e.getCodePoint()));
+    } catch (YAMLException e) {
+      throw refusal(1, "", e.getMessage() + "; use fewer levels and aliases");
+    }
+    if (documents.size() > 1) {
+      throw documents
+          .get(1)
+          .refusal("a second document begins here; remove the line '---' above it");
+    }
+    return documents.stream()
+        .findFirst()
+        .orElseThrow(() -> refusal(1, "", "the pipeline is empty; give it the field 'steps'"));
+  }
+
+  private static String advice(MarkedYAMLException e) {
+    return e.getProblem().contains("(TAB)")
+        ? "YAML allows no tab here; use spaces"
+        : e.getProblem() + "; check the indentation, and put text with any of []{},:#*& in quotes";
+  }
+
+  private static int lineOf(Node node) {
+    return node.getStartMark().getLine() + 1;
+  }
+
+  boolean isMapping() {
+    return value instanceof MappingNode;
+  }
+
+  /** The fields inside this one, by name, and then those of its merge key. */
+  Map<String, Field> fields() {
+    Map<String, Field> fields = new LinkedHashMap<>();
+    Set<Node> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Deque<Field> sources = new ArrayDeque<>(List.of(this)); !sources.isEmpty(); ) {
+      Field source = sources.removeFirst();
+      if (!(source.value instanceof MappingNode mapping)) {
+        throw source.refusal("expected lines like 'name: value'");
+      }
+      Map<String, Field> own = new HashMap<>();
+      for (NodeTuple pair : seen.add(mapping) ? mapping.getValue() : List.<NodeTuple>of()) {
+        int keyLine = lineOf(pair.getKeyNode());
+        String key = new Field(path, keyLine, pair.getKeyNode()).text();
+        Field field =
+            new Field(path.isEmpty() ? key : path + "." + key, keyLine, pair.getValueNode());
+        Field earlier = own.put(key, field);
+        if (earlier != null) {
+          throw field.refusal(
+              "it is also in line %d; remove or rename one".formatted(earlier.line));
+        }
+        if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
+          sources.addAll(field.items());
+        } else {
+          fields.putIfAbsent(key, field);
+        }
+      }
+    }
+    return fields;
+  }
+
+  /** The same, if all have one of these names. Those that begin with {@code x-} hold anchors. */
+  Map<String, Field> fields(List<String> known) {
+    Map<String, Field> fields = fields();
+    fields.forEach(
+        (key, field) -> {
+          if (!known.contains(key) && !(path.isEmpty() && key.startsWith("x-"))) {
+            throw field.refusal("unknown field; " + Names.advice(key, known));
+          }
+        });
+    return fields;
+  }
+
+  /** The items of a list; any other value is a list of one. */
+  List<Field> items() {
+    return value instanceof SequenceNode list
+        ? list.getValue().stream().map(item -> new Field(path, lineOf(item), item)).toList()
+        : List.of(this);
+  }
+
+  /** The single value, as it is written. */
+  String text() {
+    if (!(value instanceof ScalarNode scalar)) {
+      throw refusal("expected a single value; put text with any of []{},: in quotes");
+    }
+    return scalar.getValue();
+  }
+
+  /** The value as an argument {@code KEY=VALUE} of the command line would have it. */
+  String asArgument(String key) {
+    if (value instanceof ScalarNode scalar && scalar.isPlain()) {
+      return key + "=" + text();
+    }
+    StringBuilder json = new StringBuilder();
+    appendTo(json, 0);
+    return key + ":=" + json;
+  }
+
+  private void appendTo(StringBuilder json, int depth) {
+    if (json.length() > TaskContext.MAX_INPUT_BYTES || depth >= Json.MAX_DEPTH) {
+      throw refusal("the value is too large or too deep for an argument; give it as an input file");
+    }
+    if (value instanceof ScalarNode scalar) {
+      json.append(scalar.isPlain() && LITERAL.matcher(text()).matches() ? text() : quoted(text()));
+      return;
+    }
+    json.append(isMapping() ? '{' : '[');
+    List<String> keys = isMapping() ? List.copyOf(fields().keySet()) : List.of();
+    List<Field> members = isMapping() ? List.copyOf(fields().values()) : items();
+    for (int i = 0; i < members.size(); i++) {
+      json.append(i == 0 ? "" : ",").append(keys.isEmpty() ? "" : quoted(keys.get(i)) + ":");
+      members.get(i).appendTo(json, depth + 1);
+    }
+    json.append(isMapping() ? '}' : ']');
+  }
+
+  private static String quoted(String text) {
+    return new String(Json.bytes(text), StandardCharsets.UTF_8);
+  }
+
+  /** An error of this field. */
+  TaskFailedException refusal(String problem) {
+    return refusal(line, path, problem);
+  }
+
+  private static TaskFailedException refusal(int line, String path, String problem) {
+    return new TaskFailedException(
+        "invalid-pipeline",
+        "line %d%s: %s"
+            .formatted(line, path.isEmpty() ? "" : ", field '%s'".formatted(path), problem));
+  }
+}

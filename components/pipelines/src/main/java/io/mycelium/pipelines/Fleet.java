@@ -1,0 +1,55 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.Steps;
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskId;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.BiFunction;
+
+/** The port of one run, whose calls are repeated while the fleet does not answer. */
+record Fleet(Steps steps, TaskContext task) {
+  static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+  /** Calls the port with the run's id; throws {@link CancellationException} once it must stop. */
+  <T> T ask(BiFunction<Steps, TaskId, T> call) {
+    for (boolean waited = false; ; waited = true) {
+      if (task.cancelled()) {
+        throw new CancellationException("the run was told to stop");
+      }
+      try {
+        T answer = call.apply(steps, task.task());
+        if (waited) {
+          task.progress(0, "");
+        }
+        return answer;
+      } catch (UncheckedIOException e) {
+        task.progress(0, "waits, because " + e.getMessage());
+        pause();
+      }
+    }
+  }
+
+  /** Waits before another try. */
+  void pause() {
+    try {
+      var _ = task.awaitCancelled(RETRY_AFTER);
+    } catch (InterruptedException e) {
+      throw new CancellationException("the run was told to stop");
+    }
+  }
+
+  /** The files, with the content of each list in its place. */
+  List<Entry> expand(List<Entry> packed) {
+    return FileLists.expand(packed, list -> ask((port, run) -> port.read(run, list)));
+  }
+
+  /** The files if they are at most {@code room}, and else lists of them. */
+  List<Entry> pack(List<Entry> files, int room) {
+    return FileLists.pack(files, room, list -> ask((port, run) -> port.write(run, list)));
+  }
+}

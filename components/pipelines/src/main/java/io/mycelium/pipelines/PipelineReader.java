@@ -1,0 +1,180 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.Steps;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and checks the text of a pipeline. Pure. */
+final class PipelineReader {
+  static final List<String> FIELDS = List.of("pipeline", "steps", "outputs");
+  static final List<String> STEP_FIELDS =
+      List.of("run", "versions", "files", "each", "with", "options", "parallel", "reuse");
+
+  private static final int MAX_STEPS = 100;
+  private static final int MAX_PARALLEL = 1_000;
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
+
+  private PipelineReader() {}
+
+  /** Throws a {@link TaskFailedException} with the line and the remedy. */
+  static Pipeline read(String text) {
+    Field root = Field.parse(text);
+    Map<String, Field> fields = root.fields(FIELDS);
+    Field all = required(root, fields, "steps");
+    Map<String, Pipeline.Step> steps = new LinkedHashMap<>();
+    all.fields().forEach((name, field) -> steps.put(name, step(name, field)));
+    if (steps.isEmpty() || steps.size() > MAX_STEPS) {
+      throw all.refusal("it has %d steps; give 1 to %d".formatted(steps.size(), MAX_STEPS));
+    }
+    List<Source> outputs =
+        fields.containsKey("outputs") ? sources(fields.get("outputs")) : lastSteps(steps.values());
+    List<String> known = Stream.concat(Stream.of(Source.INPUT), steps.keySet().stream()).toList();
+    Stream.concat(
+            steps.values().stream().flatMap(step -> step.sources().stream()), outputs.stream())
+        .filter(source -> !known.contains(source.step()))
+        .findFirst()
+        .ifPresent(
+            source -> {
+              throw source
+                  .at()
+                  .refusal(
+                      "there is no step '%s'; %s"
+                          .formatted(source.step(), Names.advice(source.step(), known)));
+            });
+    Map<String, Pipeline.Step> sorted = new LinkedHashMap<>();
+    steps.values().forEach(step -> sort(step, steps, new ArrayList<>(), sorted));
+    Field name = fields.get("pipeline");
+    return new Pipeline(
+        name == null ? "unnamed" : name(name.text(), name), List.copyOf(sorted.values()), outputs);
+  }
+
+  private static Field required(Field parent, Map<String, Field> fields, String key) {
+    return Optional.ofNullable(fields.get(key))
+        .orElseThrow(() -> parent.refusal("the field '%s' is missing; add it".formatted(key)));
+  }
+
+  private static String name(String name, Field at) {
+    if (!NAME.matcher(name).matches()) {
+      throw at.refusal("the name '%s' is not 1 to 63 letters, digits, '-' and '_'".formatted(name));
+    }
+    return name;
+  }
+
+  private static Pipeline.Step step(String name, Field at) {
+    if (name(name, at).equals(Source.INPUT)) {
+      throw at.refusal("'input' stands for the files of the run; give the step another name");
+    }
+    Map<String, Field> fields = at.fields(STEP_FIELDS);
+    Field run = required(at, fields, "run");
+    String[] parts = run.text().split("/", 2);
+    if (parts.length < 2 || parts[0].isBlank() || parts[1].isBlank() || run.text().contains(" ")) {
+      throw run.refusal(
+          "'%s' is not like COMPONENT/OPERATION; commands belong into a published program"
+              .formatted(run.text()));
+    }
+    List<String> arguments = new ArrayList<>();
+    inside(fields.get("with")).forEach((key, value) -> arguments.add(value.asArgument(key)));
+    Map<String, String> options = new TreeMap<>();
+    inside(fields.get("options")).forEach((key, value) -> options.put(key, option(value)));
+    Field each = fields.get("each");
+    return new Pipeline.Step(
+        new Steps.Step(
+            name,
+            parts[0],
+            Optional.ofNullable(fields.get("versions")).map(Field::text).orElse("*"),
+            parts[1],
+            arguments,
+            options,
+            Optional.ofNullable(fields.get("reuse")).map(PipelineReader::flag)),
+        each == null ? null : Source.of(each, ""),
+        sources(fields.get("files")),
+        Optional.ofNullable(fields.get("parallel")).map(PipelineReader::parallel).orElse(0),
+        at);
+  }
+
+  private static Map<String, Field> inside(@Nullable Field field) {
+    return field == null ? Map.of() : field.fields();
+  }
+
+  /** A list becomes items with commas between them, and a mapping labels like {@code KEY=VALUE}. */
+  private static String option(Field value) {
+    Stream<String> items =
+        value.isMapping()
+            ? value.fields().entrySet().stream().map(is -> is.getKey() + "=" + is.getValue().text())
+            : value.items().stream().map(Field::text);
+    return items.collect(Collectors.joining(","));
+  }
+
+  private static boolean flag(Field field) {
+    if (!field.text().matches("(?i)true|false")) {
+      throw field.refusal("'%s' is neither true nor false".formatted(field.text()));
+    }
+    return Boolean.parseBoolean(field.text());
+  }
+
+  private static int parallel(Field field) {
+    int tasks = field.text().matches("[0-9]{1,9}") ? Integer.parseInt(field.text()) : 0;
+    if (tasks < 1 || tasks > MAX_PARALLEL) {
+      throw field.refusal(
+          "it is '%s'; give a number from 1 to %d".formatted(field.text(), MAX_PARALLEL));
+    }
+    return tasks;
+  }
+
+  /** Each is a text, or {@code FOLDER: TEXT}. */
+  private static List<Source> sources(@Nullable Field list) {
+    List<Source> sources = new ArrayList<>();
+    for (Field item : list == null ? List.<Field>of() : list.items()) {
+      if (item.isMapping()) {
+        item.fields()
+            .forEach(
+                (folder, inside) ->
+                    inside.items().forEach(each -> sources.add(Source.of(each, folder + "/"))));
+      } else {
+        sources.add(Source.of(item, ""));
+      }
+    }
+    return sources;
+  }
+
+  private static List<Source> lastSteps(Collection<Pipeline.Step> steps) {
+    return steps.stream()
+        .filter(step -> steps.stream().noneMatch(other -> other.needs().contains(step.name())))
+        .map(step -> new Source(step.name(), Glob.ALL, "", step.at()))
+        .toList();
+  }
+
+  private static void sort(
+      Pipeline.Step step,
+      Map<String, Pipeline.Step> all,
+      List<String> readers,
+      Map<String, Pipeline.Step> sorted) {
+    if (sorted.containsKey(step.name())) {
+      return;
+    }
+    readers.add(step.name());
+    for (Source source : step.sources()) {
+      if (readers.contains(source.step())) {
+        List<String> cycle = readers.subList(readers.indexOf(source.step()), readers.size());
+        throw source
+            .at()
+            .refusal(
+                "the steps form a cycle: %s reads %s; remove one of these sources"
+                    .formatted(String.join(" reads ", cycle), source.step()));
+      }
+      Optional.ofNullable(all.get(source.step()))
+          .ifPresent(next -> sort(next, all, readers, sorted));
+    }
+    readers.removeLast();
+    sorted.put(step.name(), step);
+  }
+}

@@ -1,0 +1,137 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.Component;
+import io.mycelium.api.ComponentContext;
+import io.mycelium.api.FileLists;
+import io.mycelium.api.Steps;
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskFailedException;
+import io.mycelium.api.json.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** The component. The input of each operation is a pipeline, or JSON with it as {@code text}. */
+public final class Pipelines implements Component {
+  private @Nullable ComponentContext context;
+
+  @Override
+  public void start(ComponentContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public byte[] run(TaskContext task) throws IOException, InterruptedException {
+    ComponentContext node = Objects.requireNonNull(context);
+    Pipeline pipeline = PipelineReader.read(text(task.input()));
+    Fleet fleet = new Fleet(node.steps(), task);
+    try {
+      return Json.bytes(
+          switch (task.operation()) {
+            case "check" -> check(pipeline, fleet);
+            case "plan" -> plan(pipeline, fleet, new EarlierRun(node, pipeline.name()));
+            case "run" -> run(pipeline, fleet, new EarlierRun(node, pipeline.name()));
+            default ->
+                throw new TaskFailedException(
+                    "unknown-operation",
+                    "there is no operation '%s'; there are check, plan and run"
+                        .formatted(task.operation()));
+          });
+    } catch (CancellationException e) {
+      throw new InterruptedException(e.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw new TaskFailedException("step-failed", String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static String text(byte[] input) {
+    try {
+      if (Json.object(input).get("text") instanceof String text) {
+        return text;
+      }
+    } catch (IllegalArgumentException _) {
+      // It is YAML.
+    }
+    return new String(input, StandardCharsets.UTF_8);
+  }
+
+  private static Map<String, Object> check(Pipeline pipeline, Fleet fleet) {
+    Runner runner = new Runner(pipeline, fleet, true, _ -> "");
+    return Map.of(
+        "name",
+        pipeline.name(),
+        "steps",
+        runner.steps().stream().map(run -> run.step.name()).toList());
+  }
+
+  private static Map<String, Object> plan(Pipeline pipeline, Fleet fleet, EarlierRun earlier) {
+    Runner runner = new Runner(pipeline, fleet, true, earlier::change);
+    runner.run();
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (StepRun run : runner.steps()) {
+      List<String> changing =
+          run.step.needs().stream().filter(step -> !runner.isWhole(step)).toList();
+      String why = run.reason;
+      if (why.isEmpty() && !changing.isEmpty()) {
+        why =
+            runner
+                .ownReason(run)
+                .orElse(
+                    "only if the outputs of %s change".formatted(String.join(" or ", changing)));
+      }
+      Object count =
+          changing.isEmpty() ? run.ran : run.ran == 0 ? "not known yet" : "at least " + run.ran;
+      rows.add(
+          Map.of("name", run.step.name(), "would-run", count, "reused", run.reused, "why", why));
+    }
+    return Map.of("items", rows);
+  }
+
+  private static Map<String, Object> run(Pipeline pipeline, Fleet fleet, EarlierRun earlier)
+      throws IOException {
+    Runner runner = new Runner(pipeline, fleet, false, earlier::change);
+    try {
+      runner.run();
+    } finally {
+      if (!fleet.task().cancelled()) {
+        earlier.replace(runner.steps());
+      }
+      runner.steps().forEach(run -> fleet.task().log(summary(run)));
+    }
+    Files.write(fleet.task().outputs().resolve(Steps.OUTPUTS), FileLists.encode(runner.outputs()));
+    return Map.of(
+        "pipeline", pipeline.name(),
+        "ran", runner.steps().stream().mapToInt(run -> run.ran).sum(),
+        "reused", runner.steps().stream().mapToInt(run -> run.reused).sum(),
+        "steps",
+            runner.steps().stream()
+                .map(
+                    run ->
+                        Map.of(
+                            "step",
+                            run.step.name(),
+                            "ran",
+                            run.ran,
+                            "reused",
+                            run.reused,
+                            "why",
+                            run.reason))
+                .toList());
+  }
+
+  private static String summary(StepRun run) {
+    return "%s: %d ran, %d reused, %d failed%s"
+        .formatted(
+            run.step.name(),
+            run.ran,
+            run.reused,
+            run.failed,
+            run.reason.isEmpty() ? "" : " (" + run.reason + ")");
+  }
+}

@@ -1,0 +1,310 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.FileNames;
+import io.mycelium.api.Steps;
+import io.mycelium.api.TaskFailedException;
+import io.mycelium.support.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a run, on one thread. A failure stops new tasks, and lets the open ones end. */
+final class Runner {
+  private static final Duration RECORD_EVERY = Duration.ofSeconds(1);
+  private static final int MAX_STARTED_AT_ONCE = 100;
+
+  /** The node adds this output to a task whose leftover processes it has killed. */
+  private static final String KILLED = ".mycelium-killed";
+
+  private final Pipeline pipeline;
+  private final Fleet fleet;
+  private final boolean dryRun;
+  private final Function<StepRun, String> changes;
+  private final Map<String, StepRun> steps = new LinkedHashMap<>();
+  private final Set<String> ownOpen = new HashSet<>();
+  private final Set<String> counted = new HashSet<>();
+  private List<Source.Batch> inputs = List.of();
+  private @Nullable TaskFailedException failure;
+  private Deadline nextRecord = Deadline.now();
+
+  /** Resolves all steps; {@code changes} says what differs from the run before, if it knows. */
+  Runner(Pipeline pipeline, Fleet fleet, boolean dryRun, Function<StepRun, String> changes) {
+    this.pipeline = pipeline;
+    this.fleet = fleet;
+    this.dryRun = dryRun;
+    this.changes = changes;
+    for (Pipeline.Step step : pipeline.steps()) {
+      try {
+        steps.put(
+            step.name(),
+            new StepRun(step, fleet.ask((port, run) -> port.resolve(run, step.work()))));
+      } catch (IllegalArgumentException e) {
+        throw step.at().refusal(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  Collection<StepRun> steps() {
+    return steps.values();
+  }
+
+  /** Runs until no step can go on, and throws the first failure. */
+  void run() {
+    inputs = List.of(new Source.Batch("", fleet.expand(fleet.ask(Steps::inputs))));
+    checkInputs();
+    record(false);
+    try {
+      boolean busy = true;
+      while (busy) {
+        busy = round();
+        if (nextRecord.isOver()) {
+          record(false);
+        }
+      }
+    } finally {
+      if (fleet.task().cancelled()) {
+        cancel();
+      }
+    }
+    record(true);
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /** The outputs of a run that has succeeded, or lists of them. */
+  List<Entry> outputs() {
+    return fleet.pack(Source.gather(pipeline.outputs(), this::outputsOf), FileNames.MAX_FILES);
+  }
+
+  /** Finds the faults that the input files show before any task starts. */
+  private void checkInputs() {
+    Predicate<Source> isInput = source -> source.step().equals(Source.INPUT);
+    var _ = Source.gather(pipeline.outputs().stream().filter(isInput).toList(), this::outputsOf);
+    for (Pipeline.Step step : pipeline.steps()) {
+      var _ = Source.gather(step.files().stream().filter(isInput).toList(), this::outputsOf);
+      Optional.ofNullable(step.each())
+          .filter(isInput)
+          .ifPresent(each -> each.requireMatch(each.items(inputs.getFirst()).size(), inputs));
+    }
+  }
+
+  private List<Source.Batch> outputsOf(String step) {
+    return step.equals(Source.INPUT) ? inputs : Objects.requireNonNull(steps.get(step)).outputs;
+  }
+
+  boolean isWhole(String step) {
+    return step.equals(Source.INPUT) || Objects.requireNonNull(steps.get(step)).hasSucceeded();
+  }
+
+  /** Starts what can start, and takes the ends of tasks; false if nothing is left to do. */
+  private boolean round() {
+    boolean advanced = false;
+    for (StepRun step : steps.values()) {
+      try {
+        if (failure == null) {
+          step.read(this::isWhole, this::outputsOf, fleet);
+          advanced |= start(step);
+        }
+      } catch (TaskFailedException e) {
+        fail(step, e);
+      } catch (IllegalArgumentException e) {
+        fail(step, step.step.at().refusal(String.valueOf(e.getMessage())));
+      }
+    }
+    List<String> open =
+        steps.values().stream().flatMap(step -> step.open.keySet().stream()).distinct().toList();
+    boolean waits =
+        failure == null && steps.values().stream().anyMatch(step -> !step.waiting.isEmpty());
+    if (!open.isEmpty()) {
+      boolean canStart =
+          steps.values().stream().anyMatch(step -> step.room() > 0 && !step.waiting.isEmpty());
+      await(open, advanced && canStart ? Duration.ZERO : RECORD_EVERY);
+    } else if (waits && !advanced) {
+      fleet.pause();
+    }
+    return advanced || waits || !open.isEmpty();
+  }
+
+  private void fail(StepRun step, TaskFailedException why) {
+    step.failed++;
+    failure = failure == null ? why : failure;
+  }
+
+  /** Returns whether an item has got further. */
+  private boolean start(StepRun step) {
+    List<Steps.Item> next = new ArrayList<>();
+    int files = 0;
+    for (Steps.Item item : step.waiting) {
+      if (next.size() >= Math.min(step.room(), MAX_STARTED_AT_ONCE)
+          || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
+        break;
+      }
+      next.add(step.whole(item, fleet));
+      files += next.getLast().files().size();
+    }
+    if (next.isEmpty()) {
+      return false;
+    }
+    List<Steps.Status> statuses =
+        fleet.ask((port, run) -> port.start(run, step.work(), next, dryRun));
+    step.delay = "";
+    int delayed = 0;
+    for (Steps.Status status : statuses) {
+      Steps.Item item = step.waiting.removeFirst();
+      if (status.state() == Steps.State.NEW && !dryRun) {
+        step.delay = status.reason();
+        step.waiting.addLast(item);
+        delayed++;
+      } else {
+        started(step, item, status);
+      }
+    }
+    return delayed < statuses.size();
+  }
+
+  private void started(StepRun step, Steps.Item item, Steps.Status status) {
+    boolean isOpen = status.state() == Steps.State.OPEN;
+    if (step.reason.isEmpty() && (status.own() || isOpen || status.state() == Steps.State.NEW)) {
+      step.reason = why(step, item, status);
+    }
+    if (dryRun && status.state() != Steps.State.SUCCEEDED && status.state() != Steps.State.FAILED) {
+      step.ran++;
+    } else if (isOpen) {
+      step.open.computeIfAbsent(status.task(), _ -> new ArrayList<>()).add(item);
+      step.mark(item.name(), status.task(), "running");
+      if (status.own()) {
+        ownOpen.add(status.task());
+      }
+    } else {
+      ended(step, item, status, status.own());
+    }
+  }
+
+  private String why(StepRun step, Steps.Item item, Steps.Status status) {
+    if (status.state() == Steps.State.OPEN && !status.own()) {
+      return "another run is doing the same work";
+    }
+    return !status.reason().isEmpty() && status.state() != Steps.State.FAILED
+        ? status.reason()
+        : ownReason(step)
+            .orElse(
+                "its input files are new"
+                    + (item.name().isEmpty() ? "" : ", first for " + item.name()));
+  }
+
+  /** Why a step runs whatever its input files are, if that is known. */
+  Optional<String> ownReason(StepRun step) {
+    String never = step.resolved.whyNotReused();
+    String remedy = step.step.work().reuse().isEmpty() ? "; 'reuse: true' allows it" : "";
+    return Optional.of(
+            never.isEmpty() ? changes.apply(step) : "not reused, since " + never + remedy)
+        .filter(reason -> !reason.isEmpty());
+  }
+
+  private void await(List<String> open, Duration atMost) {
+    List<String> asked = open.subList(0, Math.min(open.size(), Steps.MAX_PER_CALL));
+    for (Steps.Status status : fleet.ask((port, run) -> port.await(run, asked, atMost))) {
+      boolean own = ownOpen.remove(status.task());
+      for (StepRun step : steps.values()) {
+        for (Steps.Item item :
+            Objects.requireNonNullElse(step.open.remove(status.task()), List.<Steps.Item>of())) {
+          if (own) {
+            ended(step, item, status, true);
+          } else {
+            step.waiting.addFirst(item);
+          }
+        }
+      }
+    }
+  }
+
+  private void ended(StepRun step, Steps.Item item, Steps.Status status, boolean own) {
+    if (status.state() == Steps.State.FAILED) {
+      step.mark(item.name(), status.task(), "failed");
+      String which = item.name().isEmpty() ? "" : " for " + item.name();
+      fail(
+          step,
+          new TaskFailedException(
+              "step-failed",
+              status.task().isEmpty()
+                  ? "step %s was refused%s: %s".formatted(step.step.name(), which, status.reason())
+                  : "step %s failed%s, in task %s; mend it and run the pipeline again, which continues from there"
+                      .formatted(step.step.name(), which, status.task())));
+      return;
+    }
+    boolean hasRun = own && counted.add(status.task());
+    step.ran += hasRun ? 1 : 0;
+    step.reused += hasRun ? 0 : 1;
+    step.mark(item.name(), status.task(), hasRun ? "ran" : "reused");
+    List<Entry> files = fleet.expand(status.outputs());
+    if (files.stream().anyMatch(file -> file.name().equals(KILLED))) {
+      step.reason =
+          "its outputs may be incomplete, since processes of task %s were killed"
+              .formatted(status.task());
+    }
+    step.outputs.add(
+        new Source.Batch(
+            item.name(), files.stream().filter(file -> !file.name().equals(KILLED)).toList()));
+  }
+
+  /** Records small news in one call, so that no attempt finds the versions of only some steps. */
+  private void record(boolean isOver) {
+    nextRecord = Deadline.after(RECORD_EVERY);
+    fleet
+        .task()
+        .progress(steps.values().stream().mapToDouble(Runner::fraction).average().orElse(0), "");
+    List<Steps.Progress> call = new ArrayList<>();
+    for (StepRun step : dryRun ? List.<StepRun>of() : steps.values()) {
+      for (Steps.Progress news : step.news(isOver)) {
+        call.add(news);
+        if (call.stream().mapToInt(each -> each.changed().size()).sum() >= Steps.MAX_PER_CALL / 2) {
+          send(call);
+        }
+      }
+    }
+    send(call);
+  }
+
+  private static double fraction(StepRun step) {
+    return step.hasSucceeded() ? 1 : (double) step.outputs.size() / Math.max(1, step.items);
+  }
+
+  private void send(List<Steps.Progress> call) {
+    if (!call.isEmpty()) {
+      var _ =
+          fleet.ask(
+              (port, run) -> {
+                port.record(run, fleet.task().attempt(), List.copyOf(call));
+                return run;
+              });
+      call.clear();
+    }
+  }
+
+  private void cancel() {
+    // An interrupt would end the call to a node in another process.
+    boolean interrupted = Thread.interrupted();
+    try {
+      ownOpen.stream()
+          .gather(Gatherers.windowFixed(Steps.MAX_PER_CALL))
+          .forEach(tasks -> fleet.steps().cancel(fleet.task().task(), tasks));
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.FileNames;
+import io.mycelium.api.Steps;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The progress of one step in one attempt of a run. It calls nothing but {@link Fleet#pack}. */
+final class StepRun {
+  /** More files that all items share are passed as a list, to keep each task's event small. */
+  private static final int MAX_REPEATED = 50;
+
+  private static final int MAX_ITEMS = FileLists.MAX_FILES;
+
+  final Pipeline.Step step;
+  final Steps.Resolved resolved;
+
+  /** The items that have no task yet, with their own files. */
+  final Deque<Steps.Item> waiting = new ArrayDeque<>();
+
+  /** The items of each open task; equal items share one. */
+  final Map<String, List<Steps.Item>> open = new LinkedHashMap<>();
+
+  /** The outputs of the items that have succeeded, in that order. */
+  final List<Source.Batch> outputs = new ArrayList<>();
+
+  private final List<Steps.ItemState> unrecorded = new ArrayList<>();
+  private @Nullable Map<String, Entry> shared;
+  private List<Entry> packed = List.of();
+  private int batchesRead;
+  private boolean hasAllItems;
+  private String recorded = "";
+
+  int items;
+  int ran;
+  int reused;
+  int failed;
+
+  /** Why it runs, or why it has failed. */
+  String reason = "";
+
+  /** Why the fleet takes no further task now. */
+  String delay = "";
+
+  StepRun(Pipeline.Step step, Steps.Resolved resolved) {
+    this.step = step;
+    this.resolved = resolved;
+  }
+
+  /** The step for the version that was chosen. */
+  Steps.Step work() {
+    Steps.Step asked = step.work();
+    return new Steps.Step(
+        asked.name(),
+        asked.component(),
+        resolved.version(),
+        asked.operation(),
+        asked.arguments(),
+        asked.options(),
+        asked.reuse());
+  }
+
+  boolean hasSucceeded() {
+    return hasAllItems && outputs.size() == items;
+  }
+
+  /** How many further tasks may be open. */
+  int room() {
+    return (step.parallel() == 0 ? resolved.parallel() : step.parallel()) - open.size();
+  }
+
+  /**
+   * Makes items of the outputs that have arrived, once the files that all items share are there.
+   */
+  void read(
+      Predicate<String> isWhole, Function<String, List<Source.Batch>> outputsOf, Fleet fleet) {
+    if (hasAllItems || !step.files().stream().map(Source::step).allMatch(isWhole)) {
+      return;
+    }
+    Source each = step.each();
+    if (shared == null) {
+      List<Entry> files = Source.gather(step.files(), outputsOf);
+      packed = fleet.pack(files, each == null ? FileNames.MAX_FILES : MAX_REPEATED);
+      shared =
+          each == null
+              ? Map.of()
+              : files.stream().collect(Collectors.toMap(Entry::name, file -> file));
+    }
+    if (each == null) {
+      add(List.of(new Steps.Item("", List.of())));
+      hasAllItems = true;
+      return;
+    }
+    List<Source.Batch> batches = outputsOf.apply(each.step());
+    while (batchesRead < batches.size()) {
+      add(each.items(batches.get(batchesRead++)));
+    }
+    if (isWhole.test(each.step())) {
+      each.requireMatch(items, batches);
+      hasAllItems = true;
+    }
+  }
+
+  private void add(List<Steps.Item> more) {
+    items += more.size();
+    if (items > MAX_ITEMS) {
+      throw step.at().refusal("it has more than %d items; make larger parts".formatted(MAX_ITEMS));
+    }
+    waiting.addAll(more);
+  }
+
+  /** An item with all files of its task. */
+  Steps.Item whole(Steps.Item item, Fleet fleet) {
+    Map<String, Entry> common = Objects.requireNonNull(shared);
+    List<Entry> own =
+        item.files().stream().filter(file -> !file.equals(common.get(file.name()))).toList();
+    for (Entry file : own) {
+      if (common.containsKey(file.name())) {
+        throw step.files().getFirst().clash(file.name());
+      }
+    }
+    return new Steps.Item(
+        item.name(),
+        own.size() + packed.size() <= FileNames.MAX_FILES
+            ? Stream.concat(packed.stream(), own.stream()).toList()
+            : fleet.pack(Stream.concat(common.values().stream(), own.stream()).toList(), 0));
+  }
+
+  /** Notes an item's state for the record. */
+  void mark(String item, String task, String state) {
+    unrecorded.add(new Steps.ItemState(item, task, state));
+  }
+
+  /** The progress since the last call, in parts that fit into a call of the port. */
+  List<Steps.Progress> news(boolean isOver) {
+    String state =
+        hasSucceeded()
+            ? "succeeded"
+            : failed > 0 && open.isEmpty()
+                ? "failed"
+                : isOver ? "stopped" : items > 0 ? "running" : "waiting";
+    String why = delay.isEmpty() || isOver ? reason : delay;
+    if (unrecorded.isEmpty() && recorded.equals(state + items + why)) {
+      return List.of();
+    }
+    recorded = state + items + why;
+    List<List<Steps.ItemState>> parts =
+        unrecorded.isEmpty()
+            ? List.of(List.of())
+            : unrecorded.stream().gather(Gatherers.windowFixed(Steps.MAX_PER_CALL / 2)).toList();
+    unrecorded.clear();
+    String release = step.work().component() + "@" + resolved.version();
+    return parts.stream()
+        .map(
+            part ->
+                new Steps.Progress(
+                    step.name(),
+                    step.needs(),
+                    release,
+                    step.work().operation(),
+                    state,
+                    items,
+                    why,
+                    part))
+        .toList();
+  }
+}
