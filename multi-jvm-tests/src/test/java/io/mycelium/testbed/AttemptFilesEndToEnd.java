@@ -33,7 +33,6 @@ final class AttemptFilesEndToEnd {
         print) echo "$MYCELIUM_TASK"; seq 30000 ;;
         link) ln -s "$TMPDIR" link ;;
         pipe) mkfifo pipe ;;
-        many) touch $(seq 1001) ;;
         huge) head -c 70000000 /dev/zero > huge ;;
         flood) seq 1000000; [ "$MYCELIUM_ATTEMPT" != 1 ] || sleep 300 ;;
         fail) echo half > half; exit 3 ;;
@@ -189,8 +188,6 @@ final class AttemptFilesEndToEnd {
             "'link' is neither a regular file",
             "pipe",
             "'pipe' is neither a regular file",
-            "many",
-            "more than 1000 files",
             "huge",
             "mycelium.files.max-bytes")
         .forEach(

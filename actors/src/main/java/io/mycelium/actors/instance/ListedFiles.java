@@ -27,16 +27,25 @@ public final class ListedFiles {
         : packed;
   }
 
-  /** The files, and those in each of their lists that can be read. */
+  /**
+   * The files in each list that still exists, and then the given ones. Throws the failure of the
+   * store if it can't tell whether a list exists.
+   */
   public static List<TaskFile> reachable(List<TaskFile> packed, Function<StoredFile, byte[]> read) {
-    List<TaskFile> all = new ArrayList<>(packed);
+    List<TaskFile> all = new ArrayList<>();
     for (TaskFile file : packed) {
       try {
         all.addAll(FileLists.isList(file.name()) ? expand(List.of(file), read) : List.of());
-      } catch (FileStoreException | IllegalArgumentException _) {
+      } catch (IllegalArgumentException _) {
+        // No task could run with a malformed list.
+      } catch (FileStoreException e) {
         // A list expires together with its files.
+        if (e.reason() != FileStoreException.Reason.ABSENT) {
+          throw e;
+        }
       }
     }
+    all.addAll(packed);
     return all;
   }
 

@@ -18,6 +18,7 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.runtime.exec.HostOffer;
@@ -229,7 +230,8 @@ public final class ComponentRegistry implements Releases {
         manifest.contentBytes() + manifest.treeBytes(),
         manifest.slotMemoryBytes(),
         manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN),
-        HostOffer.neededBy(manifest));
+        HostOffer.neededBy(manifest),
+        manifest.runsSteps());
   }
 
   @Override

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  *
  * @param version the release that new tasks run; the key has only its content
  * @param content see {@link #contentOf}
- * @param settings a digest of the component's live settings
+ * @param settings a digest of the component's settings
  * @param leftOut the inputs of the component that no key covers, in words
- * @param byNode whether it reads folders, devices or settings that differ between nodes, so that
- *     the key has a task's placement options
+ * @param byNode whether its bundle, folders, devices or settings differ between nodes, so that the
+ *     key has a task's placement options
  */
 public record Recipe(
     ComponentId component,

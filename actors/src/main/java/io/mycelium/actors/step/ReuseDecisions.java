@@ -4,6 +4,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
@@ -49,6 +50,16 @@ public final class ReuseDecisions {
       case SUCCEEDED ->
           distrust(task, log).or(() -> mismatch(task, recipe, log, settings).filter(_ -> !own));
     };
+  }
+
+  /** Whether a task has yet to start, and may wait for other reasons than this work would. */
+  public static boolean waitsOtherwise(StoredTask task, Work work) {
+    Work its = task.first().body().work();
+    return task.state() instanceof TaskState.Open
+        && !(task.state() instanceof TaskState.Running)
+        && !(its.requirements().equals(work.requirements())
+            && its.options().where().equals(work.options().where())
+            && its.options().milliCpus() == work.options().milliCpus());
   }
 
   private static Optional<String> distrust(StoredTask task, ReleaseLog log) {

@@ -253,6 +253,7 @@ public record FleetView(
    *     on a drained node
    * @param contentBytes with the unpacked tree of an image
    * @param capabilities those that its node must have
+   * @param runsSteps whether it acts with the rights of its submitters, which no worker may do
    */
   public record ReleaseFacts(
       ComponentId component,
@@ -261,7 +262,8 @@ public record FleetView(
       long contentBytes,
       long memoryBytes,
       boolean keepsData,
-      List<String> capabilities) {
+      List<String> capabilities,
+      boolean runsSteps) {
     /** The operation by which a component says that it keeps data on nodes. */
     public static final String DRAIN = "mycelium.drain";
 
@@ -273,7 +275,7 @@ public record FleetView(
         long contentBytes,
         long memoryBytes,
         boolean keepsData) {
-      this(component, version, root, contentBytes, memoryBytes, keepsData, List.of());
+      this(component, version, root, contentBytes, memoryBytes, keepsData, List.of(), false);
     }
 
     /** A release that keeps no data on nodes. */

@@ -146,6 +146,11 @@ public sealed interface Placement {
             reason = NO_DATA_ON_WORKERS;
             elsewhere = true;
           }
+          case Loads.These loads
+              when node.worker() && loads.releases().stream().anyMatch(ReleaseFacts::runsSteps) -> {
+            reason = "a worker runs no component that runs steps";
+            elsewhere = true;
+          }
           case Loads.These loads -> {
             Optional<String> lack = view.notSetUp(node.node(), loads.releases());
             reason =

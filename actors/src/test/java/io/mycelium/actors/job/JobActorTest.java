@@ -9,6 +9,7 @@ import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.distribution.Digest;
@@ -102,6 +103,19 @@ final class JobActorTest {
   }
 
   @Test
+  void items_thatShareATask_areBothLaunchedAgainAtItsEnd() {
+    Launch.Shared shared = new Launch.Shared(StepId.of(Digest.of(new byte[0]), 1), false);
+    answer = CompletableFuture.completedFuture(new Launch(Launch.Status.OPEN, "", shared));
+    submit();
+    answer = CompletableFuture.completedFuture(new Launch(Launch.Status.SUCCEEDED, "", shared));
+    var _ = after(new JobCommand.FromTask(new TaskReply.Unknown(shared.task())));
+    var _ = after(new JobCommand.Wake());
+
+    assertThat(after(new JobCommand.Wake()).status()).isEqualTo(JobState.Status.SUCCEEDED);
+    assertThat(launched).containsExactly(0, 1, 0, 1, 2);
+  }
+
+  @Test
   void width_withoutANumber_followsTheFleet_andIsRecovered() {
     places = 10;
     kit.<JobReply>runCommand(to -> new JobCommand.Submit(Jobs.plan(100, 0), Jobs.ADA, to));
@@ -175,6 +189,7 @@ final class JobActorTest {
             new JobEvent.Ended(),
             new JobEvent.Resized(400),
             new JobEvent.Retried(Jobs.ADA)));
+    Golden.verify(JobActor.EVENTS, new JobEvent.ItemsEnded(List.of(0, 1), List.of(), 1));
     Golden.verify(JobActor.STATES, state);
     Golden.verify(ItemPageActor.EVENTS, PAGE);
     RoundTrips.verify(

@@ -1,9 +1,11 @@
 package io.mycelium.audit.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Scheduling;
@@ -15,6 +17,8 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,19 +26,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The files and nodes that an erasure finds in the journal. */
 final class TaskTracesTest {
-  private final Map<StoredFile, byte[]> lists = new HashMap<>();
   private static final TaskId OWN = new TaskId("own");
   private static final TaskId OTHER = new TaskId("other");
   private static final ComponentId COMPONENT = new ComponentId("count");
   private static final TaskFile INPUT = file("input");
 
   private final TaskJournal journal = new TaskJournal();
+  private final Map<StoredFile, byte[]> lists = new HashMap<>();
 
   private static NodeId node(int number) {
     return new NodeId("%064x".formatted(number));
@@ -67,11 +73,11 @@ final class TaskTracesTest {
   }
 
   private TaskTraces traces(TaskId task) {
-    return TaskTraces.of(journal, task, lists::get).orElseThrow();
+    return TaskTraces.of(journal, task, this::list).orElseThrow();
   }
 
   private TaskTraces.Shared shared() {
-    return traces(OWN).sharedWith(journal, OWN, lists::get, _ -> {});
+    return traces(OWN).sharedWith(journal, OWN, this::list, _ -> {});
   }
 
   @Test
@@ -100,7 +106,41 @@ final class TaskTracesTest {
     submit(OTHER, reading());
 
     assertThat(traces(OTHER)).isEqualTo(new TaskTraces(false, false, 0, Set.of(), Set.of()));
-    assertThat(TaskTraces.of(journal, OWN, lists::get)).isEmpty();
+    assertThat(TaskTraces.of(journal, OWN, this::list)).isEmpty();
+  }
+
+  @Test
+  void files_inLists_areErased_unlessAnotherTasksListHasThem() {
+    submit(OWN, reading(listOf(INPUT, file("private"))));
+    submit(OTHER, reading(listOf(INPUT)));
+
+    assertThat(traces(OWN).files()).contains(INPUT.digest(), file("private").digest());
+    assertThat(shared().users()).containsOnlyKeys(INPUT.digest());
+  }
+
+  @Test
+  void list_thatIsGone_isSkipped_butOneOnASilentNodeStopsTheSearch() {
+    submit(OWN, reading(INPUT));
+    submit(OTHER, reading(listOf(INPUT)));
+    Function<FileStoreException.Reason, TaskTraces.Shared> search =
+        reason ->
+            traces(OWN)
+                .sharedWith(
+                    journal,
+                    OWN,
+                    _ -> {
+                      throw new FileStoreException(reason, "start node-3");
+                    },
+                    _ -> {});
+
+    assertThat(search.apply(FileStoreException.Reason.ABSENT).users()).isEmpty();
+    assertThatThrownBy(() -> search.apply(FileStoreException.Reason.UNAVAILABLE))
+        .hasMessage("start node-3");
+  }
+
+  private TaskFile listOf(TaskFile... files) {
+    return ListedFiles.pack(List.of(files), 0, list -> lists.put(InlineFiles.identify(list), list))
+        .getFirst();
   }
 
   @Test
@@ -118,7 +158,7 @@ final class TaskTracesTest {
     submit(OTHER, reading(INPUT, file("unrelated")));
     List<Long> progress = new ArrayList<>();
 
-    assertThat(traces(OWN).sharedWith(journal, OWN, lists::get, progress::add))
+    assertThat(traces(OWN).sharedWith(journal, OWN, this::list, progress::add))
         .isEqualTo(new TaskTraces.Shared(Map.of(INPUT.digest(), OTHER), Set.of(node(1))));
     assertThat(progress).containsExactly(2L, 4L);
   }
@@ -140,5 +180,9 @@ final class TaskTracesTest {
     Erasure erasure = new Erasure(OWN, true, 2, List.of(node(1)), List.of(INPUT.digest()), 99);
 
     assertThat(Erasure.parse(erasure.json())).isEqualTo(erasure);
+  }
+
+  private byte[] list(StoredFile file) {
+    return Objects.requireNonNull(lists.get(file));
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Compares how two tasks have ended. */
@@ -15,15 +16,15 @@ final class RunDifferences {
   private RunDifferences() {}
 
   /** One line for each difference in the state, the result and the output files. */
-  static List<String> between(Task first, Task second) {
+  static List<String> between(Task first, Task second, Function<Task, List<NamedFile>> outputs) {
     List<String> lines = new ArrayList<>();
     if (!first.state().equals(second.state())) {
       lines.add("state: %s, now %s".formatted(first.state(), second.state()));
     } else if (first.hasSucceeded() && !Arrays.equals(first.result(), second.result())) {
       lines.add("result: differs");
     }
-    Map<String, String> before = digests(first);
-    Map<String, String> after = digests(second);
+    Map<String, String> before = digests(outputs.apply(first));
+    Map<String, String> after = digests(outputs.apply(second));
     SortedSet<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     for (String name : names) {
@@ -36,7 +37,7 @@ final class RunDifferences {
     return lines;
   }
 
-  private static Map<String, String> digests(Task task) {
-    return task.outputs().stream().collect(Collectors.toMap(NamedFile::name, NamedFile::digest));
+  private static Map<String, String> digests(List<NamedFile> files) {
+    return files.stream().collect(Collectors.toMap(NamedFile::name, NamedFile::digest));
   }
 }

@@ -12,6 +12,7 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.ResourcesApi;
@@ -71,7 +72,15 @@ final class TaskRerunCommand extends FleetCommand {
     Unfinished unfinished = Unfinished.task(accepted, resume, fleet);
     Task second =
         new Task(new TaskWaiting(limit, spec()).await(client, accepted, unfinished, err()));
-    List<String> differences = RunDifferences.between(first, second);
+    List<String> differences =
+        RunDifferences.between(
+            first,
+            second,
+            // Equal lists need not be read, and those of an old task may have expired.
+            task ->
+                first.outputs().equals(second.outputs())
+                    ? task.outputs()
+                    : new FileTransfers(client).of(task.id()).expand(task.outputs()));
     ObjectNode answer = second.json().deepCopy();
     ObjectNode facts = Answers.editable(answer);
     facts.put("rerun-of", whole).put("equal", differences.isEmpty());

@@ -152,7 +152,7 @@ final class StepRun {
             : failed > 0 && open.isEmpty()
                 ? "failed"
                 : isOver ? "stopped" : items > 0 ? "running" : "waiting";
-    String why = delay.isEmpty() || isOver ? reason : delay;
+    String why = failed > 0 ? "" : delay.isEmpty() || isOver ? reason : delay;
     if (unrecorded.isEmpty() && recorded.equals(state + items + why)) {
       return List.of();
     }

@@ -173,7 +173,8 @@ public final class TaskEraser {
         ports
             .needed()
             .get()
-            .orElseThrow(() -> new IllegalStateException("the event log can't be reached"));
+            .orElseThrow(
+                () -> new IllegalStateException("the event log or a list of files can't be read"));
     traces.files().stream()
         .filter(planned::contains)
         .forEach(file -> kept.putIfAbsent(file.hex(), "a job or a schedule"));

@@ -8,6 +8,7 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.Work;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -19,7 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Reads from the journal which files the open tasks need; empty while it can't be reached. */
+/** Reads from the journal which files the open tasks need; empty while that can't be told. */
 record OpenTaskFiles(JournalReader journal, Function<StoredFile, byte[]> lists)
     implements Supplier<Optional<Set<Digest>>> {
   private static final String PREFIX = TaskActor.KEY.name() + "|";
@@ -40,7 +41,7 @@ record OpenTaskFiles(JournalReader journal, Function<StoredFile, byte[]> lists)
         page = journal.openIds(PREFIX, page.getLast(), PAGE);
       }
       return Optional.of(digests);
-    } catch (JournalUnavailableException e) {
+    } catch (JournalUnavailableException | FileStoreException e) {
       return Optional.empty();
     }
   }

@@ -297,6 +297,9 @@ public final class WorkerRequests implements AutoCloseable {
     if (call.facility() == Facility.ENDPOINTS && call.method().equals("reserve")) {
       throw new IllegalStateException("a worker opens no port; run the component on a member");
     }
+    if (call.facility() == Facility.STEPS) {
+      throw new IllegalStateException("a worker runs no steps; run the component on a member");
+    }
     Object port =
         ports
             .facilities()

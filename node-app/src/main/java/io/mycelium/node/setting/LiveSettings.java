@@ -100,6 +100,11 @@ public final class LiveSettings {
     return components.computeIfAbsent(component, _ -> new HeldConfiguration(valuesOf(component)));
   }
 
+  /** The settings that a component has on this node without the live ones. */
+  public Map<String, String> ownValues(ComponentId component) {
+    return HeldConfiguration.valuesOf(started.components().of(component));
+  }
+
   /** A component's keys, each with the scope that sets it. */
   public Map<String, String> origins(ComponentId component) {
     return current.components().origins(component);

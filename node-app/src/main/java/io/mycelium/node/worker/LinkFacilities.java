@@ -32,9 +32,6 @@ public record LinkFacilities(LinkCalls calls, StandingOrders standing)
     if (permissions.contains(Extras.SUBMIT_TASKS)) {
       provided.add(Facility.TASKS);
     }
-    if (manifest.runsSteps()) {
-      provided.add(Facility.STEPS);
-    }
     if (permissions.contains(Extras.MANAGE_UPDATES)) {
       provided.add(Facility.UPDATES);
     }

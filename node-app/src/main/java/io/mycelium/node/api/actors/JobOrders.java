@@ -105,6 +105,12 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipe
     JobState job = jobs.require(name);
     // The entity refuses any other job.
     if (!job.isOpen() && job.status() != JobState.Status.SUCCEEDED) {
+      if (!recipes.applied(job.plan()).equals(job.plan())) {
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "the release or the settings of job %s have changed; start it again under a new name, which reuses what still holds"
+                .formatted(name));
+      }
       var _ =
           admission.admit(
               name.task(0),

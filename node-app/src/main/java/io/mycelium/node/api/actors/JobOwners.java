@@ -62,8 +62,7 @@ final class JobOwners {
   /** The present rights of whoever has submitted a task under this name. Blocks. */
   Principal rightsOf(String name) {
     if (name.contains(":")) {
-      return token(name)
-          .orElse(new Principal(name, name.startsWith("machine:") ? Role.ADMIN : Role.OPERATOR));
+      return token(name).orElseGet(() -> withoutToken(name));
     }
     require(new Submitter(name, Role.OPERATOR.name(), ""), ApiError.UNAVAILABLE, "cancel the run");
     return token(name)
@@ -74,11 +73,25 @@ final class JobOwners {
                     ApiError.UNAVAILABLE, "the token '%s' is revoked".formatted(name)));
   }
 
+  /** A resident or a service does not record the limits of the token that has added it. */
+  static Principal withoutToken(String name) {
+    if (name.startsWith("machine:")) {
+      return new Principal(name, Role.ADMIN);
+    }
+    if (name.startsWith("component:") || name.startsWith(Principal.PERSON)) {
+      return new Principal(name, Role.OPERATOR);
+    }
+    throw new ApiException(
+        ApiError.FORBIDDEN,
+        "'%s' may not run steps; start the run as a task, a job or a schedule".formatted(name));
+  }
+
   private boolean hasToken(Principal owner) {
     return token(owner.name()).filter(is -> is.role().compareTo(owner.role()) >= 0).isPresent();
   }
 
-  private Optional<Principal> token(String name) {
+  /** The rights of the live token with this name. Blocks. */
+  Optional<Principal> token(String name) {
     return asking.<TokenCommand, TokenReply>untilAnswered(
                 TokenActor.KEY,
                 TokenActor.ID,

@@ -16,6 +16,7 @@ import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
@@ -58,7 +59,7 @@ public final class PlannedFiles {
     this.clock = clock;
   }
 
-  /** These digests and the needed ones; empty while the journal can't be reached. Blocks. */
+  /** These digests and the needed ones; empty while the journal or a list can't be read. Blocks. */
   public synchronized Optional<Set<Digest>> and(Set<Digest> others) {
     Set<Digest> digests = new HashSet<>(others);
     Consumer<List<TaskFile>> add =
@@ -80,7 +81,7 @@ public final class PlannedFiles {
       plans.forEach(plan -> new ItemReader(journal).files(plan, _ -> true, add));
       new EntityNames(journal, TaskActor.KEY).open().forEach(task -> outputsOfSteps(task, add));
       return Optional.of(digests);
-    } catch (UnavailableException | JournalUnavailableException e) {
+    } catch (UnavailableException | JournalUnavailableException | FileStoreException e) {
       return Optional.empty();
     }
   }

@@ -71,9 +71,10 @@ record Recipes(
         component,
         manifest.version(),
         Recipe.contentOf(releases),
-        digest(settings),
+        digest(component, settings),
         leftOut(manifest, operation),
         !offers(manifest).isEmpty()
+            || releases.stream().anyMatch(release -> release.bundles().count() > 1)
             || settings.keySet().stream().anyMatch(id -> !id.on().equals(SettingsApi.ALL)));
   }
 
@@ -89,7 +90,7 @@ record Recipes(
   /** The digest of a component's settings from each time on. */
   NavigableMap<Long, Digest> settings(ComponentId component) {
     NavigableMap<Long, Digest> digests = new TreeMap<>();
-    timeline(component).forEach((timeMs, values) -> digests.put(timeMs, digest(values)));
+    timeline(component).forEach((timeMs, values) -> digests.put(timeMs, digest(component, values)));
     return digests;
   }
 
@@ -98,8 +99,8 @@ record Recipes(
         () -> new SettingLog(context.journal()).timeline(component.value()));
   }
 
-  private static Digest digest(Map<SettingId, String> settings) {
-    Map<String, String> fields = new HashMap<>();
+  private Digest digest(ComponentId component, Map<SettingId, String> settings) {
+    Map<String, String> fields = new HashMap<>(context.live().ownValues(component));
     settings.forEach((id, value) -> fields.put(id.toString(), value));
     return Recipe.digest(fields);
   }

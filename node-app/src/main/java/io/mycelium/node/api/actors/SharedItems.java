@@ -7,6 +7,7 @@ import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskQueue;
+import io.mycelium.actors.task.Work;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -51,12 +52,13 @@ final class SharedItems {
             settings,
             false);
     Digest key = job.plan().keyOf(item);
+    Work work = item.task(job.plan().template()).work();
     if (job.cancelledBy() != null) {
-      return cancel(asker, tasks.find(asker, key));
+      return cancel(asker, tasks.find(asker, key, work));
     }
     try {
       owners.require(by, ApiError.UNAVAILABLE, "cancel the job and retry it");
-      return tasks.obtain(asker, key, item.task(job.plan().template()).work()).launch();
+      return tasks.obtain(asker, key, work).launch();
     } catch (ApiException e) {
       return Launches.refused(e);
     }

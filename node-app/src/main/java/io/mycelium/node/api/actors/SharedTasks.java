@@ -150,7 +150,7 @@ public final class SharedTasks {
 
   /** Like {@link #find}, if the policy lets the asker run the work, whether or not it has run. */
   Found allowed(Asker asker, Digest key, Work work) {
-    Found found = find(asker, key);
+    Found found = find(asker, key, work);
     policy
         .refusal(found.task(), asker.recipe().task(work), asker.who())
         .ifPresent(Outcome::orThrow);
@@ -158,7 +158,7 @@ public final class SharedTasks {
   }
 
   /** The first task with this key that can be used, or else the next free id. */
-  Found find(Asker asker, Digest key) {
+  Found find(Asker asker, Digest key, Work work) {
     String objection = "";
     for (int number = 1; ; number++) {
       TaskId id = StepId.of(key, number);
@@ -171,6 +171,10 @@ public final class SharedTasks {
         continue;
       }
       boolean own = isOwn(task.first().cause(), asker.who().name(), asker.trace());
+      if (!own && ReuseDecisions.waitsOtherwise(task, work)) {
+        objection = "the earlier task waits for another kind of node";
+        continue;
+      }
       objection =
           ReuseDecisions.objection(
                   task,

@@ -94,13 +94,22 @@ final class StepAdmission {
   /** The submitter's rights, if they include a component. */
   Principal require(Run run, ComponentId component) {
     Principal who = launches.owners().rightsOf(run.principal());
+    requireUse(who, component);
+    // After a retry by somebody else, the first submitter can still read the run.
+    String first = run.task().first().cause().principal();
+    if (!first.equals(who.name())) {
+      launches.owners().token(first).ifPresent(owner -> requireUse(owner, component));
+    }
+    return who;
+  }
+
+  private static void requireUse(Principal who, ComponentId component) {
     if (!who.mayUse(component.value())) {
       throw new ApiException(
           ApiError.FORBIDDEN,
           "token '%s' is limited to the components %s; use a token that includes %s"
               .formatted(who.name(), String.join(", ", who.components()), component));
     }
-    return who;
   }
 
   private Admitted check(Run run, Steps.Step step, boolean submits) {

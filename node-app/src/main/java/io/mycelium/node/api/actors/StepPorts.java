@@ -47,7 +47,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
-/** Serves {@link Steps} to the components on this member and on its workers, and their routes. */
+/** Serves {@link Steps} to the components on this member, and their routes. */
 public final class StepPorts {
   private static final int AT_ONCE = 8;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);

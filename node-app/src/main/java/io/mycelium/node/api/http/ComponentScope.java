@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -231,18 +232,23 @@ public final class ComponentScope {
             .toList();
     Listed known = last.get();
     if (known == null || !known.packed().equals(packed) || !known.digests().containsAll(digests)) {
-      known =
-          new Listed(
-              packed,
-              ListedFiles.reachable(packed, lists).stream()
-                  .map(file -> file.digest().hex())
-                  .collect(Collectors.toSet()));
+      known = new Listed(packed, digestsOf(packed));
       last = new SoftReference<>(known);
     }
     if (!known.digests().containsAll(digests)) {
       throw refusal(request, "task %s does not list this file".formatted(task.name()));
     }
     return componentOf(task, request);
+  }
+
+  private Set<String> digestsOf(List<TaskFile> packed) {
+    try {
+      return ListedFiles.reachable(packed, lists).stream()
+          .map(file -> file.digest().hex())
+          .collect(Collectors.toSet());
+    } catch (FileStoreException e) {
+      throw new ApiException(ApiError.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
   }
 
   private Stream<String> existing(ResourceKind kind, String name, ApiRequest request) {

@@ -1,0 +1,85 @@
+package io.mycelium.actors.step;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Golden;
+import io.mycelium.actors.event.RoundTrips;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+final class StepLogActorTest {
+  private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final Cause CAUSE = Cause.of("component:pipelines", "record-steps");
+
+  @AfterAll
+  static void stop() {
+    ACTORS.shutdownTestKit();
+  }
+
+  private static StepsRecorded recorded(long attempt, String item, String state) {
+    List<StepsRecorded.Item> changed = List.of(new StepsRecorded.Item(item, "step." + item, state));
+    return new StepsRecorded(
+        attempt,
+        "request " + attempt,
+        List.of(
+            new StepsRecorded.Step(
+                "count", List.of("split"), "books@1.0.0", "count", "running", 2, "new", changed)));
+  }
+
+  @Test
+  void append_isStoredBeforeItsAnswer_andAnIdleEntityPassivates() {
+    var shard = ACTORS.<ClusterSharding.ShardCommand>createTestProbe();
+    var kit =
+        AuditedKit.<StepLogCommand, StepLogActor.Count>run(
+            ACTORS, StepLogActor.create("run", InstantSource.system(), shard.ref()));
+
+    assertThat(
+            kit.<StepLogActor.Stored>runCommand(
+                    to -> new StepLogCommand.Append(recorded(1, "a", "ran"), CAUSE, to))
+                .events())
+        .hasSize(1);
+    assertThat(kit.restart().state().state().events()).isOne();
+    kit.runCommand(new StepLogCommand.Tick());
+    kit.runCommand(new StepLogCommand.Tick());
+    assertThat(shard.receiveMessage()).isInstanceOf(ClusterSharding.Passivate.class);
+  }
+
+  @Test
+  void steps_areThoseOfTheLatestAttempt_withTheLastStateOfEachItem() {
+    RunSteps steps = new RunSteps();
+    Stream.of(
+            recorded(1, "gone", "ran"),
+            recorded(2, "a", "running"),
+            recorded(1, "late", "ran"),
+            recorded(2, "a", "ran"))
+        .forEach(steps::add);
+
+    assertThat(steps.items("count")).containsExactly(new StepsRecorded.Item("a", "step.a", "ran"));
+    assertThat(steps.request()).isEqualTo("request 2");
+  }
+
+  @Test
+  void eventsAndMessages_keepTheirForm() {
+    Golden.verify(StepLogActor.EVENTS, recorded(1, "a", "ran"));
+    Golden.verify(StepLogActor.STATES, new StepLogActor.Count(3));
+    RoundTrips.verify(
+        ACTORS.system(),
+        StepLogCommand.class,
+        List.of(
+            new StepLogCommand.Append(
+                recorded(1, "a", "ran"),
+                CAUSE,
+                ACTORS.<StepLogActor.Stored>createTestProbe().ref()),
+            new StepLogCommand.Tick(),
+            new StepLogCommand.Stop()));
+    RoundTrips.verify(
+        ACTORS.system(), StepLogActor.Stored.class, List.of(new StepLogActor.Stored()));
+  }
+}

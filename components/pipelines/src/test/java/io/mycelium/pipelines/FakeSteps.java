@@ -1,0 +1,172 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.Steps;
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.extension.Step;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * A fleet whose tasks end in a random order, and which delays, cuts and loses answers. A task
+ * writes the files that its arguments name, each with a digest of its work. The operation {@code
+ * fail} fails.
+ */
+final class FakeSteps implements Steps, TaskContext {
+  final Map<String, Status> tasks = new LinkedHashMap<>();
+  final Set<String> open = new LinkedHashSet<>();
+  final List<Item> submitted = new ArrayList<>();
+  final Map<String, String> states = new HashMap<>();
+  final List<String> cancelled = new ArrayList<>();
+  List<Entry> inputs = List.of();
+  int mostOpen;
+
+  /** The attempt is told to stop after this many further calls. */
+  int callsLeft = Integer.MAX_VALUE;
+
+  private final Map<String, byte[]> lists = new HashMap<>();
+  private final RandomGenerator random;
+
+  FakeSteps(long seed) {
+    random = new SplittableRandom(seed);
+  }
+
+  static Entry file(String name, Object content) {
+    return new Entry(name, 1, "%064x".formatted(content.hashCode()));
+  }
+
+  private void called() {
+    callsLeft--;
+    if (random.nextInt(10) == 0) {
+      throw new UncheckedIOException(new IOException("no answer"));
+    }
+  }
+
+  @Override
+  public List<Entry> inputs(TaskId run) {
+    return inputs;
+  }
+
+  @Override
+  public byte[] read(TaskId run, Entry list) {
+    return Objects.requireNonNull(lists.get(list.digest()));
+  }
+
+  @Override
+  public Entry write(TaskId run, byte[] list) {
+    Entry entry = file("", Arrays.hashCode(list));
+    lists.put(entry.digest(), list);
+    return entry;
+  }
+
+  @Override
+  public Resolved resolve(TaskId run, Step step) {
+    return new Resolved("1.0.0", "", "", "", 4);
+  }
+
+  @Override
+  public List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun) {
+    List<Status> answers = items.stream().map(item -> start(step, item, dryRun)).toList();
+    mostOpen = Math.max(mostOpen, open.size());
+    called();
+    return answers.subList(0, 1 + random.nextInt(answers.size()));
+  }
+
+  private Status start(Step step, Item item, boolean dryRun) {
+    List<Entry> files = FileLists.expand(item.files(), list -> read(task(), list));
+    String id =
+        step.operation()
+            + step.arguments()
+            + new TreeSet<>(files.stream().map(Entry::toString).toList());
+    if (!tasks.containsKey(id)) {
+      if (dryRun || random.nextInt(10) == 0) {
+        return new Status(State.NEW, id, false, "", List.of());
+      }
+      List<Entry> outputs =
+          step.arguments().stream().map(name -> file(name.split("=", -1)[0], id + name)).toList();
+      tasks.put(
+          id,
+          new Status(
+              step.operation().equals("fail") ? State.FAILED : State.SUCCEEDED,
+              id,
+              true,
+              "",
+              outputs));
+      open.add(id);
+      submitted.add(new Item(item.name(), files));
+    }
+    return open.contains(id)
+        ? new Status(State.OPEN, id, true, "", List.of())
+        : Objects.requireNonNull(tasks.get(id));
+  }
+
+  @Override
+  public List<Status> await(TaskId run, List<String> asked, Duration atMost) {
+    List<String> ended = asked.stream().filter(_ -> random.nextBoolean()).toList();
+    ended.forEach(open::remove);
+    called();
+    return ended.stream().map(id -> Objects.requireNonNull(tasks.get(id))).toList();
+  }
+
+  @Override
+  public void record(TaskId run, long attempt, List<Progress> steps) {
+    steps.forEach(step -> states.put(step.step(), step.state()));
+  }
+
+  @Override
+  public void cancel(TaskId run, List<String> own) {
+    cancelled.addAll(own);
+  }
+
+  @Override
+  public TaskId task() {
+    return new TaskId("run");
+  }
+
+  @Override
+  public long attempt() {
+    return 1;
+  }
+
+  @Override
+  public String operation() {
+    return "run";
+  }
+
+  @Override
+  public byte[] input() {
+    return new byte[0];
+  }
+
+  @Override
+  public void progress(double fraction, String message) {}
+
+  @Override
+  public void log(String line) {}
+
+  @Override
+  public boolean cancelled() {
+    return callsLeft <= 0;
+  }
+
+  @Override
+  public boolean awaitCancelled(Duration atMost) {
+    return cancelled();
+  }
+}

@@ -1,0 +1,120 @@
+package io.mycelium.pipelines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.Steps;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class RunnerTest {
+  private static final String CHAIN =
+      """
+      steps:
+        pair: {run: c/pair, each: input/*.txt, files: input/key, with: {left: 1, right: 1}}
+        join: {run: c/join, each: pair/*/, with: {joined: 1}}
+        merge: {run: c/merge, files: [join, pair/*/left], with: {all: 1}}
+      outputs: [merge, {parts: join}]
+      """;
+
+  private static FakeSteps fleet(long seed, int files) {
+    FakeSteps fleet = new FakeSteps(seed);
+    fleet.inputs =
+        Stream.concat(
+                Stream.of(FakeSteps.file("key", 0)),
+                IntStream.range(0, files).mapToObj(n -> FakeSteps.file(n + ".txt", n)))
+            .toList();
+    return fleet;
+  }
+
+  private static Runner run(String pipeline, FakeSteps fleet, boolean dryRun) {
+    Runner runner =
+        new Runner(PipelineReader.read(pipeline), new Fleet(fleet, fleet), dryRun, _ -> "");
+    runner.run();
+    return runner;
+  }
+
+  @Test
+  void run_inAnyOrderOfEnds_andAfterAnyCrash_hasTheSameTasksAndOutputs() {
+    FakeSteps first = fleet(0, 9);
+    List<Entry> outputs = run(CHAIN, first, false).outputs();
+    assertThat(outputs).hasSize(10).extracting(Entry::name).contains("all", "parts/8.txt/joined");
+
+    for (int seed = 1; seed < 100; seed++) {
+      FakeSteps fleet = fleet(seed, 9);
+      fleet.callsLeft = 1 + seed % 9;
+      assertThatThrownBy(() -> run(CHAIN, fleet, false)).isInstanceOf(CancellationException.class);
+      fleet.callsLeft = Integer.MAX_VALUE;
+
+      assertThat(run(CHAIN, fleet, false).outputs()).as("seed %d", seed).isEqualTo(outputs);
+      assertThat(fleet.tasks.keySet()).isEqualTo(first.tasks.keySet()).hasSize(19);
+      assertThat(fleet.states.values()).containsOnly("succeeded");
+    }
+  }
+
+  @Test
+  void fanIn_ofMoreFilesThanATaskNames_getsThemAll_andSoDoTheOutputs() {
+    FakeSteps fleet = fleet(1, 1_100);
+
+    assertThat(run(CHAIN, fleet, false).outputs())
+        .extracting(Entry::name)
+        .containsExactly("./list-1", "./list-2");
+    assertThat(fleet.submitted.getLast().files()).hasSize(2_200);
+  }
+
+  @Test
+  void failure_stopsNewTasks_andLetsOpenOnesEnd() {
+    FakeSteps fleet = fleet(2, 50);
+
+    assertThatThrownBy(() -> run(CHAIN.replace("c/pair,", "c/fail, parallel: 1,"), fleet, false))
+        .hasMessageContaining("step pair failed for");
+    assertThat(fleet.mostOpen).isOne();
+    assertThat(fleet.tasks).hasSize(1);
+    assertThat(fleet.states)
+        .isEqualTo(Map.of("pair", "failed", "join", "stopped", "merge", "stopped"));
+  }
+
+  @Test
+  void globWithoutAMatch_inTheInputs_isRefusedBeforeAnyTask_andInOutputsAfterThem() {
+    FakeSteps fleet = fleet(3, 2);
+    assertThatThrownBy(() -> run(CHAIN.replace("pair/*/left", "input/*.csv"), fleet, false))
+        .hasMessageContainingAll(
+            "line 4", "'*.csv' matches none of the files of input, which are 0.txt, 1.txt, key");
+    assertThat(fleet.tasks).isEmpty();
+
+    assertThatThrownBy(() -> run(CHAIN.replace("pair/*/left", "pair/left"), fleet, false))
+        .hasMessageContaining("which are 0.txt/left");
+  }
+
+  @Test
+  void twoOutputs_withOneName_areRefused_andTheRemedyWorks() {
+    String twice =
+        "steps: {a: {run: c/a, with: {x: 1}}, b: {run: c/b, with: {x: 1}}}\noutputs: [a, b]";
+
+    assertThatThrownBy(() -> run(twice, fleet(4, 0), false).outputs())
+        .hasMessageContaining("line 2")
+        .hasMessageContaining("named 'x'; put those of b into a folder, with 'b: b'");
+    assertThat(run(twice.replace("b]", "b: b]"), fleet(4, 0), false).outputs())
+        .extracting(Entry::name)
+        .containsExactly("b/x", "x");
+  }
+
+  @Test
+  void dryRun_submitsNothing_andCountsWhatWouldRun() {
+    FakeSteps fleet = fleet(5, 3);
+    var _ = run(CHAIN, fleet, false);
+    fleet.tasks.replaceAll(
+        (id, task) -> new Steps.Status(task.state(), id, false, "", task.outputs()));
+    fleet.inputs = fleet(5, 4).inputs;
+
+    assertThat(run(CHAIN, fleet, true).steps())
+        .extracting(step -> step.ran + "/" + step.reused + " " + step.reason)
+        .containsExactly("1/3 its input files are new, first for 3.txt", "0/3 ", "0/0 ");
+    assertThat(fleet.tasks).hasSize(7);
+  }
+}
