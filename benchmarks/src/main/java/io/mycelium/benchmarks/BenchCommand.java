@@ -41,6 +41,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new JobsBench(program))
         .addSubcommand(new FilesBench())
+        .addSubcommand(new PipelineBench())
         .addSubcommand(new ServiceBench(program))
         .addSubcommand(new JoinBench())
         .addSubcommand(new WorkersBench(program))

@@ -5,7 +5,6 @@ import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,6 +34,7 @@ final class FilesBench implements Callable<Integer> {
       Pattern.compile("(one|three|worker|distant):([1-9][0-9]{0,4})(?::([1-9][0-9]{0,2}))?");
 
   @Mixin private final BenchOptions options = new BenchOptions();
+  @Mixin private final LauncherOption launcher = new LauncherOption();
 
   @Option(
       names = "--cases",
@@ -46,12 +45,6 @@ final class FilesBench implements Callable<Integer> {
       description =
           "The fleets, numbers of files and sizes of batches (default: ${DEFAULT-VALUE}).")
   private List<String> cases = new ArrayList<>();
-
-  @Option(
-      names = "--installation",
-      paramLabel = "DIR",
-      description = "An unpacked archive, to be measured instead of the checkout.")
-  private @Nullable Path installation;
 
   /** The median runs on one node, by files and batch, which later cases are compared with. */
   private final Map<List<Integer>, FilesRun> ofOneNode = new HashMap<>();
@@ -91,16 +84,6 @@ final class FilesBench implements Callable<Integer> {
         });
   }
 
-  private Path launcher() {
-    Path launcher =
-        (installation == null ? options.home() : installation.resolve("bin")).resolve("mycelium");
-    if (!Files.isExecutable(launcher)) {
-      throw new RunFailedException(
-          launcher + " is not there; give --installation the folder of an unpacked archive");
-    }
-    return launcher.toAbsolutePath();
-  }
-
   private List<Row> measure(Case of, GzipWork work, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
     List<FilesRun> runs = new ArrayList<>();
@@ -110,7 +93,7 @@ final class FilesBench implements Callable<Integer> {
       progress.accept("round %d of %d".formatted(round, rounds));
       parallel.add(work.parallel());
       xargs.add(work.xargs());
-      runs.add(FilesRun.of(launcher(), of.fleet(), work, of.batch()));
+      runs.add(FilesRun.of(launcher.path(options), of.fleet(), work, of.batch()));
     }
     runs.sort(Comparator.comparingDouble(FilesRun::seconds));
     FilesRun median = runs.get(runs.size() / 2);

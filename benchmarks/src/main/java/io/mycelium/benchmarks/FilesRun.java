@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * One run of {@link GzipWork} as a job on a new fleet, through the launcher. Times are seconds.
@@ -49,14 +48,7 @@ record FilesRun(double upload, double run, double fetch, ProcessUsage before, Pr
   static FilesRun of(Path launcher, Fleet fleet, GzipWork work, int batch)
       throws IOException, InterruptedException {
     Path folder = Files.createDirectory(work.folder().resolve("fleet"));
-    try (LoopbackMachines machines =
-        new LoopbackMachines(
-            folder,
-            arguments ->
-                Stream.concat(
-                        Stream.of("env", "MYCELIUM_PROGRAMS_SANDBOX=required", launcher.toString()),
-                        arguments.stream())
-                    .toList())) {
+    try (LoopbackMachines machines = LoopbackMachines.sandboxed(folder, launcher)) {
       Path data =
           fleet == Fleet.WORKER
               ? machines.found()

@@ -38,6 +38,14 @@ final class LoopbackMachines implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(ending);
   }
 
+  /** Machines that this launcher starts, and that run programs only in the sandbox. */
+  static LoopbackMachines sandboxed(Path folder, Path launcher) {
+    List<String> command =
+        List.of("env", "MYCELIUM_PROGRAMS_SANDBOX=required", launcher.toString());
+    return new LoopbackMachines(
+        folder, arguments -> Stream.concat(command.stream(), arguments.stream()).toList());
+  }
+
   /** Starts the first machine, and creates the token for the others. */
   void found(String journal) throws IOException, InterruptedException {
     start("up", "--journal", journal);

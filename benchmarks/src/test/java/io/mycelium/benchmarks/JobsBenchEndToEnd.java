@@ -20,6 +20,17 @@ final class JobsBenchEndToEnd {
   }
 
   @Test
+  void pipeline_comparesEachRunWithSnakemake(@TempDir Path temp) throws Exception {
+    assertThat(new BenchRun(temp).rows("pipeline --items 20"))
+        .extracting(Row::metric)
+        .contains(
+            "split: first run, by Snakemake",
+            "split: no change, by Snakemake",
+            "split: one change, by Snakemake",
+            "files: one change, by Snakemake");
+  }
+
+  @Test
   void jobs_comparesAJobWithSingleTasks(@TempDir Path temp) throws Exception {
     assertThat(new BenchRun(temp).rows("jobs --items 50"))
         .extracting(Row::metric)
