@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The demo as a newcomer runs it: the main job, on a fleet of three processes of its own. */
 @Tag("slow")
 final class DemoEndToEnd {
-  private static final int STEPS = 19;
+  private static final int STEPS = 20;
 
   @TempDir private Path temp;
 
@@ -37,6 +37,7 @@ final class DemoEndToEnd {
     String said = Files.readString(output);
     assertThat(said)
         .contains("All steps of the demo passed.")
+        .containsSubsequence("4 ran, 0 reused", "0 ran, 4 reused")
         .containsPattern("node-\\d preloaded network-services@")
         .containsPattern("bytes per source: \\{source=\\d{8,},")
         .containsPattern("bytes per source: \\{peer:\\w+=\\d{8,}, source=0,")

@@ -38,6 +38,7 @@ final class MainJob {
   private final PrintWriter out;
   private final Publishing publishing;
   private final Using using;
+  private final Reusing reusing;
   private final Waking waking;
   private final Attacks attacks;
   private final Surviving surviving;
@@ -49,6 +50,7 @@ final class MainJob {
     this.out = out;
     this.publishing = new Publishing(shell, places);
     this.using = new Using(shell, places);
+    this.reusing = new Reusing(shell, places);
     this.waking = new Waking(shell, places);
     this.attacks = new Attacks(shell, places);
     this.surviving = new Surviving(shell, places);
@@ -62,9 +64,11 @@ final class MainJob {
     step("second node: from the first", () -> using.index("node-2", Using.Origin.ONE_PEER));
     step("third node: from both peers", () -> using.index("node-3", Using.Origin.TWO_PEERS));
     step("second use: a memory hit", using::searchTwice);
+    // The next two steps run while text-search has to stay idle for its unload.
+    step("a script is published, and run on an uploaded file", using::script);
+    step("a pipeline runs twice, and reuses its results", reusing::pipelineTwice);
     step("an idle component is unloaded", using::unloads);
     step("configuration reaches all nodes", using::configures);
-    step("a script is published, and run on an uploaded file", using::script);
     step("a service wakes from zero replicas", waking::fromZero);
     step("a flipped bit is refused", attacks::flippedBit);
     step("an unknown signer is refused", attacks::stranger);

@@ -16,7 +16,7 @@ final class PreparedComponents {
 
   /** Names a component that is missing, and how to get it. */
   static Optional<String> missing(Path home) {
-    return Stream.of("network-services", "text-search")
+    return Stream.of("network-services", "pipelines", "text-search")
         .map(component -> folder(home, component))
         .filter(folder -> !Files.isDirectory(folder))
         .findFirst()
