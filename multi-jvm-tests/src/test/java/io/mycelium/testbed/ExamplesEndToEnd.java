@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The page of {@code examples/}, run from the core's archive by an ordinary user, with the sandbox
+ * The page of {@code examples/}, run from the archives by an ordinary user, with the sandbox
  * required. The fleet has a network namespace without a route out; npm and Maven run outside it.
  */
 @Tag("examples")
@@ -70,8 +70,11 @@ final class ExamplesEndToEnd {
     Shell.Ended ended =
         shell.run(
             """
-            archive="$(MYCELIUM_SKIP_BUILD=1 '%s/mycelium' package | grep -o '^.*/mycelium-[^/]*gz')"
-            mkdir installed home && tar -xzf "$archive" --strip-components=1 -C installed
+            MYCELIUM_SKIP_BUILD=1 '%s/mycelium' package >archives
+            mkdir installed home
+            for part in mycelium components; do
+              tar -xzf "$(grep -o "^.*/$part-[^/]*gz" archives)" --strip-components=1 -C installed
+            done
             cp -r installed/examples .
             %s
             chmod a+rx . && chown -R 65534:65534 home examples
