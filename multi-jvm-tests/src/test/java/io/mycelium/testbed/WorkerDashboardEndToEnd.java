@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard of a founder and a worker that run programs and jobs, in Chromium. */
+/** The dashboard of a founder and a worker that run programs, jobs and steps, in Chromium. */
 @Tag("dashboard")
 final class WorkerDashboardEndToEnd {
   private static final Pattern LINK = Pattern.compile("http://\\S+#login=[\\w-]{43}");
@@ -27,6 +27,21 @@ final class WorkerDashboardEndToEnd {
             - -c
             - grep -q mended "$MYCELIUM_SETTINGS" && exec sleep 1d; echo $(seq 80) ends $MYCELIUM_INPUT_LINE >&2; exit 3
       """;
+  private static final String BOOKS =
+      """
+      component: books
+      memory: 16 MiB
+      operations:
+        split: {command: [sh, -c, 'cd $MYCELIUM_OUTPUTS; touch $(seq 1001) a.txt "<b>.txt"']}
+        count: {command: [sh, -c, 'if ls $MYCELIUM_INPUTS | grep "<b>" >&2; then exit 3; fi']}
+      """;
+  private static final String PIPELINE =
+      """
+      steps:
+        split: {run: books/split}
+        count: {run: books/count, each: split/*.txt, parallel: 2, options: {retries: 0}}
+        total: {run: books/count, files: [count, split/a.txt]}
+      """;
 
   @AutoClose private final WorkerFleet fleet = new WorkerFleet();
   @AutoClose private final Browser browser = Browser.start(fleet.work().resolve("browser"));
@@ -35,6 +50,11 @@ final class WorkerDashboardEndToEnd {
 
   private String run(String command) {
     return fleet.verbs().done(command.split(" "));
+  }
+
+  private void logIn() {
+    browser.open(
+        LINK.matcher(run("dashboard --no-open")).results().findAny().orElseThrow().group());
   }
 
   private void show(String view, String selector, String... texts) throws IOException {
@@ -62,8 +82,7 @@ final class WorkerDashboardEndToEnd {
             folder.resolve("lines"),
             IntStream.rangeClosed(1, 12).mapToObj("<b>%d</b>"::formatted).toList());
     fleet.verbs().refused("run", "tool", "check", "--each-line", "" + lines, "--job", "checks");
-    browser.open(
-        LINK.matcher(run("dashboard --no-open")).results().findAny().orElseThrow().group());
+    logIn();
 
     browser.await("[data-node=%s]".formatted(worker), "Worker", "Programs");
     show("fleet", "main", "1 worker", "MiB by programs");
@@ -82,6 +101,44 @@ final class WorkerDashboardEndToEnd {
     browser.await("header.page", "running");
     confirm("Cancel job");
     browser.await("header.page", "cancelled");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void run_isDrawnAsAGraph_whoseStepsLeadToTasksLogsAndListsOfFiles() throws IOException {
+    run("up --detach --advertise " + fleet.address());
+    Path folder = Files.createDirectories(fleet.work().resolve("books"));
+    Files.writeString(folder.resolve("component.yaml"), BOOKS);
+    fleet.verbs().done("publish", folder.toString());
+    fleet.verbs().done("release", "install-bundled", "pipelines", "--home", "" + Fleet.home());
+    logIn();
+    Path file = Files.writeString(folder.resolve("stats.yaml"), PIPELINE);
+    String started = fleet.verbs().done("pipelines", "run", file.toString(), "--detach");
+    String page = "tasks/" + started.replaceFirst("(?s).*pipelines follow (\\S+).*", "$1");
+
+    show(page, "[data-step=count]", "1 failed, 1 ran of 2 items");
+    browser.await("[data-step=total]", "stopped");
+    browser.type("//button[@data-step='count']", "\n");
+    browser.await(".step-items tbody", "<b>.txt", "failed");
+    assertThat(browser.text(".step-items tbody")).doesNotContain("a.txt");
+    browser.click("//a[.='Log']");
+    browser.await(".log", "<b>.txt");
+    show(page + "?step=split", ".step-items tbody", "ran");
+    browser.click("//tbody//a");
+    browser.click("//tr[td='List 2 of files']//button");
+    browser.await("tbody", "List 1 of files", "<b>.txt");
+
+    Path lines = Files.writeString(folder.resolve("lines"), "one\n");
+    fleet
+        .verbs()
+        .done("run", "books", "count", "--each-line", "" + lines, "--job=parts", "--reuse");
+    run("task submit --component books --operation count --after-job parts --id merge");
+    show("tasks/merge", "main", "After job");
+    assertThat(browser.text("h2")).doesNotContain("Steps");
+    browser.click("//a[.='parts']");
+    browser.await("main", "0 of 1 item", "Reuse does not compare");
+    browser.click("//tbody//a");
+    browser.await("h1", "step.", "succeeded");
     assertThat(browser.errors()).isEmpty();
   }
 }

@@ -1,4 +1,4 @@
-// Downloads. A link can't carry the login's key, so the page fetches the content and saves it.
+// Files and downloads. A link can't carry the login's key, so the page fetches the content and saves it.
 import { tell } from './actions.js';
 import { path, request, withQuery } from './api.js';
 import { bytes, capital, named, shortId } from './format.js';
@@ -8,7 +8,11 @@ import { el, table } from './ui.js';
 /** The browser holds a whole file before it saves it. */
 const MAX_BYTES = 1 << 30;
 const LIMIT_MS = 3_600_000;
+/** The name of a stored list, with its folder and number. Its lines are `DIGEST SIZE NAME`. */
+const LIST = /^(.+\/|)\.\/list-([1-9]\d{0,2})$/s;
 const saving = new Set();
+/** The one list that is shown, with its `files` once they have arrived. */
+let opened;
 
 async function save(name, key, content) {
   saving.add(key);
@@ -31,13 +35,55 @@ export const downloadButton = (name, content, key = name) =>
   el('button', { disabled: saving.has(key), 'aria-label': `Download ${name}`, onClick: () => save(name, key, content) },
     saving.has(key) ? 'Downloading…' : 'Download');
 
+const contentOf = (file, task) => request(withQuery(path`/v1/files/${file.digest}/content`, { task }), { binary: true, limitMs: LIMIT_MS });
+
 function download(file, task) {
-  const content = async () => [await request(withQuery(path`/v1/files/${file.digest}/content`, { task }), { binary: true, limitMs: LIMIT_MS })];
   return file['size-bytes'] > MAX_BYTES
     ? el('span.muted', 'Above 1 GiB: use the command line')
-    : downloadButton(file.name, content, file.digest + file.name);
+    : downloadButton(file.name, async () => [await contentOf(file, task)], file.digest + file.name);
 }
 
-export const fileTable = (files, task) => table(files, (file) => file.name, [
-  ['Name', (file) => file.name], ['Size', (file) => bytes(file['size-bytes']), 'nowrap'],
-  ['SHA-256', (file) => el('code', { title: file.digest }, shortId(file.digest))], ['', (file) => download(file, task), 'right']]);
+const isOpened = (list) => opened?.name === list.name && opened.digest === list.digest;
+
+async function toggle(list, task) {
+  const mine = opened = isOpened(list) ? undefined : { ...list };
+  redraw();
+  if (!mine) {
+    return;
+  }
+  try {
+    const text = await (await contentOf(list, task)).text();
+    mine.files = [...text.matchAll(/([0-9a-f]{64}) (\d+) ([^\n]+)/g)]
+      .map(([, digest, size, name]) => ({ digest, 'size-bytes': Number(size), name: LIST.exec(list.name)[1] + name }));
+  } catch (error) {
+    opened = opened === mine ? undefined : opened;
+    tell('bad', `${capital(named(error.message))}; the list can't be shown.`);
+  }
+  redraw();
+}
+
+function listRow(list, task) {
+  const [, folder, number] = LIST.exec(list.name);
+  const label = !isOpened(list) ? 'Show files' : opened.files ? 'Hide files' : 'Loading…';
+  return {
+    key: list.name,
+    title: el('strong', `List ${number} of files${folder && ` in ${folder}`}`),
+    button: el('button', { 'aria-expanded': isOpened(list), onClick: () => toggle(list, task) }, label),
+  };
+}
+
+const fileRow = (file, task) => ({
+  key: file.name,
+  title: file.name,
+  size: bytes(file['size-bytes']),
+  digest: el('code', { title: file.digest }, shortId(file.digest)),
+  button: download(file, task),
+});
+
+export function fileTable(files, task) {
+  const rows = files.flatMap((file) => (LIST.test(file.name)
+    ? [listRow(file, task), ...((isOpened(file) && opened.files) || []).map((each) => fileRow(each, task))]
+    : fileRow(file, task)));
+  return table(rows, (row) => row.key, [
+    ['Name', (row) => row.title], ['Size', (row) => row.size, 'nowrap'], ['SHA-256', (row) => row.digest], ['', (row) => row.button, 'right']]);
+}

@@ -1,21 +1,16 @@
 // Jobs with their items, and schedules.
 import { action } from './actions.js';
 import { path, withQuery } from './api.js';
-import { localTime, named, plural } from './format.js';
-import { changed, route } from './route.js';
+import { count, localTime, named, plural } from './format.js';
+import { route } from './route.js';
 import { factsOf, need, redraw, watch } from './store.js';
-import { badge, componentLink, el, empty, facts, filter, header, link, meter, none, section, table, taskLink, when, whyLink } from './ui.js';
+import { badge, componentLink, el, empty, facts, filter, header, jobLink, meter, none, pager, section, table, taskLink, when, whyLink } from './ui.js';
 
 const PAGE = 50;
 
 const states = (...names) => el('.filters', filter('state', names.map((name) => [name, name])));
-const jobLink = (name) => link(path`#/jobs/${name}`, name);
 const progress = (job) => [meter((job.succeeded + job.failed) / job.items, job.failed ? 'bad' : 'good'),
   ` ${job.succeeded} of ${job.items} succeeded`, job.failed > 0 && `, ${job.failed} failed`];
-
-const pager = ({ next }) => el('.actions.pager',
-  route.query.cursor && el('a.button', { href: changed({ cursor: '' }) }, 'First'),
-  next && el('a.button', { href: changed({ cursor: next }) }, 'Next'));
 
 function lastRun({ runs, items }) {
   const last = runs.at(-1);
@@ -54,7 +49,7 @@ const observe = (element) => {
 };
 
 /** A job keeps the first line of ten reasons, so each item's task is asked once it is shown. */
-function reason(item) {
+export function itemReason(item) {
   if (item.state !== 'failed') {
     return named(item.reason);
   }
@@ -82,7 +77,7 @@ const ITEM_COLUMNS = [
   ['Item', (is) => is.item, 'id'],
   ['State', (is) => badge(is.state)],
   ['Task', (is) => (is.state === 'waiting' ? none() : taskLink(is.task)), 'nowrap'],
-  ['Reason', reason, 'prose'],
+  ['Reason', itemReason, 'prose'],
 ];
 
 export function jobsView() {
@@ -108,8 +103,10 @@ export function jobView(name) {
     header(job.job, badge(job.state), whyLink('jobs', job.job), jobActions(job)),
     facts(['Component', componentLink(job.component)], ['Operation', job.operation], ['Progress', progress(job)],
       ['Running', `${job.running} of at most ${job.parallel}`], ['Submitted', when(job.submitted)],
-      ['Principal', job.principal], ['Reason', named(job.reason)]),
+      ['Principal', job.principal], ['Reused', job.reused >= 0 && `${count(job.reused)} of ${plural(job.items, 'item')}`],
+      ['Reuse does not compare', job['left-out'] && [...job['left-out'], 'its state folder', 'software of the node'].join(', ')],
+      ['Reason', named(job.reason)]),
     section('Items', states('waiting', 'running', 'succeeded', 'failed'),
-      table(factsOf(items), (is) => is.task, ITEM_COLUMNS, empty('No such items')), pager(items)),
+      table(factsOf(items), (is) => `${is.item} ${is.task}`, ITEM_COLUMNS, empty('No such items')), pager(items)),
   ];
 }

@@ -4,10 +4,12 @@ import { path } from './api.js';
 import { fileTable } from './files.js';
 import { byText, capital, duration, localTime, named, nodeName, now } from './format.js';
 import { logs } from './logs.js';
+import { route } from './route.js';
+import { stepsOf } from './steps.js';
 import { factsOf, need, watch } from './store.js';
 import { hasEnded } from './tasks.js';
 import { textBlock } from './text.js';
-import { badge, commas, componentLink, el, facts, header, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
+import { badge, commas, componentLink, el, facts, header, jobLink, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
 
 function taskActions({ task, state, content }) {
   if (!hasEnded({ state })) {
@@ -64,22 +66,27 @@ export function taskView(id) {
   const erased = task.content === 'erased';
   const message = task.message ?? task.reason;
   const loads = task.loads.map((load) => load.split(' ')[0]);
+  const log = !erased && section('Log', logs(id, attempts));
+  const logFirst = route.query.show === 'log';
   return [
     header([id, badge(task.state)], [`Operation ${task.operation} of `, commas(loads.map(componentLink))],
       whyLink('tasks', id), taskActions(task)),
     waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
     erased && notice('warn', 'This task was erased. Its input, result, files and logs are gone.'),
     hasEnded(task) && message && notice(task.state === 'failed' ? 'bad' : 'plain', el('pre.reason', named(message, String))),
+    logFirst && log,
     facts(['Submitted by', task.principal], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
       ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
       ['CPUs', task.cpus], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
       ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
+      ['After job', task['after-job'] && jobLink(task['after-job'])],
       ['Progress', task.state === 'running' && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
+    stepsOf(task),
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
     'result' in task && section('Result', textBlock(result(task), 'result')),
     !erased && task.outputs?.length > 0 && section('Output files', fileTable(task.outputs, id)),
     attempts.length > 0 && section('Attempts', timeline(attempts)),
-    !erased && section('Log', logs(id, attempts)),
+    !logFirst && log,
     /\n {2}at /.test(task.reason) && el('details', el('summary', 'Stack trace'), textBlock(named(task.reason, String), 'trace')),
     !erased && task.inputs?.length > 0 && section('Input files', fileTable(task.inputs, id)),
     task.input && section('Input', textBlock(task.input, 'input')),

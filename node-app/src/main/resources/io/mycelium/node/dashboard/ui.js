@@ -2,7 +2,7 @@
 import { path, withQuery } from './api.js';
 import { ago, capital, localTime, nodeName, words } from './format.js';
 import { h } from './preact.js';
-import { route, setQuery } from './route.js';
+import { changed, route, setQuery } from './route.js';
 import { explained } from './terms.js';
 
 /** An element from `tag.class.class`, optional attributes, and children. */
@@ -15,7 +15,7 @@ export function el(selector, ...children) {
 }
 
 const TONES = {
-  good: 'up active succeeded published complete done cached intact healthy',
+  good: 'up active succeeded ran reused published complete done cached intact healthy',
   busy: 'running placed preparing loading fetching downloading discovering verifying canary soak promoting starting migrating creating updating',
   warn: 'submitted waiting drained draining unloading cancelling stopping paused planned yanked barred rolling-back unreachable degraded removing',
   bad: 'lost failing failed leaked revoked quarantined rolled-back not-intact unavailable',
@@ -32,7 +32,10 @@ export const link = (href, ...text) => el('a', { href }, ...text);
 
 export const nodeLink = (id) => (id ? link(path`#/nodes/${id}`, nodeName(id)) : none());
 
-export const taskLink = (id) => link(path`#/tasks/${id}`, id);
+/** The key in the id of a task that is named after its work is shortened. */
+export const taskLink = (id) => link(path`#/tasks/${id}`, id.replace(/^(step\.[0-9a-f]{12})[0-9a-f]{28}(?=\.\d+$)/, '$1…'));
+
+export const jobLink = (name) => link(path`#/jobs/${name}`, name);
 
 export const componentLink = (name) => link(path`#/components/${name}`, name);
 
@@ -90,6 +93,10 @@ export function table(rows, key, columns, whenEmpty) {
     el('tbody', rows.map((row) => el('tr', { key: key(row) },
       columns.map(([title, cell, kind]) => el('td', { class: kind, 'data-title': typeof title === 'string' ? title : '' }, cell(row))))))));
 }
+
+export const pager = ({ next }) => el('.actions.pager',
+  route.query.cursor && el('a.button', { href: changed({ cursor: '' }) }, 'First'),
+  next && el('a.button', { href: changed({ cursor: next }) }, 'Next'));
 
 export function searchBox(label) {
   return el('input', {
