@@ -46,7 +46,7 @@ public record Batch(String request, long timeLimitMs, byte[] input, List<Member>
   }
 
   /** Reads the result of a batch. A node of version 0.2.0 returns any bytes, which are none. */
-  static List<Outcome> outcomes(byte[] json) {
+  public static List<Outcome> outcomes(byte[] json) {
     try {
       return Stream.ofNullable(read(json, Outcome[].class))
           .flatMap(Stream::of)

@@ -52,11 +52,19 @@ public sealed interface AuditQuery {
     }
   }
 
-  /** The causes of a task's state at a time. */
-  record WhyTask(TaskId task, Instant time) implements AuditQuery {}
+  /** The causes of a task's state at a time; with {@code all}, also its lineage. */
+  record WhyTask(TaskId task, Instant time, boolean all) implements AuditQuery {
+    /** The causes alone. */
+    public WhyTask(TaskId task, Instant time) {
+      this(task, time, false);
+    }
+  }
 
-  /** The origin of the file whose SHA-256 begins with these digits, as known at a time. */
-  record WhyFile(String digest, Instant time) implements AuditQuery {
+  /**
+   * The origin of the file whose SHA-256 begins with these digits, as known at a time; with {@code
+   * all}, also its lineage.
+   */
+  record WhyFile(String digest, Instant time, boolean all) implements AuditQuery {
     /** A digest or its beginning. */
     public static final Pattern DIGITS = Pattern.compile("[0-9a-f]{8,64}");
 

@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -10,6 +11,7 @@ import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
@@ -50,6 +52,7 @@ final class CauseChain {
   private final Instant time;
   private final Set<String> notes;
   private final StepList steps;
+  private final Runs runs;
   private final ReleaseSteps versions;
   private boolean writtenBeforeMergedClocks;
 
@@ -65,11 +68,42 @@ final class CauseChain {
     this.time = time;
     this.notes = notes;
     this.steps = new StepList(notes);
+    this.runs = new Runs(history, time);
     this.versions = new ReleaseSteps(history, releases, steps);
   }
 
-  /** Collects the steps of a task, and returns its state in a sentence. */
+  Runs runs() {
+    return runs;
+  }
+
+  /** Collects the steps of a task, and returns its state, its starter and its steps in words. */
   String ofTask(String id) {
+    return addTask(id) + addStarter(id) + runs.summary(id);
+  }
+
+  /** Collects the submission of the run or job that has started a task; returns that in words. */
+  private String addStarter(String id) {
+    Cause cause = history.first(Kind.TASK.prefix() + id).orElseThrow().envelope().cause();
+    runs.jobOf(cause).ifPresent(job -> JobTrail.addRequests(new JobName(job), trailSteps()));
+    runs.runOf(cause).ifPresent(this::addRun);
+    return runs.origin(id, cause);
+  }
+
+  private void addRun(String run) {
+    Trails.ALL.forEach(trail -> trail.addOrigin(new TaskId(run), trailSteps()));
+    var _ =
+        history.replay(
+            Kind.TASK,
+            run,
+            time,
+            recorded -> {
+              if (recorded.event() instanceof TaskEvent.Submitted) {
+                steps.add(recorded, Sentences.ofTask(run, recorded));
+              }
+            });
+  }
+
+  private String addTask(String id) {
     ofOneTask = true;
     Set<InstanceId> instances = new LinkedHashSet<>();
     List<Loss> losses = new ArrayList<>();
@@ -150,8 +184,9 @@ final class CauseChain {
 
   /** Collects the steps of the task that made a file, or that first had it; returns its origin. */
   String ofFile(FileTrail trail) {
-    var _ = ofTask(trail.task());
-    return trail.summary(history, releases, time);
+    String task = trail.origin().task();
+    var _ = addTask(task);
+    return trail.summary(history, releases, time, addStarter(task));
   }
 
   /** Collects the steps of a resource such as a job, and returns its state in a sentence. */

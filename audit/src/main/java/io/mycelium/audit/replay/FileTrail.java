@@ -12,19 +12,40 @@ import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the tasks whose events name a file, and says where the file came from. */
 final class FileTrail {
   private final String digits;
+  private final Runs runs;
+  private final StoredLists lists;
   private final Tasks makers = new Tasks();
+  private final Tasks passers = new Tasks();
   private final Tasks users = new Tasks();
 
-  /** An event that names the file as an {@code input}, an {@code output} or a {@code log}. */
-  private record Mention(
-      String task, Envelope envelope, TaskEvent event, String role, TaskFile file) {}
+  /** The files with the digits in each list, which many tasks may name. */
+  private final Map<TaskFile, List<TaskFile>> listed = new HashMap<>();
+
+  private String digest = "";
+
+  /** What a file is to a task. */
+  enum Role {
+    INPUT,
+    OUTPUT,
+    LOG,
+    RESULT,
+    /** An output of a run, which it has from a step or from its inputs. */
+    PASSED_ON
+  }
+
+  /** An event that has the file. */
+  record Mention(String task, Envelope envelope, TaskEvent event, Role role, TaskFile file) {}
 
   /** The first mentions in one role, one for each event, and the number of all. */
   private static final class Tasks {
@@ -37,20 +58,23 @@ final class FileTrail {
       }
     }
 
-    String names(int skipped) {
+    String names(int skipped, Runs runs) {
       return Sentences.some(
-          first.stream().skip(skipped).map(each -> "task " + each.task()).toList(),
+          first.stream().skip(skipped).map(each -> runs.named(each.task())).toList(),
           count - skipped);
     }
   }
 
-  private FileTrail(String digits) {
+  private FileTrail(String digits, Runs runs, StoredLists lists) {
+    this.runs = runs;
+    this.lists = lists;
     this.digits = digits;
   }
 
   /** Reads the events of all tasks up to a time; refuses digits that name no file, or several. */
-  static FileTrail find(History history, String digits, Instant time) {
-    FileTrail trail = new FileTrail(digits);
+  static FileTrail find(
+      History history, String digits, Instant time, Runs runs, StoredLists lists) {
+    FileTrail trail = new FileTrail(digits, runs, lists);
     history.feed(
         Kind.TASK.prefix(),
         envelope -> {
@@ -58,11 +82,15 @@ final class FileTrail {
             trail.read(envelope);
           }
         });
-    if (trail.makers.count + trail.users.count == 0) {
+    if (trail.digest.isEmpty()) {
       throw new AuditException(
           Outcome.Reason.NOT_FOUND,
-          "up to %s, no task in this log had an input, output or log with the digest %s; a file that was edited has another digest"
-              .formatted(time, digits));
+          "up to %s, no task in this log had an input, output, result or log with the digest %s; a file that was edited has another digest%s. For %sthe encrypted result of an erasable task, use 'mycelium audit why task ID --all' with its task or run"
+              .formatted(
+                  time,
+                  digits,
+                  lists.failure().map(failure -> ". " + failure).orElse(""),
+                  lists.failure().isPresent() ? "such a file, or " : ""));
     }
     return trail;
   }
@@ -91,68 +119,117 @@ final class FileTrail {
 
   private void read(Envelope envelope) {
     TaskEvent event = Kind.TASK.events().decode(envelope.payload());
-    mention(envelope, event, "input", inputs(event)).ifPresent(users::add);
-    mention(envelope, event, "output", outputs(event))
-        .or(() -> mention(envelope, event, "log", logs(event)))
-        .ifPresent(makers::add);
+    mention(envelope, event, Role.INPUT, inputs(event)).ifPresent(users::add);
+    mention(envelope, event, Role.OUTPUT, outputs(event))
+        .or(() -> mention(envelope, event, Role.LOG, logs(event)))
+        .or(
+            () ->
+                mention(envelope, event, Role.RESULT, TracedTask.results(taskOf(envelope), event)))
+        .ifPresent(found -> (found.role() == Role.PASSED_ON ? passers : makers).add(found));
+  }
+
+  private static String taskOf(Envelope envelope) {
+    return envelope.persistenceId().substring(Kind.TASK.prefix().length());
+  }
+
+  private boolean matches(TaskFile file) {
+    return file.digest().hex().startsWith(digits);
+  }
+
+  private Stream<TaskFile> matching(TaskFile file) {
+    if (matches(file)) {
+      return Stream.of(file);
+    }
+    return StoredLists.isList(file)
+        ? listed
+            .computeIfAbsent(file, _ -> lists.expand(List.of(file)).filter(this::matches).toList())
+            .stream()
+        : Stream.empty();
   }
 
   private Optional<Mention> mention(
-      Envelope envelope, TaskEvent event, String role, List<TaskFile> files) {
-    List<TaskFile> found =
-        files.stream().filter(file -> file.digest().hex().startsWith(digits)).toList();
+      Envelope envelope, TaskEvent event, Role role, List<TaskFile> files) {
+    List<TaskFile> found = files.stream().flatMap(this::matching).toList();
     if (found.isEmpty()) {
       return Optional.empty();
     }
-    String meant = makers.count + users.count == 0 ? found.getFirst().digest().hex() : digest();
-    if (found.stream().anyMatch(file -> !file.digest().hex().equals(meant))) {
+    digest = digest.isEmpty() ? found.getFirst().digest().hex() : digest;
+    if (found.stream().anyMatch(file -> !file.digest().hex().equals(digest))) {
       throw new AuditException(
           Outcome.Reason.INVALID, "'%s' matches several files; give more digits".formatted(digits));
     }
-    String task = envelope.persistenceId().substring(Kind.TASK.prefix().length());
-    return Optional.of(new Mention(task, envelope, event, role, found.getFirst()));
+    String task = taskOf(envelope);
+    Role its = role == Role.OUTPUT && runs.isRun(task) ? Role.PASSED_ON : role;
+    return Optional.of(new Mention(task, envelope, event, its, found.getFirst()));
   }
 
-  private Mention origin() {
-    return (makers.count > 0 ? makers : users).first.getFirst();
+  /** The first task that made the file, or else passed it on, or else had it as an input. */
+  Mention origin() {
+    return (makers.count > 0 ? makers : passers.count > 0 ? passers : users).first.getFirst();
   }
 
   /** The file's whole digest. */
   String digest() {
-    return origin().file().digest().hex();
+    return digest;
   }
 
-  /** The first task that made the file, or else the first that had it as an input. */
-  String task() {
-    return origin().task();
+  /** Why the origin may not be the one that is meant; {@code all} if the lineage follows it. */
+  Optional<String> doubt(boolean all) {
+    if (makers.count > 1 && all) {
+      return Optional.of(
+          "Several tasks made this content, and the lineage is that of the first; 'mycelium audit why task ID --all' shows that of another.");
+    }
+    return lists
+        .failure()
+        .filter(_ -> makers.count == 0 && !all)
+        .map(failure -> failure + "; --all goes on by the records of runs and jobs.");
   }
 
-  /** Describes the file's origin, and the other tasks that made or used it. */
-  String summary(History history, PastReleases releases, Instant time) {
+  /**
+   * Describes the file's origin, and the other tasks that made or used it.
+   *
+   * @param starter the sentence on who has started the task of the origin, if any
+   */
+  String summary(History history, PastReleases releases, Instant time, String starter) {
     Mention origin = origin();
     StringBuilder text =
         new StringBuilder("File %s (%d bytes) ".formatted(digest(), origin.file().sizeBytes()));
     if (makers.count == 0) {
-      text.append("was made by no task in this log. ").append(given(origin));
+      text.append(
+          isGiven(origin) && lists.failure().isEmpty()
+              ? "was made by no task in this log."
+              : "has no maker that this log shows.");
+      users.first.stream().limit(1).forEach(use -> text.append(' ').append(given(use)));
+      text.append(starter);
     } else {
-      text.append(made(origin, history, releases, time));
+      text.append(made(origin, history, releases, time)).append(starter);
       users.first.stream()
           .limit(1)
           .filter(use -> use.envelope().time().compareTo(origin.envelope().time()) < 0)
           .forEach(use -> text.append(" It existed before that: ").append(given(use)));
     }
     if (makers.count > 1) {
-      text.append(" The same content was also made by %s.".formatted(makers.names(1)));
+      text.append(" The same content was also made by %s.".formatted(makers.names(1, runs)));
+    }
+    if (passers.count > 0) {
+      text.append(" It was an output of %s.".formatted(passers.names(0, runs)));
     }
     if (users.count > 0) {
-      text.append(" It was an input of %s.".formatted(users.names(0)));
+      text.append(" It was an input of %s.".formatted(users.names(0, runs)));
     }
     return text.toString();
   }
 
-  private static String given(Mention use) {
-    return "%s gave it to task %s as '%s'."
-        .formatted(Sentences.who(use.envelope().cause()), use.task(), use.file().name());
+  private boolean isGiven(Mention use) {
+    return use.event() instanceof TaskEvent.Submitted first && runs.runOf(first.cause()).isEmpty();
+  }
+
+  private String given(Mention use) {
+    return isGiven(use)
+        ? "%s gave it to %s as '%s'."
+            .formatted(
+                Sentences.who(use.envelope().cause()), runs.named(use.task()), use.file().name())
+        : "Task %s received it as '%s'.".formatted(use.task(), use.file().name());
   }
 
   private static String made(Mention origin, History history, PastReleases releases, Instant time) {
@@ -179,10 +256,12 @@ final class FileTrail {
             ? Batch.numberOf(origin.file())
             : 0;
     List<TaskFile> inputs = number == 0 ? all : new Batch.ItemFiles(all).all(number);
-    return "is the %s '%s' of %sattempt %d of task %s%s%s."
+    String name =
+        origin.file().name().substring(number == 0 ? 0 : Batch.filePrefix(number).length());
+    return "is the %s%s of %sattempt %d of task %s%s%s."
         .formatted(
-            origin.role(),
-            origin.file().name().substring(number == 0 ? 0 : Batch.filePrefix(number).length()),
+            origin.role().name().toLowerCase(Locale.ROOT),
+            origin.role() == Role.RESULT ? "" : " '%s'".formatted(name),
             number == 0 ? "" : "item %d in ".formatted(number),
             attempt,
             origin.task(),

@@ -26,11 +26,15 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -236,6 +240,41 @@ final class History {
         after = row.ordering();
       }
     } while (page.size() == PAGE);
+  }
+
+  /** Visits the envelopes with an id prefix before an index, the last first. Reads them twice. */
+  void feedBackward(String prefix, long before, BiConsumer<Long, Envelope> visitor) {
+    List<Long> starts = new ArrayList<>();
+    for (long after = 0; after < before; ) {
+      starts.add(after);
+      List<StoredRow> page = counted(journal.eventsAfter(after, prefix, PAGE));
+      after = page.size() == PAGE ? page.getLast().ordering() : before;
+    }
+    long end = before;
+    for (long after : starts.reversed()) {
+      for (StoredRow row : counted(journal.eventsAfter(after, prefix, PAGE)).reversed()) {
+        if (row.ordering() < end) {
+          visitor.accept(row.ordering(), row.envelope());
+        }
+      }
+      end = after + 1;
+    }
+  }
+
+  /** The first event of an entity, whatever its time. */
+  Optional<StoredRow> first(String persistenceId) {
+    return counted(journal.events(persistenceId, 1, 1, 1)).stream().findFirst();
+  }
+
+  /** The ids of all entities with a prefix, without that. */
+  Set<String> allIds(String prefix) {
+    Set<String> ids = new HashSet<>();
+    for (List<String> page = journal.persistenceIds(prefix, prefix, JournalReader.MAX_LIMIT);
+        !page.isEmpty();
+        page = journal.persistenceIds(prefix, page.getLast(), JournalReader.MAX_LIMIT)) {
+      page.forEach(id -> ids.add(id.substring(prefix.length())));
+    }
+    return ids;
   }
 
   /** The first ids, without their type, of the entities of a kind that begin with a text. */

@@ -20,14 +20,16 @@ final class JobSentences {
     String who = Sentences.who(recorded.envelope().cause());
     return switch (recorded.event()) {
       case JobEvent.Submitted(var plan, _, _) ->
-          "%s submitted job %s: %s.".formatted(who, name, work(plan));
+          "%s submitted job %s: %s%s."
+              .formatted(who, name, work(plan), plan.recipe() == null ? "" : ", with reuse");
       case JobEvent.ItemsEnded(_, var failed, _) ->
           failed.stream()
                   .limit(MAX_FAILURES)
                   .map(
                       each ->
-                          "Task %s did not succeed: %s."
-                              .formatted(name.task(each.item()), each.reason()))
+                          "%s did not succeed: %s."
+                              .formatted(
+                                  item(name, recorded.before().plan(), each.item()), each.reason()))
                   .collect(Collectors.joining(" "))
               + (failed.size() > MAX_FAILURES
                   ? " Nor did %d more.".formatted(failed.size() - MAX_FAILURES)
@@ -65,6 +67,13 @@ final class JobSentences {
       case ScheduleEvent.Resumed _ -> "%s resumed schedule %s.".formatted(who, name);
       case ScheduleEvent.Removed() -> "%s removed schedule %s.".formatted(who, name);
     };
+  }
+
+  /** The tasks of a job that reuses work are not named after its items. */
+  private static String item(JobName name, JobPlan plan, int item) {
+    return plan.recipe() == null
+        ? "Task " + name.task(item)
+        : "Item %d of job %s".formatted(item + 1, name);
   }
 
   private static String work(JobPlan plan) {

@@ -36,14 +36,21 @@ final class JobTrail extends Trail {
 
   @Override
   void addOrigin(TaskId task, Steps steps) {
-    Predicate<JobEvent> shown =
-        event ->
-            !(event instanceof JobEvent.ItemsEnded
-                || event instanceof JobEvent.Resized
-                || event instanceof JobEvent.Ended);
     JobName.ofTask(task)
         .filter(job -> !JobName.isBatch(task) || hasBatches(job, steps))
-        .ifPresent(job -> add(job, steps, shown));
+        .ifPresent(job -> addRequests(job, steps));
+  }
+
+  /** Collects the submission of a job, and the later requests to it. */
+  static void addRequests(JobName job, Steps steps) {
+    var _ =
+        add(
+            job,
+            steps,
+            event ->
+                !(event instanceof JobEvent.ItemsEnded
+                    || event instanceof JobEvent.Resized
+                    || event instanceof JobEvent.Ended));
   }
 
   private static boolean hasBatches(JobName name, Steps steps) {

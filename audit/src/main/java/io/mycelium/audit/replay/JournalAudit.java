@@ -3,9 +3,12 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.api.ApiRecord;
@@ -13,6 +16,7 @@ import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.AuditApi.Diff;
 import io.mycelium.fleet.routes.AuditApi.Explanation;
 import io.mycelium.fleet.routes.AuditApi.FleetAt;
@@ -54,15 +58,27 @@ public final class JournalAudit implements FleetAudit {
    * The facts that are not in the log.
    *
    * @param keys the key of an erasable task, while it has one; blocks
+   * @param files the content of a stored list; blocks, and throws {@link FileStoreException}
    * @param clock tells events that were written under a clock that was ahead
    */
-  public record Beside(Sboms sboms, Function<TaskId, Optional<byte[]>> keys, InstantSource clock) {
+  public record Beside(
+      Sboms sboms,
+      Function<TaskId, Optional<byte[]>> keys,
+      Function<StoredFile, byte[]> files,
+      InstantSource clock) {
     /** Nothing but the log. */
     public static final Beside NONE = ofExport(Sboms.NONE);
 
     /** The facts of an export, in which no time is in the future. */
     public static Beside ofExport(Sboms sboms) {
-      return new Beside(sboms, _ -> Optional.empty(), InstantSource.fixed(Instant.MAX));
+      return new Beside(
+          sboms,
+          _ -> Optional.empty(),
+          _ -> {
+            throw new FileStoreException(
+                FileStoreException.Reason.ABSENT, "an export holds no files");
+          },
+          InstantSource.fixed(Instant.MAX));
     }
   }
 
@@ -110,11 +126,7 @@ public final class JournalAudit implements FleetAudit {
           switch (query) {
             case AuditQuery.At at -> at(history, at, notes);
             case AuditQuery.Diff diff -> diff(history, diff, notes);
-            case AuditQuery.WhyTask(TaskId task, Instant time) -> {
-              CauseChain chain = chain(history, time, notes);
-              String id = Lookup.task(history, task.value(), time);
-              yield why(id, time, chain.ofTask(id), chain, notes);
-            }
+            case AuditQuery.WhyTask asked -> whyTask(history, asked, notes);
             case AuditQuery.WhyNode(String node, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               NodeId id = Lookup.node(history, node, time);
@@ -134,11 +146,7 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               yield why(key, time, chain.ofSetting(key), chain, notes);
             }
-            case AuditQuery.WhyFile(String digest, Instant time) -> {
-              CauseChain chain = chain(history, time, notes);
-              FileTrail trail = FileTrail.find(history, digest, time);
-              yield why(trail.digest(), time, chain.ofFile(trail), chain, notes);
-            }
+            case AuditQuery.WhyFile asked -> whyFile(history, asked, notes);
             case AuditQuery.Libraries() -> exposure(history, notes).libraries();
             case AuditQuery.Exposure(List<String> purls, Instant time) -> {
               history.requireBegun(time);
@@ -205,6 +213,36 @@ public final class JournalAudit implements FleetAudit {
     return new Diff(query.from(), query.to(), changes, List.copyOf(notes));
   }
 
+  private Explanation whyTask(History history, AuditQuery.WhyTask query, Set<String> notes) {
+    Instant time = query.time();
+    CauseChain chain = chain(history, time, notes);
+    String id = Lookup.task(history, query.task().value(), time);
+    String summary = chain.ofTask(id);
+    // The id of an item stands for its batch, whose other items have other inputs.
+    boolean isItem = JobName.isItem(query.task().value()) && JobName.isBatch(new TaskId(id));
+    AuditApi.Lineage lineage =
+        query.all()
+            ? new Lineage(history, time, chain.runs(), new StoredLists(beside.files()), notes)
+                .ofTask(id, isItem ? JobName.itemOf(query.task()) + 1 : 0)
+            : null;
+    return new Explanation(id, time, summary, chain.steps(), List.copyOf(notes), lineage);
+  }
+
+  private Explanation whyFile(History history, AuditQuery.WhyFile query, Set<String> notes) {
+    Instant time = query.time();
+    CauseChain chain = chain(history, time, notes);
+    StoredLists lists = new StoredLists(beside.files());
+    FileTrail trail = FileTrail.find(history, query.digest(), time, chain.runs(), lists);
+    String summary = chain.ofFile(trail);
+    trail.doubt(query.all()).ifPresent(notes::add);
+    AuditApi.Lineage lineage =
+        query.all()
+            ? new Lineage(history, time, chain.runs(), lists, notes).ofFile(trail.origin())
+            : null;
+    return new Explanation(
+        trail.digest(), time, summary, chain.steps(), List.copyOf(notes), lineage);
+  }
+
   private Exposure exposure(History history, Set<String> notes) {
     return new Exposure(
         history, PastReleases.at(history, known.get(), Instant.MAX).log(), beside.sboms(), notes);
@@ -223,7 +261,7 @@ public final class JournalAudit implements FleetAudit {
 
   private static Explanation why(
       String subject, Instant time, String summary, CauseChain chain, Set<String> notes) {
-    return new Explanation(subject, time, summary, chain.steps(), List.copyOf(notes));
+    return new Explanation(subject, time, summary, chain.steps(), List.copyOf(notes), null);
   }
 
   private PastFleet fleet(History history, Instant time, Set<String> notes) {

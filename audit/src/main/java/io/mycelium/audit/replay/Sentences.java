@@ -11,6 +11,7 @@ import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
+import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -19,13 +20,18 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Events in words. */
 final class Sentences {
   /** The most files or tasks that a sentence names. */
   static final int MAX_NAMED = 10;
+
+  /** The most names in one of several lists of a sentence. */
+  private static final int FEW = 3;
 
   private Sentences() {}
 
@@ -48,7 +54,20 @@ final class Sentences {
   }
 
   static String leases(int count) {
-    return count == 1 ? "1 lease" : count + " leases";
+    return count(count, "lease");
+  }
+
+  /** A number with its noun, whose plural ends in s. */
+  static String count(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  /** The job of the option {@code after-job}, if the event of a task is about that. */
+  static Optional<String> awaitedJob(TaskState before, TaskEvent.PredecessorSucceeded event) {
+    return before instanceof TaskState.Known task
+        ? Optional.ofNullable(task.order().body().work().options().afterJob())
+            .filter(job -> event.predecessor().value().equals(TaskQueue.ITEM_PREFIX + job))
+        : Optional.empty();
   }
 
   static String ofTask(String id, Recorded<TaskEvent, TaskState> recorded) {
@@ -87,8 +106,13 @@ final class Sentences {
                   Durations.text(e.backoff()),
                   TaskFailure.of(e.code(), e.reason()).message());
       case TaskEvent.PredecessorSucceeded e ->
-          "Task %s, which %s waited for, had succeeded%s."
-              .formatted(e.predecessor(), task, with("output", e.inputs()));
+          "%s, which %s waited for, had succeeded%s."
+              .formatted(
+                  awaitedJob(recorded.before(), e)
+                      .map(job -> "Job " + job)
+                      .orElse("Task " + e.predecessor()),
+                  task,
+                  with("output", e.inputs()));
       case TaskEvent.Retried e -> "%s retried %s.".formatted(who(e.cause()), task);
       case TaskEvent.IsolationRaised e ->
           "Later attempts get a process of their own: %s.".formatted(e.evidence());
@@ -172,18 +196,37 @@ final class Sentences {
         : ", with the %s%s %s"
             .formatted(
                 role,
-                files.size() == 1 ? "" : "s",
+                files.size() == 1 && !StoredLists.isList(files.getFirst()) ? "" : "s",
                 some(
                     files.stream()
-                        .map(file -> "'%s' (%s)".formatted(file.name(), file.digest()))
+                        .map(
+                            file ->
+                                "%s'%s' (%s)"
+                                    .formatted(
+                                        StoredLists.isList(file) ? "in the stored list " : "",
+                                        file.name(),
+                                        file.digest()))
                         .toList(),
                     files.size()));
   }
 
   /** The first items of so many, and how many more there are. */
   static String some(List<String> items, long count) {
-    return items.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
-        + (count > MAX_NAMED ? " and %d more".formatted(count - MAX_NAMED) : "");
+    return first(MAX_NAMED, items, count);
+  }
+
+  /** Like {@link #some}, but shorter. */
+  static String few(Collection<String> items, long count) {
+    return first(FEW, items, count);
+  }
+
+  static String few(Collection<String> items) {
+    return few(items, items.size());
+  }
+
+  private static String first(int limit, Collection<String> items, long count) {
+    return items.stream().limit(limit).collect(Collectors.joining(", "))
+        + (count > limit ? " and %d more".formatted(count - limit) : "");
   }
 
   private static String options(Scheduling options) {

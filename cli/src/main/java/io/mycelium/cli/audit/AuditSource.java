@@ -126,8 +126,8 @@ final class AuditSource implements NameSource {
           AuditApi.GET_EXPOSURE.at().query("purls", String.join(" ", purls)).query("at", time);
       case AuditQuery.Diff(Instant from, Instant to) ->
           AuditApi.DIFF_FLEET.at().query("from", from).query("to", to);
-      case AuditQuery.WhyTask(TaskId task, Instant time) ->
-          AuditApi.EXPLAIN_TASK.at(task).query("at", time);
+      case AuditQuery.WhyTask(TaskId task, Instant time, boolean all) ->
+          AuditApi.EXPLAIN_TASK.at(task).query("at", time).query("all", all ? true : null);
       case AuditQuery.WhyNode(String node, Instant time) ->
           AuditApi.EXPLAIN_NODE.at(node).query("at", time);
       case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
@@ -136,8 +136,8 @@ final class AuditSource implements NameSource {
           why.trail().operation().at(why.name()).query("at", why.time());
       case AuditQuery.WhySetting(String key, Instant time) ->
           AuditApi.EXPLAIN_SETTING.at().query("key", key).query("at", time);
-      case AuditQuery.WhyFile(String digest, Instant time) ->
-          AuditApi.EXPLAIN_FILE.at(digest).query("at", time);
+      case AuditQuery.WhyFile(String digest, Instant time, boolean all) ->
+          AuditApi.EXPLAIN_FILE.at(digest).query("at", time).query("all", all ? true : null);
       case AuditQuery.WhatIf limits ->
           AuditApi.REPLAY_WHAT_IF
               .at()

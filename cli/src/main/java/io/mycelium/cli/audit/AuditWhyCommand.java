@@ -14,8 +14,11 @@ import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
 import io.mycelium.fleet.routes.AuditApi.Explanation;
+import io.mycelium.fleet.routes.AuditApi.Lineage;
+import io.mycelium.fleet.routes.AuditApi.LineageInputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,14 +40,15 @@ import picocli.CommandLine.Parameters;
     customSynopsis = {
       "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
       "   or: mycelium audit why job|schedule|service|resident NAME [--at TIME] [OPTIONS]",
-      "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
-      "   or: mycelium audit why file DIGEST|PATH [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why task ID [--all] [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why file DIGEST|PATH [--all] [--at TIME] [OPTIONS]",
       "   or: mycelium audit why setting KEY [--at TIME] [OPTIONS]",
       "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
     })
 final class AuditWhyCommand extends QueryCommand {
 
   private static final int TIME_WIDTH = 26;
+  private static final int MAX_FILES = 10;
 
   @Parameters(
       arity = "1..2",
@@ -61,10 +65,19 @@ final class AuditWhyCommand extends QueryCommand {
       converter = TimeConverter.class)
   private Instant time = Instant.EPOCH;
 
+  @Option(
+      names = "--all",
+      description = "Follows a file or a task back through all tasks to its first inputs.")
+  private boolean all;
+
   @Override
   public Integer call() {
     time = source.covered(time);
     JsonNode answer = source.ask(checked(this::query));
+    if (all && !answer.has("lineage")) {
+      throw new RefusedException(
+          "this node is too old for --all; upgrade it, or ask an export with --file");
+    }
     return answer(answer, () -> text(answer));
   }
 
@@ -77,7 +90,29 @@ final class AuditWhyCommand extends QueryCommand {
           .append(sentence(step.says()))
           .append('\n');
     }
-    return text + "\n" + sentence(why.summary());
+    Lineage lineage = why.lineage();
+    return text + "\n" + sentence(why.summary()) + (lineage == null ? "" : text(lineage));
+  }
+
+  private String text(Lineage lineage) {
+    StringBuilder text = new StringBuilder();
+    if (!lineage.tasks().isEmpty()) {
+      text.append("\n\nTasks, the latest first:");
+      lineage.tasks().forEach(group -> text.append("\n  ").append(sentence(group.says())));
+    }
+    text.append("\n\nInputs:").append(lineage.inputs().isEmpty() ? " no given files." : "");
+    for (LineageInputs group : lineage.inputs()) {
+      text.append("\n  ").append(sentence(group.says()));
+      group.files().stream()
+          .limit(MAX_FILES)
+          .forEach(
+              file ->
+                  text.append("\n    " + TerminalText.line(file.digest() + "  " + file.name())));
+      if (group.count() > MAX_FILES) {
+        text.append("\n    and %d more; see -o json".formatted(group.count() - MAX_FILES));
+      }
+    }
+    return text.toString();
   }
 
   private String sentence(String text) {
@@ -105,7 +140,15 @@ final class AuditWhyCommand extends QueryCommand {
 
   private AuditQuery query() {
     if (subject.size() == 2 && subject.getFirst().matches("files?")) {
-      return new AuditQuery.WhyFile(digest(subject.getLast()), time);
+      return new AuditQuery.WhyFile(digest(subject.getLast()), time, all);
+    }
+    if (subject.size() == 2
+        && ResourceKind.named(subject.getFirst()).equals(Optional.of(ResourceKind.TASKS))) {
+      return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time, all);
+    }
+    if (all) {
+      throw new IllegalArgumentException(
+          "--all applies to 'file DIGEST|PATH' and 'task ID'; leave it out");
     }
     if (subject.size() == 2 && subject.getFirst().matches("settings?")) {
       return new AuditQuery.WhySetting(subject.getLast(), time);
@@ -116,9 +159,6 @@ final class AuditWhyCommand extends QueryCommand {
             : ResourceKind.named(subject.getFirst());
     if (kind.flatMap(Trails::of).isPresent()) {
       return new AuditQuery.WhyResource(kind.orElseThrow(), subject.getLast(), time);
-    }
-    if (kind.equals(Optional.of(ResourceKind.TASKS))) {
-      return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time);
     }
     if (kind.equals(Optional.of(ResourceKind.NODES))) {
       return new AuditQuery.WhyNode(

@@ -30,6 +30,8 @@ public final class AuditApi {
           "skip-archives",
           boolean.class,
           "Whether archived events are left out, so that no archive file is needed");
+  private static final Detail ALL =
+      query("all", boolean.class, "Whether the answer has the lineage, back to the first inputs");
 
   public static final Operation<Void, FeedPage> LIST_EVENTS =
       API.get(
@@ -80,7 +82,7 @@ public final class AuditApi {
               "explainTask",
               json(Explanation.class),
               "The chain of causes of a task")
-          .with(path("task", String.class, "Its id, or a unique prefix"), time("at"), PROGRESS)
+          .with(path("task", String.class, "Its id, or a unique prefix"), time("at"), ALL, PROGRESS)
           .fails(INVALID);
 
   public static final Operation<Void, Explanation> EXPLAIN_NODE =
@@ -120,6 +122,7 @@ public final class AuditApi {
           .with(
               path("digest", String.class, "Its SHA-256, or a unique prefix of at least 8 digits"),
               time("at"),
+              ALL,
               PROGRESS)
           .fails(INVALID);
 
@@ -274,7 +277,41 @@ public final class AuditApi {
       Instant time,
       String summary,
       @Field(of = CauseStepFacts.class) List<Resource> items,
-      @Field(required = true) List<String> notes)
+      @Field(required = true) List<String> notes,
+      @Field("Only with the parameter all") @Nullable Lineage lineage)
+      implements ApiRecord {}
+
+  /** The tasks behind a file or a task, the latest first, and the files that were given to them. */
+  public record Lineage(List<LineageTasks> tasks, List<LineageInputs> inputs)
+      implements ApiRecord {}
+
+  /** The tasks of a lineage with one step or job, release and operation; lists are cut. */
+  public record LineageTasks(
+      String says,
+      @Field("Their step or job, in words") @Nullable String of,
+      String release,
+      String operation,
+      long count,
+      @Field("The first 100 ids") List<String> tasks,
+      List<String> inputsFrom,
+      List<String> startedBy,
+      @Field("How many of them later runs have reused") long reused,
+      List<String> reusedBy)
+      implements ApiRecord {}
+
+  /** The files of a lineage that one principal has given; lists are cut. */
+  public record LineageInputs(
+      String says,
+      @Field(
+              value =
+                  "Whether tasks had made equal content before, these are lists that can't be read, or first inputs",
+              oneOf = "made unread first")
+          String origin,
+      String givenBy,
+      List<String> givenTo,
+      List<String> madeBy,
+      long count,
+      @Field("The first by name; an answer has at most 10,000") List<NamedFile> files)
       implements ApiRecord {}
 
   /** One event in a chain of causes. */

@@ -82,7 +82,7 @@ final class MemberApi implements AutoCloseable {
     this.roster = roster;
     this.started = started;
     this.sboms = new FleetSboms(context, bundles.disk());
-    this.proof = new ProofWiring(context, sboms);
+    this.proof = new ProofWiring(context, sboms, features.agent.files().fleet()::read);
     this.dashboard = new DashboardWiring(context, proof);
     this.checks = new ProblemWiring(context, roster, features, proof);
     NodeMetrics node =

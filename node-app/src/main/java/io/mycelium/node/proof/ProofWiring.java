@@ -16,6 +16,7 @@ import io.mycelium.audit.replay.ReplayPoints;
 import io.mycelium.audit.replay.Sboms;
 import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.distribution.cbor.CborException;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.machine.identity.Endorsement;
@@ -40,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
 
   private final NodeContext context;
   private final Sboms sboms;
+  private final Function<StoredFile, byte[]> files;
   private final JournalProof proof;
   private final LastVerification remembered;
   private final ArchivedJournal archived;
@@ -65,12 +68,13 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("checkpoints").factory());
 
-  /** Signs nothing yet. */
-  public ProofWiring(NodeContext context, Sboms sboms) {
+  /** Signs nothing yet; {@code files} reads the stored lists of files. */
+  public ProofWiring(NodeContext context, Sboms sboms, Function<StoredFile, byte[]> files) {
     LocalNode self = context.self();
     Path archives = self.directory().archives();
     JournalReader journal = context.journal();
     this.sboms = sboms;
+    this.files = files;
     NodeKey key = NodeKey.of(self.identity());
     InstantSource clock = InstantSource.system();
     this.context = context;
@@ -132,7 +136,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
             context.registry()::verified,
             points,
             new JournalAudit.Beside(
-                sboms, StoredTaskKeys.of(context)::read, InstantSource.system()));
+                sboms, StoredTaskKeys.of(context)::read, files, InstantSource.system()));
     return (query, progress) -> {
       Map<String, Object> answer = new LinkedHashMap<>(audit.answer(query, progress));
 

@@ -88,7 +88,11 @@ final class WrittenLog implements JournalReader {
   /** The answer of a node whose clock shows this time. */
   Map<String, Object> askAt(Instant clock, AuditQuery query) {
     JournalAudit.Beside beside =
-        new JournalAudit.Beside(Sboms.NONE, _ -> Optional.empty(), InstantSource.fixed(clock));
+        new JournalAudit.Beside(
+            Sboms.NONE,
+            _ -> Optional.empty(),
+            JournalAudit.Beside.NONE.files(),
+            InstantSource.fixed(clock));
     return new JournalAudit(this, () -> RELEASES, null, beside).answer(query, _ -> {});
   }
 

@@ -62,7 +62,11 @@ final class AuditRoutes {
         request.timeOrNow("time"),
         AuditQuery.kinds(request.query("kind", "")),
         request.query("name", ""),
-        request.query("open", "false").equalsIgnoreCase("true"));
+        isSet(request, "open"));
+  }
+
+  private static boolean isSet(ApiRequest request, String flag) {
+    return request.query(flag, "false").equalsIgnoreCase("true");
   }
 
   private static AuditQuery diff(ApiRequest request) {
@@ -70,7 +74,7 @@ final class AuditRoutes {
   }
 
   private static AuditQuery whyTask(ApiRequest request) {
-    return new AuditQuery.WhyTask(request.task(), request.timeOrNow("at"));
+    return new AuditQuery.WhyTask(request.task(), request.timeOrNow("at"), isSet(request, "all"));
   }
 
   private static AuditQuery whyNode(ApiRequest request) {
@@ -87,7 +91,8 @@ final class AuditRoutes {
   }
 
   private static AuditQuery whyFile(ApiRequest request) {
-    return new AuditQuery.WhyFile(request.path("digest"), request.timeOrNow("at"));
+    return new AuditQuery.WhyFile(
+        request.path("digest"), request.timeOrNow("at"), isSet(request, "all"));
   }
 
   private static AuditQuery whatIf(ApiRequest request) {

@@ -1,0 +1,112 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.task.StepId;
+import io.mycelium.audit.replay.GivenFiles.Giver;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.audit.replay.TracedTask.Awaited;
+import io.mycelium.distribution.Digest;
+import io.mycelium.persistence.StoredRow;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the items of a job that have supplied the files of the option {@code after-job}. */
+final class JobSuppliers {
+  private final Lineage lineage;
+  private final History history;
+  private final Map<String, Optional<Giver>> givers = new HashMap<>();
+
+  JobSuppliers(Lineage lineage, History history) {
+    this.lineage = lineage;
+    this.history = history;
+  }
+
+  /** The submitter of a job, if there is one of this name. */
+  Optional<Giver> giver(String job) {
+    return givers.computeIfAbsent(
+        job,
+        _ ->
+            submission(job)
+                .map(
+                    row ->
+                        new Giver(
+                            Sentences.who(row.envelope().cause()), "job " + job, row.ordering())));
+  }
+
+  private Optional<StoredRow> submission(String job) {
+    return history.first(Kind.prefixOf(JobActor.KEY) + job);
+  }
+
+  /** Follows files named {@code ITEM/FILE}; all items, if a list of them can't be read. */
+  void follow(Awaited job, List<TaskFile> files) {
+    Set<String> named = new HashSet<>();
+    Set<TaskFile> unread = new HashSet<>();
+    lineage
+        .lists
+        .expand(files)
+        .forEach(
+            file -> {
+              named.addAll(Lineage.folders(file.name()));
+              if (StoredLists.isList(file)) {
+                unread.add(file);
+                lineage.unread("job " + job.name());
+              }
+            });
+    submission(job.name())
+        .map(row -> (JobEvent.Submitted) JobActor.EVENTS.decode(row.envelope().payload()))
+        .ifPresent(first -> follow(job, first.plan(), named, !unread.isEmpty()));
+  }
+
+  private void follow(Awaited job, JobPlan plan, Set<String> named, boolean all) {
+    int before = 0;
+    for (JobPlan.Page page : plan.pages()) {
+      List<ItemPage.Item> items =
+          history
+              .first(Kind.prefixOf(ItemPageActor.KEY) + page.digest().hex())
+              .map(row -> ItemPageActor.EVENTS.decode(row.envelope().payload()).items())
+              .orElse(List.of());
+      for (int i = 0; i < items.size(); i++) {
+        if (all || named.contains(items.get(i).name())) {
+          reach(job, plan, before + i, items.get(i));
+        }
+      }
+      before += page.items();
+    }
+  }
+
+  private void reach(Awaited job, JobPlan plan, int index, ItemPage.Item item) {
+    JobName name = new JobName(job.name());
+    if (plan.recipe() != null) {
+      lineage.reach(latest(plan.keyOf(item), job.index()), 0);
+      return;
+    }
+    TracedTask batch = plan.batch() > 1 ? lineage.task(name.batch(plan, index).value()) : null;
+    if (batch != null && batch.precedes(index + 1, job.index())) {
+      lineage.reach(batch, index + 1);
+    } else {
+      lineage.reach(lineage.task(name.task(index).value()), 0);
+    }
+  }
+
+  /** The last task with a key that had succeeded before an index, or else an absent one. */
+  private TracedTask latest(Digest key, long index) {
+    TracedTask latest = null;
+    for (int number = 1; ; number++) {
+      TracedTask task = lineage.task(StepId.of(key, number).value());
+      if (task.isAbsent()) {
+        return latest == null ? task : latest;
+      }
+      latest = task.precedes(0, index) ? task : latest;
+    }
+  }
+}
