@@ -1,0 +1,253 @@
+package io.mycelium.audit.replay;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.actors.event.AuditSerializer;
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
+import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.ListedFiles;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.step.StepLogActor;
+import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.InlineFiles;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.routes.AuditApi.Explanation;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A journal in memory with tasks, jobs and runs that pass files on, and their stored lists. */
+final class FileJournal implements JournalReader {
+  static final Instant NOW = Instant.parse("2026-03-01T14:00:00Z");
+  static final ComponentId BOOKS = new ComponentId("books");
+  static final Version VERSION = Version.parse("1.0.0");
+  static final Cause ADA = Cause.of("ada", "submit");
+
+  private static final NodeId NODE = new NodeId("ab".repeat(32));
+  private static final ReleaseLog RELEASES =
+      ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
+
+  private final List<StoredRow> feed = new ArrayList<>();
+  private final NavigableMap<String, List<StoredRow>> entities = new TreeMap<>();
+  private final Map<Digest, byte[]> lists = new HashMap<>();
+
+  /** The rows that queries have read. */
+  long read;
+
+  static TaskFile file(String name, String content) {
+    return TaskFile.of(name, InlineFiles.identify(content.getBytes(UTF_8)));
+  }
+
+  static NetworkTask body(String operation, List<TaskFile> files, Scheduling options) {
+    Work work =
+        new Work(
+            operation,
+            new byte[0],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Stop(),
+            Duration.ofHours(1),
+            files,
+            options);
+    return new NetworkTask.RunComponent(BOOKS, VersionRange.ANY, work);
+  }
+
+  /** Stores the files as lists. */
+  List<TaskFile> listed(List<TaskFile> files) {
+    return ListedFiles.pack(files, 0, list -> lists.put(Digest.of(list), list));
+  }
+
+  /** The answer of a fleet, or of an export, which has no lists. */
+  Explanation ask(AuditQuery query, boolean export) {
+    JournalAudit.Beside none = JournalAudit.Beside.NONE;
+    JournalAudit.Beside beside =
+        export
+            ? none
+            : new JournalAudit.Beside(
+                none.sboms(),
+                none.keys(),
+                list -> Objects.requireNonNull(lists.get(list.digest())),
+                none.clock());
+    Map<String, Object> answer =
+        new JournalAudit(this, () -> RELEASES, null, beside).answer(query, _ -> {});
+    return Records.read(Json.MAPPER.valueToTree(answer), Explanation.class);
+  }
+
+  void task(String id, Cause cause, TaskEvent event) {
+    write(Kind.TASK.prefix() + id, cause, Kind.TASK.events().encode(event));
+  }
+
+  void submit(String id, Cause cause, NetworkTask body) {
+    task(id, cause, new TaskEvent.Submitted(new TaskId(id), body, Envelope.GENESIS, cause));
+  }
+
+  void succeed(String id, String result, List<TaskFile> outputs) {
+    Lease lease = new Lease(new TaskId(id), 1, NODE, BOOKS, VERSION, 1, 1, 1);
+    task(id, ADA, new TaskEvent.Placed(1, NODE, 1, List.of()));
+    task(id, ADA, new TaskEvent.Running(1, List.of(lease)));
+    task(
+        id,
+        ADA,
+        new TaskEvent.Succeeded(1, result.getBytes(UTF_8), new AttemptFiles(outputs, null)));
+  }
+
+  /** A task whose operation is its id. */
+  void plain(String id, List<TaskFile> inputs, List<TaskFile> outputs) {
+    submit(id, ADA, body(id, inputs, Scheduling.NONE));
+    succeed(id, "", outputs);
+  }
+
+  /** Submits a task for a step of a run, and records that it ran. */
+  void step(String run, String step, List<String> needs, String item, List<TaskFile> inputs) {
+    String task = step + "-" + item + "-" + run;
+    submit(
+        task, new Cause("ada", "step", null, run + " 0123"), body(step, inputs, Scheduling.NONE));
+    mark(run, step, needs, new StepsRecorded.Item(item, task, "ran"));
+  }
+
+  void mark(String run, String step, List<String> needs, StepsRecorded.Item item) {
+    StepsRecorded.Step news =
+        new StepsRecorded.Step(step, needs, "books@1.0.0", step, "succeeded", 1, "", List.of(item));
+    write(
+        StepLogActor.entityOf(new TaskId(run)),
+        ADA,
+        StepLogActor.EVENTS.encode(new StepsRecorded(1, run, List.of(news))));
+  }
+
+  JobPlan job(String name, Scheduling options, @Nullable Recipe recipe, List<ItemPage.Item> items) {
+    ItemPage page = new ItemPage(items);
+    Digest digest = ItemPageActor.digest(page);
+    write(Kind.prefixOf(ItemPageActor.KEY) + digest, ADA, ItemPageActor.EVENTS.encode(page));
+    JobPlan plan =
+        new JobPlan(
+                body("count", List.of(), options),
+                List.of(new JobPlan.Page(digest, items.size(), items.size())),
+                4)
+            .withRecipe(recipe);
+    job(name, new JobEvent.Submitted(plan, new Submitter("ada", "ADMIN", ""), NOW));
+    return plan;
+  }
+
+  void job(String name, JobEvent event) {
+    write(Kind.prefixOf(JobActor.KEY) + name, ADA, JobActor.EVENTS.encode(event));
+  }
+
+  private void write(String id, Cause cause, Payload payload) {
+    List<StoredRow> rows = entities.computeIfAbsent(id, _ -> new ArrayList<>());
+    Audited<String> head =
+        rows.isEmpty() ? Audited.empty(id, "") : Audited.at(rows.getLast().envelope(), "");
+    Envelope sealed = head.seal(payload, new HybridTime(NOW.toEpochMilli(), feed.size()), 1, cause);
+    byte[] none = new byte[0];
+    rows.add(
+        new StoredRow(
+            feed.size() + 1L,
+            id,
+            sealed.sequenceNr(),
+            AuditSerializer.ID,
+            "",
+            none,
+            none,
+            sealed.encoded()));
+    feed.add(rows.getLast());
+  }
+
+  int size() {
+    return feed.size();
+  }
+
+  private List<StoredRow> counted(List<StoredRow> rows) {
+    read += rows.size();
+    return rows;
+  }
+
+  @Override
+  public List<StoredRow> events(String persistenceId, long from, long to, int limit) {
+    List<StoredRow> rows = entities.getOrDefault(persistenceId, List.of());
+    return counted(
+        rows
+            .subList((int) Math.min(from - 1, rows.size()), (int) Math.min(to, rows.size()))
+            .stream()
+            .limit(limit)
+            .toList());
+  }
+
+  @Override
+  public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
+    return counted(
+        feed.subList((int) ordering, feed.size()).stream()
+            .filter(row -> row.persistenceId().startsWith(idPrefix))
+            .limit(limit)
+            .toList());
+  }
+
+  @Override
+  public List<String> persistenceIds(String prefix, String after, int limit) {
+    return entities.tailMap(after, false).keySet().stream()
+        .filter(id -> id.startsWith(prefix))
+        .limit(limit)
+        .toList();
+  }
+
+  @Override
+  public List<String> openIds(String prefix, String after, int limit) {
+    return List.of();
+  }
+
+  @Override
+  public Optional<Stub> stub(String persistenceId) {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<Stub> stubs(String prefix, String after, int limit) {
+    return List.of();
+  }
+
+  @Override
+  public void check() {}
+
+  @Override
+  public long nanos() {
+    return 0;
+  }
+
+  @Override
+  public void close() {}
+}
