@@ -26,7 +26,7 @@ final class GroupedHelpTest {
                 .toList());
     assertThat(listed(help.substring(help.indexOf(GroupedHelp.DECLARED))))
         .as("a built-in command needs a group")
-        .containsExactlyInAnyOrder("vm", "volume");
+        .containsExactlyInAnyOrder("pipelines", "vm", "volume");
   }
 
   @Test

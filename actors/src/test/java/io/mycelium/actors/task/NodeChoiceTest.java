@@ -142,7 +142,8 @@ final class NodeChoiceTest {
             GIB,
             0,
             false,
-            List.of("sandbox"));
+            List.of("sandbox"),
+            false);
     FleetView view =
         Tasks.fleet(
             List.of(Tasks.facts(node(1)), Tasks.facts(node(2))),

@@ -5,8 +5,6 @@ import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.Steps;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.download.Progress;
-import io.mycelium.distribution.extension.Step;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -24,7 +24,7 @@ final class ExtensionTest {
     assertThat(all)
         .filteredOn(each -> !each.commands().isEmpty())
         .extracting(Extension::verb)
-        .containsExactly("volume", "vm");
+        .containsExactly("pipelines", "volume", "vm");
     assertThat(all)
         .filteredOn(Extension::preload)
         .extracting(Extension::verb)

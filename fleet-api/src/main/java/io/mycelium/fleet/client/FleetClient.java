@@ -146,7 +146,6 @@ public final class FleetClient {
    */
   public Task run(TaskSubmission task, Duration limit) {
     AtomicBoolean accepted = new AtomicBoolean();
-    // With the option reuse, the fleet chooses the id.
     AtomicReference<TaskId> id = new AtomicReference<>(task.id());
     AtomicBoolean mayExist = new AtomicBoolean();
     try {
@@ -156,7 +155,7 @@ public final class FleetClient {
             try {
               Task now =
                   accepted.get() ? get(Objects.requireNonNull(id.get()), wait) : post(task, wait);
-              id.set(now.id());
+              id.set(idOf(task, now));
               accepted.set(true);
               return now;
             } catch (UndecidedException e) {
@@ -309,7 +308,12 @@ public final class FleetClient {
     JsonNode answer = api.json(waiting(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)), wait));
     // A node of version 0.1.0 does not wait, and answers without the details.
     Task known = new Task(answer);
-    return answer.path("facts").has("operation") ? known : get(known.id(), Duration.ZERO);
+    return answer.path("facts").has("operation") ? known : get(idOf(task, known), Duration.ZERO);
+  }
+
+  /** With the option {@code reuse}, the fleet chooses the id. */
+  private static TaskId idOf(TaskSubmission task, Task answer) {
+    return task.options().containsKey("reuse") ? answer.id() : task.id();
   }
 
   private Task get(TaskId task, Duration wait) {
