@@ -37,6 +37,7 @@ final class PipelinesEndToEnd {
         many: {command: [sh, -c, 'cd $MYCELIUM_OUTPUTS; seq $MYCELIUM_INPUT_N | split -a3 -l1']}
         list: {command: [sh, -c, 'cd $MYCELIUM_INPUTS; echo $(find . -type f | wc -l) files']}
         test: {command: [sh, test.sh]}
+        leave: {command: [sh, -c, 'mkfifo $TMPDIR/p; cat <>$TMPDIR/p >&2 &']}
       """;
 
   @RegisterExtension
@@ -124,12 +125,29 @@ final class PipelinesEndToEnd {
             "run: steady/stmp", "Did you mean 'stamp'?",
             "run: steady/stamp, options: {retrys: 1}", "Did you mean 'retries'?",
             "run: steady/stamp, options: {node: node-9}", "node-9",
+            "run: steady/stamp, options: {on: node-1}", "Did you mean 'node'?",
             "run: pipelines/run", "can be neither a step nor reused")
         .forEach(
             (step, message) -> {
               write("bad.yaml", "steps:\n  a: {%s}".formatted(step));
               assertThat(refused("pipelines check WORK/bad.yaml")).contains("line 2", message);
             });
+  }
+
+  @Test
+  void silentStep_passesOnAnEmptyFile_andOneThatLeavesProcessesIsNotReused() {
+    publish("silent");
+    write(
+        "silent.yaml",
+        "{steps: {a: {run: silent/many, with: {n: 0}}, b: {run: silent/list, files: a/stdout}}, outputs: {a: a, b: b}}");
+    done("pipelines run WORK/silent.yaml --output-dir WORK/silent-out");
+    assertThat(work.resolve("silent-out/a/stdout")).isEmptyFile();
+    assertThat(work.resolve("silent-out/b/stdout")).hasContent("1 files");
+
+    write("silent.yaml", "steps: {a: {run: silent/leave}}");
+    assertThat(done("pipelines run WORK/silent.yaml") + done("pipelines run WORK/silent.yaml"))
+        .contains("may be incomplete")
+        .doesNotContain("1 reused");
   }
 
   @Test
@@ -210,7 +228,7 @@ final class PipelinesEndToEnd {
 
     write("counts", "600\n601\n0\n");
     done("run lists many --each-line WORK/counts --as n --batch 2 --job counts --detach");
-    assertThat(done("run lists list --after-job counts")).contains("1201 files");
+    assertThat(done("run lists list --after-job counts")).contains("1202 files");
     write("naps", "0\nnever\n");
     done("run lists nap --each-line WORK/naps --job printed --detach");
     assertThat(done("run lists list --after-job printed")).as("two results").contains("2 files");

@@ -29,6 +29,6 @@ final class TaskOptionReferenceTest {
     String more = option.type() instanceof OptionType.Items ? ",..." : "";
     return option.flag().isEmpty()
         ? "`--option %s=%s`".formatted(option.name(), option.example())
-        : "`%s %s%s`".formatted(option.flag(), option.label(), more);
+        : "`%s%s`".formatted((option.flag() + " " + option.label()).strip(), more);
   }
 }

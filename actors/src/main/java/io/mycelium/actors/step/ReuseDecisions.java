@@ -9,6 +9,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
@@ -79,6 +80,10 @@ public final class ReuseDecisions {
   /** The key says what the task was meant to run with; its events say what it did run with. */
   private static Optional<String> mismatch(
       StoredTask task, Recipe recipe, ReleaseLog log, NavigableMap<Long, Digest> settings) {
+    if (task.outputs().stream().anyMatch(file -> file.name().equals(KilledMarker.NAME))) {
+      return Optional.of(
+          "processes of the earlier task were killed; its program must wait for them");
+    }
     List<Release> ran =
         task.leases().stream().flatMap(lease -> releaseOf(lease, log).stream()).distinct().toList();
     if (!Recipe.contentOf(ran).equals(recipe.content())) {

@@ -73,10 +73,9 @@ public record StoredTask(
     return first.encryption() != null;
   }
 
-  /** The file {@code stdout} that a task passes on if it has a result and no output files. */
+  /** The file {@code stdout} that a task passes on if it has no output files; may be empty. */
   public static Optional<TaskFile> printed(List<TaskFile> outputs, byte[] result) {
-    return result.length > 0
-            && outputs.stream().allMatch(file -> file.name().equals(KilledMarker.NAME))
+    return outputs.stream().allMatch(file -> file.name().equals(KilledMarker.NAME))
         ? Optional.of(TaskFile.of(StdoutFile.NAME, InlineFiles.identify(result)))
         : Optional.empty();
   }

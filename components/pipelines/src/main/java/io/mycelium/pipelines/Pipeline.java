@@ -28,6 +28,11 @@ record Pipeline(String name, List<Step> steps, List<Source> outputs) {
       return Stream.concat(Stream.ofNullable(each), files.stream()).toList();
     }
 
+    /** Whether {@code each} and {@code files} read the same step. */
+    boolean needsTwice() {
+      return each != null && files.stream().anyMatch(source -> source.step().equals(each.step()));
+    }
+
     /** The steps that it reads. */
     List<String> needs() {
       return sources().stream()

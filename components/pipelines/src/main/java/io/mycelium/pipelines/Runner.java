@@ -177,7 +177,10 @@ final class Runner {
 
   private void started(StepRun step, Steps.Item item, Steps.Status status) {
     boolean isOpen = status.state() == Steps.State.OPEN;
-    if (step.reason.isEmpty() && (status.own() || isOpen || status.state() == Steps.State.NEW)) {
+    boolean isRepeated = ownOpen.contains(status.task()) || counted.contains(status.task());
+    if (step.reason.isEmpty()
+        && !isRepeated
+        && (status.own() || isOpen || status.state() == Steps.State.NEW)) {
       step.reason = why(step, item, status);
     }
     if (dryRun && status.state() != Steps.State.SUCCEEDED && status.state() != Steps.State.FAILED) {

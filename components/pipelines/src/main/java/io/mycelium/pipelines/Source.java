@@ -6,6 +6,7 @@ import io.mycelium.api.FileNames;
 import io.mycelium.api.Steps;
 import io.mycelium.api.TaskFailedException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,14 +67,20 @@ record Source(String step, Glob glob, String folder, Field at) {
     return items.entrySet().stream().map(is -> new Steps.Item(is.getKey(), is.getValue())).toList();
   }
 
-  /** The files of all these sources, sorted by name; refuses two that have one name. */
+  /**
+   * The files of all these sources, sorted by name; refuses one name from two steps, even for equal
+   * content.
+   */
   static List<Entry> gather(List<Source> sources, Function<String, List<Batch>> outputs) {
     Map<String, Entry> files = new TreeMap<>();
+    Map<String, Source> origins = new HashMap<>();
     for (Source source : sources) {
       List<Entry> own = source.files(outputs.apply(source.step()));
       for (Entry file : own) {
-        Entry other = files.putIfAbsent(file.name(), file);
-        if (other != null && !other.equals(file)) {
+        files.put(file.name(), file);
+        Source other = origins.putIfAbsent(file.name(), source);
+        if (other != null
+            && !(other.step.equals(source.step) && other.folder.equals(source.folder))) {
           throw source.clash(file.name());
         }
       }
@@ -123,8 +130,10 @@ record Source(String step, Glob glob, String folder, Field at) {
   /** The error for a file of this source whose name is taken. */
   TaskFailedException clash(String name) {
     String source = step + (glob.text().isEmpty() ? "" : "/" + glob.text());
+    // Without the field 'outputs', a last step is a source by itself.
+    String list = at.path().matches("steps\\.[^.]+\\.files.*") ? "files" : "outputs";
     return at.refusal(
-        "two different files would be named '%s'; put those of %s into a folder, with '%s: %s'"
-            .formatted(name, step, step, source));
+        "two files would be named '%s'; put those of %s into a folder, as in '%s: [..., %s: %s]'"
+            .formatted(name, step, list, step, source));
   }
 }

@@ -125,8 +125,12 @@ final class StepRun {
   /** An item with all files of its task. */
   Steps.Item whole(Steps.Item item, Fleet fleet) {
     Map<String, Entry> common = Objects.requireNonNull(shared);
+    // Only the step that makes the items can have put an item's own file among the shared ones.
+    boolean mayRepeat = step.needsTwice();
     List<Entry> own =
-        item.files().stream().filter(file -> !file.equals(common.get(file.name()))).toList();
+        item.files().stream()
+            .filter(file -> !(mayRepeat && file.equals(common.get(file.name()))))
+            .toList();
     for (Entry file : own) {
       if (common.containsKey(file.name())) {
         throw step.files().getFirst().clash(file.name());

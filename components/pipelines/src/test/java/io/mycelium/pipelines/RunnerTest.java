@@ -98,7 +98,16 @@ final class RunnerTest {
 
     assertThatThrownBy(() -> run(twice, fleet(4, 0), false).outputs())
         .hasMessageContaining("line 2")
-        .hasMessageContaining("named 'x'; put those of b into a folder, with 'b: b'");
+        .hasMessageContaining(
+            "named 'x'; put those of b into a folder, as in 'outputs: [..., b: b]'");
+    String equal =
+        "steps: {a: {run: c/a, with: {x: 1}}, b: {run: c/a, with: {x: 1}}, c: {run: c/c, %s}}";
+    for (String sources : List.of("files: [a, b]", "each: a, files: [b]")) {
+      assertThatThrownBy(() -> run(equal.formatted(sources), fleet(4, 0), false))
+          .hasMessageContaining("as in 'files: [..., b: b]'");
+    }
+    assertThat(run(equal.formatted("each: a, files: [a, a/x]"), fleet(4, 0), false).steps())
+        .allMatch(StepRun::hasSucceeded);
     assertThat(run(twice.replace("b]", "b: b]"), fleet(4, 0), false).outputs())
         .extracting(Entry::name)
         .containsExactly("b/x", "x");

@@ -127,7 +127,10 @@ public final class TaskEraser {
         StepId.isOne(task)
                 && ask(task, TaskCommand.Describe::new) instanceof TaskReply.Description step
                 && step.result() != null
-            ? StoredTask.printed(step.outputs(), step.result()).map(TaskFile::digest).stream()
+            ? StoredTask.printed(step.outputs(), step.result())
+                .filter(file -> file.sizeBytes() > 0)
+                .map(TaskFile::digest)
+                .stream()
                 .toList()
             : List.of();
     if (!(ask(task, TaskCommand.Erase::new) instanceof TaskReply.Description erased)

@@ -8,19 +8,30 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.step.StepLogActor;
+import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
@@ -32,7 +43,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,12 +91,7 @@ final class NeedsOfJobsTest {
           List.of(
               submitted,
               new JobEvent.ItemsEnded(List.of(0), List.of(new JobEvent.Failure(1, "no")))));
-      write(
-          store,
-          "Task|job.open.1",
-          TaskActor.EVENTS,
-          List.of(
-              new TaskEvent.Succeeded(1, new byte[0], new AttemptFiles(List.of(OUTPUT), null))));
+      write(store, "Task|job.open.1", TaskActor.EVENTS, success(new TaskId("job.open.1"), OUTPUT));
       TasksOfJobs needed = new TasksOfJobs(store.reader());
 
       assertThat(
@@ -89,11 +99,59 @@ final class NeedsOfJobsTest {
                   "first", "other", "job.open.1", "job.failed.1", "job.failed.2", "job.none.1"))
           .filteredOn(task -> needed.contains("Task|" + task))
           .containsExactly("first", "job.open.1", "job.failed.2");
-      assertThat(
-              new PlannedFiles(store.reader(), Duration.ofDays(14), InstantSource.system())
-                  .and(Set.of()))
-          .contains(Set.of(INPUT.digest(), OUTPUT.digest()));
+      assertThat(needed(store, _ -> new byte[0])).contains(Set.of(INPUT.digest(), OUTPUT.digest()));
     }
+  }
+
+  @Test
+  void openRun_keepsTheListedOutputsOfItsSteps_andNothingExpiresWhileAListCanNotBeRead(
+      @TempDir Path directory) {
+    AtomicReference<byte[]> content = new AtomicReference<>();
+    TaskFile list = ListedFiles.pack(List.of(OUTPUT), 0, content::set).getFirst();
+    TaskId step = StepId.of(INPUT.digest(), 1);
+    try (JournalServer server = JournalServer.start(directory.resolve("journal"), 0);
+        JournalStore store = JournalStores.open(server.connectionFile())) {
+      write(store, "Task|run", TaskActor.EVENTS, List.of(submission(new TaskId("run"))));
+      write(store, "Task|" + step, TaskActor.EVENTS, success(step, list));
+      List<StepsRecorded.Item> items = List.of(new StepsRecorded.Item("", step.value(), "reused"));
+      write(
+          store,
+          "StepLog|run",
+          StepLogActor.EVENTS,
+          List.of(
+              new StepsRecorded(
+                  1,
+                  "",
+                  List.of(
+                      new StepsRecorded.Step(
+                          "a", List.of(), "c@1.0.0", "run", "done", 1, "", items)))));
+
+      assertThat(needed(store, _ -> Objects.requireNonNull(content.get())))
+          .contains(Set.of(list.digest(), OUTPUT.digest()));
+      assertThat(
+              needed(
+                  store,
+                  _ -> {
+                    throw new FileStoreException(
+                        FileStoreException.Reason.UNAVAILABLE, "start node-2");
+                  }))
+          .isEmpty();
+    }
+  }
+
+  private static TaskEvent submission(TaskId task) {
+    return new TaskEvent.Submitted(
+        task,
+        new NetworkTask.RunComponent(
+            new ComponentId("c"), VersionRange.ANY, BODY.work().with(Scheduling.NONE)),
+        INPUT.digest(),
+        ADA.cause("submit").withTask(task));
+  }
+
+  private static Optional<Set<Digest>> needed(
+      JournalStore store, Function<StoredFile, byte[]> lists) {
+    return new PlannedFiles(store.reader(), lists, Duration.ofDays(14), InstantSource.system())
+        .and(Set.of());
   }
 
   private static <E> void write(
@@ -109,5 +167,15 @@ final class NeedsOfJobsTest {
       var _ = store.events().append(List.of(NewEvent.sealed(next, "E")), Openness.OPENED).join();
       head = Audited.at(next, "");
     }
+  }
+
+  private static List<TaskEvent> success(TaskId task, TaskFile output) {
+    NodeId node = new NodeId(INPUT.digest().hex());
+    Lease lease = new Lease(task, 1, node, new ComponentId("c"), Version.parse("1.0.0"), 1, 1, 1);
+    return List.of(
+        submission(task),
+        new TaskEvent.Placed(1, node, 1, List.of()),
+        new TaskEvent.Running(1, List.of(lease)),
+        new TaskEvent.Succeeded(1, new byte[0], new AttemptFiles(List.of(output), null)));
   }
 }

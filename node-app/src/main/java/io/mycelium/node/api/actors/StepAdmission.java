@@ -177,7 +177,8 @@ final class StepAdmission {
       if (option == null) {
         throw new IllegalArgumentException(
             "a step takes no option '%s'; %s"
-                .formatted(name, Spelling.advice(name, known.keySet())));
+                .formatted(
+                    name, Spelling.advice(name.equals("on") ? "node" : name, known.keySet())));
       }
       if (option.namesNodes()) {
         options.put(
