@@ -1,6 +1,5 @@
 package io.mycelium.actors.step;
 
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskState;
@@ -8,10 +7,8 @@ import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Duration;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,14 +30,14 @@ public final class ReuseDecisions {
       StoredTask task,
       Recipe recipe,
       boolean own,
-      ReleaseLog log,
+      RanReleases ran,
       NavigableMap<Long, Digest> settings) {
     if (!task.first().cause().command().equals(StepId.COMMAND)) {
       return Optional.of("a task with other work has its id");
     }
     if (!(task.state() instanceof TaskState.Ended end)) {
       NetworkTask.Need need = task.first().body().loads().getFirst();
-      return log.releases(need.component()).stream()
+      return ran.log().releases(need.component()).stream()
               .anyMatch(is -> is.isUsable() && need.range().contains(is.declaration().version()))
           ? Optional.empty()
           : Optional.of("the release of the earlier task is withdrawn");
@@ -49,7 +46,7 @@ public final class ReuseDecisions {
       case FAILED -> Optional.of("the earlier task failed").filter(_ -> !own);
       case CANCELLED -> Optional.of("the earlier task was cancelled").filter(_ -> !own);
       case SUCCEEDED ->
-          distrust(task, log).or(() -> mismatch(task, recipe, log, settings).filter(_ -> !own));
+          distrust(task, ran).or(() -> mismatch(task, recipe, ran, settings).filter(_ -> !own));
     };
   }
 
@@ -63,13 +60,13 @@ public final class ReuseDecisions {
             && its.options().milliCpus() == work.options().milliCpus());
   }
 
-  private static Optional<String> distrust(StoredTask task, ReleaseLog log) {
+  private static Optional<String> distrust(StoredTask task, RanReleases ran) {
     NodeId node = task.leases().getFirst().node();
-    if (log.revokedNodes().stream().anyMatch(revoked -> revoked.node().equals(node))) {
+    if (ran.log().revokedNodes().stream().anyMatch(revoked -> revoked.node().equals(node))) {
       return Optional.of("the node of the earlier task is revoked");
     }
     return task.leases().stream()
-        .filter(lease -> releaseOf(lease, log).filter(Release::isUsable).isEmpty())
+        .filter(lease -> ran.of(lease).filter(Release::isUsable).isEmpty())
         .findFirst()
         .map(
             lease ->
@@ -79,14 +76,12 @@ public final class ReuseDecisions {
 
   /** The key says what the task was meant to run with; its events say what it did run with. */
   private static Optional<String> mismatch(
-      StoredTask task, Recipe recipe, ReleaseLog log, NavigableMap<Long, Digest> settings) {
+      StoredTask task, Recipe recipe, RanReleases ran, NavigableMap<Long, Digest> settings) {
     if (task.outputs().stream().anyMatch(file -> file.name().equals(KilledMarker.NAME))) {
       return Optional.of(
           "processes of the earlier task were killed; its program must wait for them");
     }
-    List<Release> ran =
-        task.leases().stream().flatMap(lease -> releaseOf(lease, log).stream()).distinct().toList();
-    if (!Recipe.contentOf(ran).equals(recipe.content())) {
+    if (!ran.contentOf(task.leases()).equals(recipe.content())) {
       return Optional.of("the earlier task ran with other dependencies");
     }
     long fromMs = Objects.requireNonNull(settings.floorKey(task.startedMs() - SETTLE.toMillis()));
@@ -94,10 +89,5 @@ public final class ReuseDecisions {
             .allMatch(recipe.settings()::equals)
         ? Optional.empty()
         : Optional.of("the settings changed while the earlier task ran");
-  }
-
-  private static Optional<Release> releaseOf(Lease lease, ReleaseLog log) {
-    return log.bundle(lease.component(), lease.version())
-        .flatMap(bundle -> log.release(lease.component(), bundle.declaration().version()));
   }
 }

@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.step.RanReleases;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.ReuseDecisions;
 import io.mycelium.actors.step.StoredTask;
@@ -18,6 +19,7 @@ import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
@@ -38,6 +40,7 @@ public final class SharedTasks {
   private final FleetFiles files;
   private final EntityClient asking;
   private final StoredTasks stored;
+  private volatile @Nullable RanReleases releases;
 
   /**
    * Who asks for work, and how it is keyed.
@@ -176,18 +179,24 @@ public final class SharedTasks {
         continue;
       }
       objection =
-          ReuseDecisions.objection(
-                  task,
-                  asker.recipe(),
-                  own,
-                  recipes.context().registry().verified(),
-                  asker.settings())
+          ReuseDecisions.objection(task, asker.recipe(), own, releases(), asker.settings())
               .or(() -> whyGone(task))
               .orElse("");
       if (objection.isEmpty()) {
         return found(id, task, own);
       }
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each state of the log is one object.
+  private RanReleases releases() {
+    ReleaseLog log = recipes.context().registry().verified();
+    RanReleases known = releases;
+    if (known == null || known.log() != log) {
+      known = new RanReleases(log);
+      releases = known;
+    }
+    return known;
   }
 
   private static boolean isOwn(Cause cause, String principal, String trace) {

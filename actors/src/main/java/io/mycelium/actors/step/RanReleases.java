@@ -1,0 +1,53 @@
+package io.mycelium.actors.step;
+
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** The releases of one state of the release log, as tasks have run them. Thread-safe. */
+public final class RanReleases {
+  private final ReleaseLog log;
+
+  /** A release may have thousands of files, and a step thousands of items. */
+  private final Map<Set<Held>, Digest> contents = new ConcurrentHashMap<>();
+
+  private record Held(ComponentId component, Version version) {}
+
+  /** Has computed nothing yet. */
+  public RanReleases(ReleaseLog log) {
+    this.log = log;
+  }
+
+  /** The state that it answers for. */
+  public ReleaseLog log() {
+    return log;
+  }
+
+  Optional<Release> of(Lease lease) {
+    return of(new Held(lease.component(), lease.version()));
+  }
+
+  private Optional<Release> of(Held held) {
+    return log.bundle(held.component(), held.version())
+        .flatMap(bundle -> log.release(held.component(), bundle.declaration().version()));
+  }
+
+  /** See {@link Recipe#contentOf}. */
+  Digest contentOf(List<Lease> leases) {
+    return contents.computeIfAbsent(
+        leases.stream()
+            .map(is -> new Held(is.component(), is.version()))
+            .collect(Collectors.toSet()),
+        all ->
+            Recipe.contentOf(all.stream().flatMap(held -> of(held).stream()).distinct().toList()));
+  }
+}
