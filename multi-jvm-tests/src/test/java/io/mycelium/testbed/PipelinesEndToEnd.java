@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -340,20 +339,21 @@ final class PipelinesEndToEnd {
   void worker_runsStepsButNoRunner_andItsResultsEndWithItsRevocation() {
     write("trusted/component.yaml", "component: trusted\n" + OPERATIONS);
     try (WorkerFleet other = new WorkerFleet()) {
-      Function<String, String> done = command -> other.verbs().done(words(command));
-      done.apply("up --detach --advertise " + other.address());
+      Verbs far = other.verbs();
+      far.done(words("up --detach --advertise " + other.address()));
       String worker = other.join("worker").name();
-      done.apply("release install-bundled pipelines --home " + fleet.projectHome());
-      done.apply("publish WORK/trusted");
+      far.done(words("release install-bundled pipelines --home " + fleet.projectHome()));
+      far.done(words("publish WORK/trusted"));
       write("far.yaml", "steps: {a: {run: trusted/stamp, options: {node: %s}}}".formatted(worker));
 
-      assertThat(done.apply("pipelines run WORK/far.yaml")).contains("a: 1 ran");
-      assertThat(other.verbs().refused(words("run pipelines check --timeout 3s --on " + worker)))
+      assertThat(far.done(words("pipelines run WORK/far.yaml"))).contains("a: 1 ran");
+      assertThat(far.refused(words("run pipelines check --timeout 3s --on " + worker)))
           .contains("a worker runs no component that runs steps");
-      assertThat(done.apply("run trusted stamp --reuse")).contains("so nothing ran");
-      done.apply(
-          "node remove %s --key %s".formatted(worker, other.directory().resolve("root.key")));
-      assertThat(done.apply("run trusted stamp --reuse")).doesNotContain("so nothing ran");
+      assertThat(far.done(words("run trusted stamp --reuse"))).contains("so nothing ran");
+      far.done(
+          words(
+              "node remove %s --key %s".formatted(worker, other.directory().resolve("root.key"))));
+      assertThat(far.done(words("run trusted stamp --reuse"))).doesNotContain("so nothing ran");
     }
   }
 

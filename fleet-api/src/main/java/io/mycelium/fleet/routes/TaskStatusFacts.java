@@ -14,7 +14,7 @@ public sealed interface TaskStatusFacts extends ApiRecord {
   /** The answer to a command. */
   record Accepted(String task, String state, long attempt) implements TaskStatusFacts {}
 
-  /** The further facts of the answer to a submission with the option {@code reuse}. */
+  /** The further facts of the answer to a submission that asks for reuse. */
   record Reuse(
       @Field("Whether another request has started the task") boolean reused,
       @Field("The inputs of the component that the key does not cover") List<String> leftOut)
