@@ -39,7 +39,11 @@ final class OpenApiEndToEnd {
 
   @RegisterExtension
   static final FleetExtension FLEET =
-      FleetExtension.of(FleetPlan.aFleet().withNodes(1).publishing(NETWORK, "10m"));
+      FleetExtension.of(
+          FleetPlan.aFleet()
+              .withNodes(1)
+              .publishing(NETWORK, "10m")
+              .publishing("pipelines", "10m"));
 
   private final Fleet fleet = FLEET.fleet();
   private final NodeApi api = fleet.anyReady().api();
@@ -67,6 +71,7 @@ final class OpenApiEndToEnd {
     tasks(node);
     releases(node);
     files();
+    steps();
     jobs();
     services();
     reads(node);
@@ -119,6 +124,16 @@ final class OpenApiEndToEnd {
     call("copyBundle", NETWORK, VERSION);
     send("uploadPart", "bytes", "up", "0");
     call("discardUpload", "up");
+  }
+
+  private void steps() {
+    Object pipeline = Map.of("steps", Map.of("a", Map.of("run", NETWORK + "/monitor.sample")));
+    send(
+        "submitTask",
+        work("id", "run", "component", "pipelines", "operation", "run", "input-json", pipeline));
+    fleet.tasks().awaitSuccess("run");
+    assertThat(call("listTaskSteps", "run").path("items")).hasSize(1);
+    assertThat(call("listTaskStepItems", "run", "a").path("items")).hasSize(1);
   }
 
   private void jobs() {
@@ -179,6 +194,7 @@ final class OpenApiEndToEnd {
     call("storeFile", digest, size);
     send("uploadFilePart", "bytes", digest, size, "0");
     call("getFile", digest);
+    check("getFileGroup", api.get(path("getFileGroup") + "?files=" + digest + ":" + size));
     send("uploadFileGroup", Map.of("contents", List.of("AQID")));
     send("findMissingFiles", Map.of("files", List.of(Map.of("digest", digest, "size-bytes", 1))));
     List<Object> inputs =
@@ -194,7 +210,10 @@ final class OpenApiEndToEnd {
     Stream.of("signCheckpoint", "verifyLog").forEach(this::call);
     operations.forEach(
         (id, each) -> {
-          boolean plain = each.method().equals("get") && !each.path().contains("{");
+          boolean plain =
+              each.method().equals("get")
+                  && !each.path().contains("{")
+                  && !id.equals("getFileGroup");
           if (plain && !NOT_CALLED.contains(id) && !schema(id, "/responses/200").isMissingNode()) {
             call(id);
           }
