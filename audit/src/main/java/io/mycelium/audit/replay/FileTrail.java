@@ -34,7 +34,7 @@ final class FileTrail {
 
   private String digest = "";
 
-  /** What a file is to a task. */
+  /** The role of a file in a task. */
   enum Role {
     INPUT,
     OUTPUT,

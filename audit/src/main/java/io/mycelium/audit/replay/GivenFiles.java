@@ -26,7 +26,7 @@ final class GivenFiles {
 
   private final Map<Digest, Maker> makers = new HashMap<>();
 
-  /** Who gave files to which task, run or job, in words, and at which index of the feed. */
+  /** The submitter of files and the receiving task, run or job, with the index in the feed. */
   record Giver(String who, String to, long index) {}
 
   private record Given(String who, TaskFile file) {}

@@ -43,7 +43,7 @@ public final class SharedTasks {
   private volatile @Nullable RanReleases releases;
 
   /**
-   * Who asks for work, and how it is keyed.
+   * The submitter of work, with the common part of its keys.
    *
    * @param trace identifies the request; the tasks that have it are its own
    * @param settings see {@link Recipes#settings}
