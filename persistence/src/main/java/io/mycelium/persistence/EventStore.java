@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 public interface EventStore {
   /**
    * Stores consecutive events of one entity, all or none. Does not block. The result completes when
-   * they are durable and in the feed, and fails if one of their sequence numbers is taken.
+   * they are durable and in the feed. It fails if one of their sequence numbers is taken, or if the
+   * entity was {@link EventRemoval#remove removed} since the event before them.
    *
    * @param change whether the events open or close the entity
    */

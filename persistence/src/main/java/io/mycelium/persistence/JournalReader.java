@@ -1,9 +1,12 @@
 package io.mycelium.persistence;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.StoredSnapshot;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a journal, whichever store holds it. The methods block, and throw {@link
@@ -44,15 +47,44 @@ public interface JournalReader extends AutoCloseable {
   /** The stubs of the entities with this id prefix, sorted by id, those after {@code after}. */
   List<Stub> stubs(String prefix, String after, int limit);
 
-  /** Passes every row of one entity from {@code from} on to the action, in order. */
+  /** The state of an entity after its removed events; see {@link BaseSnapshots}. */
+  default Optional<StoredSnapshot> base(String persistenceId) {
+    return Optional.empty();
+  }
+
+  /** The newest row of an entity. */
+  default Optional<StoredRow> last(String persistenceId) {
+    AtomicReference<@Nullable StoredRow> last = new AtomicReference<>();
+    forEach(persistenceId, 1, last::set);
+    return Optional.ofNullable(last.get());
+  }
+
+  /** The row of the same entity before this one. */
+  default Optional<StoredRow> before(StoredRow row) {
+    long number = row.sequenceNr() - 1;
+    return events(row.persistenceId(), number, number, 1).stream()
+        .filter(before -> before.ordering() < row.ordering())
+        .findFirst();
+  }
+
+  /**
+   * Passes every row of one entity from {@code from} on to the action, in order. Fails at removed
+   * events, since the caller would compute a wrong state without the entity's {@link #base}.
+   */
   default void forEach(String persistenceId, long from, Consumer<StoredRow> action) {
     int page = 500;
     long next = from;
     List<StoredRow> rows;
     do {
       rows = events(persistenceId, next, Long.MAX_VALUE, page);
-      rows.forEach(action);
-      next = rows.isEmpty() ? next : rows.getLast().sequenceNr() + 1;
+      for (StoredRow row : rows) {
+        if (row.sequenceNr() > Math.max(1, next)) {
+          throw new JournalUnavailableException(
+              "event %d of %s is not in the journal".formatted(next, persistenceId));
+        }
+        action.accept(row);
+        next = row.sequenceNr() + 1;
+      }
     } while (rows.size() == page);
   }
 

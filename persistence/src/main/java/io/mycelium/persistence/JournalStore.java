@@ -8,6 +8,9 @@ public interface JournalStore extends AutoCloseable {
   /** Writes events. */
   EventStore events();
 
+  /** Removes sealed events. */
+  EventRemoval removal();
+
   /** Reads and writes snapshots. */
   SnapshotStore snapshots();
 

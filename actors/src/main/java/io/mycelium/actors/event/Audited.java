@@ -29,9 +29,14 @@ public record Audited<S>(
 
   /** The state of a snapshot, read by its codec. */
   public static <S> Audited<S> of(StoredSnapshot stored, EventCodec<S> states) {
+    return at(stored, states.decode(stored.state()));
+  }
+
+  /** A state as of a snapshot's last event. */
+  public static <S> Audited<S> at(StoredSnapshot stored, S state) {
     return new Audited<>(
         stored.persistenceId(),
-        states.decode(stored.state()),
+        state,
         stored.sequenceNr(),
         stored.head(),
         stored.writer(),

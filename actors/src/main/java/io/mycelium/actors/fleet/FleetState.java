@@ -31,7 +31,7 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
   public static final FleetState EMPTY = new FleetState(Map.of(), 0, Roles.EMPTY);
 
   /** The codec of snapshots. */
-  static final EventCodec<FleetState> CODEC =
+  public static final EventCodec<FleetState> CODEC =
       EventCodec.of(FleetState.class).withUpcast("fleet.state", 1, FleetState::withFirstRoles);
 
   /** Copies the map. */

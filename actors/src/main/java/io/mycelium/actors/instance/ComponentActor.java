@@ -35,7 +35,8 @@ public final class ComponentActor
           .withUpcast("component.bundle-cached", 1, ComponentStateForms::withLinks)
           .withUpcast("component.bundle-removed", 1, ComponentStateForms::withWhy);
 
-  static final EventCodec<ComponentState> STATES =
+  /** The codec of snapshots. */
+  public static final EventCodec<ComponentState> STATES =
       EventCodec.of(ComponentState.class)
           .withUpcast("component.state", 1, ComponentStateForms::withIsolation)
           .withUpcast("component.state", 2, ComponentStateForms::withDeferrals)

@@ -34,7 +34,9 @@ public final class KeyValueActor
   /** The most bytes of all values of one store. */
   public static final long MAX_TOTAL_BYTES = KeyValueDecisions.MAX_TOTAL_BYTES;
 
-  static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
+  /** The codec of the stored events. */
+  public static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
+
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
 
   /** The most commands that share a write, which then has at most 512 KiB of values. */

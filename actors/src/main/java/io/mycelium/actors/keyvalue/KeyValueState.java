@@ -32,7 +32,7 @@ public record KeyValueState(
   static final int MAX_WRITERS = 1024;
 
   /** The codec of snapshots; version 1 had no writers. */
-  static final EventCodec<KeyValueState> CODEC =
+  public static final EventCodec<KeyValueState> CODEC =
       EventCodec.of(KeyValueState.class)
           .withUpcast("key-value.state", 1, KeyValueState::withoutWriters);
 

@@ -23,7 +23,8 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   /** The codec of the stored events. */
   public static final EventCodec<NodeEvent> EVENTS = EventCodec.of(NodeEvent.class);
 
-  static final EventCodec<NodeState> STATES =
+  /** The codec of snapshots. */
+  public static final EventCodec<NodeState> STATES =
       EventCodec.of(NodeState.class)
           .withUpcast("node.state", 1, state -> state.set("stopped", state.arrayNode()));
 

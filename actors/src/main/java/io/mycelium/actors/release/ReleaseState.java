@@ -43,7 +43,7 @@ public record ReleaseState(
       new ReleaseState(UpdateRules.NONE, null, List.of(), List.of());
 
   /** The codec of snapshots. */
-  static final EventCodec<ReleaseState> STORED =
+  public static final EventCodec<ReleaseState> STORED =
       EventCodec.of(ReleaseState.class)
           .withUpcast("release.state", 1, ReleaseForms::fromFirstState)
           .withUpcast("release.state", 2, ReleaseForms::fromSecondState)

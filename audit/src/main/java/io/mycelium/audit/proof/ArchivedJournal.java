@@ -1,6 +1,7 @@
 package io.mycelium.audit.proof;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.actors.task.ArchivedTask;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
@@ -69,6 +70,16 @@ public final class ArchivedJournal implements JournalReader {
         .flatMap(this::archiveOf)
         .map(archive -> archive.events(persistenceId, from, to, limit))
         .orElse(stored);
+  }
+
+  @Override
+  public Optional<StoredSnapshot> base(String persistenceId) {
+    return store.base(persistenceId);
+  }
+
+  @Override
+  public Optional<StoredRow> before(StoredRow row) {
+    return store.before(row).or(() -> JournalReader.super.before(row));
   }
 
   Optional<ExportReader> archiveOf(Stub stub) {

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Set;
 
 /** Finds the predecessors whose outputs a dependant has not stored yet; a stub lists none. */
-final class AwaitedTasks {
+public final class AwaitedTasks {
   private static final Set<String> TYPES = Set.of("task.submitted", "task.predecessor-succeeded");
 
   private final Map<String, Set<String>> dependants = new HashMap<>();
 
   /** Takes the next event of any task. */
-  void add(Envelope envelope) {
+  public void add(Envelope envelope) {
     if (!TYPES.contains(envelope.payload().type())) {
       return;
     }
@@ -27,6 +27,11 @@ final class AwaitedTasks {
       of(done.predecessor()).remove(envelope.persistenceId());
       dependants.remove(TaskRows.PREFIX + done.predecessor(), Set.of());
     }
+  }
+
+  /** Whether any task awaits the one with this persistence id, or would on a retry. */
+  public boolean contains(String task) {
+    return dependants.containsKey(task);
   }
 
   /** Removes from these tasks each one that a task outside of them awaits, or would on a retry. */

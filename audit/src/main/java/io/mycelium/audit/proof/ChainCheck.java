@@ -2,31 +2,44 @@ package io.mycelium.audit.proof;
 
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.BrokenChainException;
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.actors.event.HybridTime;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.audit.ChainVerifier;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
 /** Checks the hash chains of all entities in one pass over the feed, in bounded memory. */
 final class ChainCheck {
   private final JournalReader journal;
-  private final int maxTasks;
-  private final SequencedMap<String, Audited<String>> tasks = new LinkedHashMap<>();
-  private final Map<String, Audited<String>> others = new HashMap<>();
+  private final int maxHeads;
+  private final boolean isPart;
+  private final SequencedMap<String, Audited<String>> heads = new LinkedHashMap<>();
+  private boolean idsRepeat;
   private long lastIndex;
   private long latestMs;
 
-  /** Keeps the heads of {@code maxTasks} tasks, and reads an older one again when it is needed. */
-  ChainCheck(JournalReader journal, int maxTasks) {
-    this.maxTasks = maxTasks;
+  /**
+   * Keeps the heads of {@code maxHeads} entities, and reads an older one again when it is needed.
+   *
+   * @param isPart whether the journal may lack the first events of an entity
+   */
+  ChainCheck(JournalReader journal, int maxHeads, boolean isPart) {
+    this.maxHeads = maxHeads;
     this.journal = journal;
+    this.isPart = isPart;
+  }
+
+  /** Notes a sealed event, whose place in its chain the checkpoints vouch for. */
+  void skip(StoredRow row) {
+    lastIndex = row.ordering();
+    idsRepeat = true;
   }
 
   /** Checks the next event of the feed, whose bytes have this digest. */
@@ -38,10 +51,9 @@ final class ChainCheck {
       return fault(row, "it is out of order, after index " + lastIndex);
     }
     lastIndex = row.ordering();
-    Map<String, Audited<String>> heads = TaskRows.isTask(row) ? tasks : others;
+    idsRepeat |= row.persistenceId().equals(SealLog.ID);
     try {
-      Audited<String> head = heads.get(row.persistenceId());
-      head = head == null ? headBefore(row) : head;
+      Audited<String> head = headBefore(row);
       if (row.sequenceNr() > head.sequenceNr() + 1) {
         return Optional.of(
             new Fault(
@@ -49,13 +61,13 @@ final class ChainCheck {
                 "it is missing or out of order; the next one is " + EventName.of(row)));
       }
       head = ChainVerifier.follow(head, row);
-      heads.put(row.persistenceId(), head);
+      heads.putLast(row.persistenceId(), head);
       latestMs = Math.max(latestMs, head.time().wallMs());
     } catch (BrokenChainException | EventFormatException e) {
       return fault(row, String.valueOf(e.getMessage()));
     }
-    if (tasks.size() > maxTasks) {
-      tasks.pollFirstEntry();
+    if (heads.size() > maxHeads) {
+      heads.pollFirstEntry();
     }
     return Optional.empty();
   }
@@ -66,15 +78,23 @@ final class ChainCheck {
   }
 
   private Audited<String> headBefore(StoredRow row) {
-    long number = row.sequenceNr() - 1;
-    if (number > 0) {
-      for (StoredRow before : journal.events(row.persistenceId(), number, number, 1)) {
-        if (before.ordering() < row.ordering()) {
-          return Audited.at(before.envelope(), "");
-        }
-      }
+    Audited<String> empty = Audited.empty(row.persistenceId(), "");
+    Audited<String> known = heads.get(row.persistenceId());
+    if (row.sequenceNr() == 1) {
+      return known == null || (idsRepeat && Retained.ends(row.persistenceId())) ? empty : known;
     }
-    return Audited.empty(row.persistenceId(), "");
+    if (known != null) {
+      return known;
+    }
+    return journal
+        .before(row)
+        .map(before -> Audited.at(before.envelope(), ""))
+        .orElseGet(() -> isPart ? claimedBy(row.envelope()) : empty);
+  }
+
+  private static Audited<String> claimedBy(Envelope next) {
+    return new Audited<>(
+        next.persistenceId(), "", next.sequenceNr() - 1, next.previous(), 0, HybridTime.ZERO);
   }
 
   private static Optional<Fault> fault(StoredRow row, String reason) {

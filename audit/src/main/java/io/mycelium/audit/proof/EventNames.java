@@ -3,21 +3,26 @@ package io.mycelium.audit.proof;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.persistence.JournalReader;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,18 +72,49 @@ final class EventNames {
     }
   }
 
-  /** The first event, up to an index, that a node has signed and the feed lacks or has changed. */
-  static Optional<Fault> firstDifference(Path node, JournalReader journal, long upTo) {
-    Path file = node.resolve(NAME);
-    FeedCursor feed = new FeedCursor(journal);
+  /** Drops the names up to an index from what was flushed. */
+  void dropThrough(long index) throws IOException {
+    Path draft = Path.of(file + AtomicFile.DRAFT_SUFFIX);
     try (var members = Files.newInputStream(file);
-        var in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(members)))) {
+        var in = records(members)) {
+      long next = in.readLong();
+      if (next > index) {
+        return;
+      }
+      try (var kept = new DataOutputStream(new GZIPOutputStream(Files.newOutputStream(draft)))) {
+        for (; next <= index; next = in.readLong()) {
+          in.skipNBytes(in.readUnsignedShort() + (long) Long.BYTES + Integer.BYTES);
+        }
+        kept.writeLong(next);
+        in.transferTo(kept);
+      }
+      AtomicFile.rename(draft, file);
+      length = Files.size(file);
+    } catch (EOFException | ZipException | NoSuchFileException nothingToKeep) {
+      Files.deleteIfExists(draft);
+      length = 0;
+    }
+  }
+
+  private static DataInputStream records(InputStream members) throws IOException {
+    return new DataInputStream(new BufferedInputStream(new GZIPInputStream(members)));
+  }
+
+  /** The first event in a range that a node has signed, and that the feed lacks or has changed. */
+  static Optional<Fault> firstDifference(Path node, JournalReader journal, long after, long upTo) {
+    Path file = node.resolve(NAME);
+    FeedCursor feed = new FeedCursor(journal, after);
+    try (var members = Files.newInputStream(file);
+        var in = records(members)) {
       Leaf leaf = feed.next();
       while (true) {
         EventName name = new EventName(in.readLong(), in.readUTF(), in.readLong());
         int digest = in.readInt();
         if (name.index() > upTo) {
           return Optional.empty();
+        }
+        if (name.index() <= after) {
+          continue;
         }
         while (leaf != null && leaf.index() < name.index()) {
           leaf = feed.next();

@@ -29,10 +29,12 @@ import java.util.Arrays;
 final class ExportFile implements AutoCloseable {
   static final byte[] BEGIN = "mycelium-export 1\n".getBytes(US_ASCII);
   static final byte[] BEGIN_WITH_ANNEX = "mycelium-export 2\n".getBytes(US_ASCII);
+  static final byte[] BEGIN_OF_PART = "mycelium-export 3\n".getBytes(US_ASCII);
   static final byte[] END = "\nend of mycelium-export\n".getBytes(US_ASCII);
   static final byte HEADER = 'H';
   static final byte EVENT = 'E';
   static final byte OMITTED = 'O';
+  static final byte INDEX = 'I';
   static final byte SEAL = 'S';
   static final String SEAL_DOMAIN = "mycelium-export-1";
   static final int SEAL_FIELDS = 2;
@@ -111,13 +113,13 @@ final class ExportFile implements AutoCloseable {
     int length = (int) Math.min(size, BEGIN.length);
     byte[] start = take(read(0, length), length);
     int differs =
-        Arrays.equals(start, BEGIN_WITH_ANNEX)
+        Arrays.equals(start, BEGIN_WITH_ANNEX) || Arrays.equals(start, BEGIN_OF_PART)
             ? -1
             : Arrays.mismatch(start, Arrays.copyOf(BEGIN, length));
     if (differs >= BEGIN.length - VERSION_BYTES) {
       throw new AuditException(
           Outcome.Reason.CONFLICT,
-          "%s is an export of a newer format than 2; update this program".formatted(path));
+          "%s is an export of a newer format than 3; update this program".formatted(path));
     }
     if (differs >= 0) {
       throw new AuditException(
@@ -153,6 +155,9 @@ final class ExportFile implements AutoCloseable {
     byte kind = read(offset, 1).get();
     ByteBuffer body = body(offset);
     long next = offset + FRAME_BYTES + body.remaining();
+    if (kind == INDEX && header.scope().isPart() && read(next, 1).get() == SEAL) {
+      return entry(next);
+    }
     if (kind == SEAL && next == size - END.length) {
       return new Entry.Seal(take(body, body.remaining()), offset);
     }
@@ -166,6 +171,18 @@ final class ExportFile implements AutoCloseable {
     } catch (BufferUnderflowException e) {
       throw damaged(offset, "the record is too short");
     }
+  }
+
+  /** The event whose record is at an offset. */
+  StoredRow eventAt(long offset) {
+    if (offset >= firstRecord && offset < size && entry(offset) instanceof Entry.Event event) {
+      return event.row();
+    }
+    throw damaged(offset, "the index names no event");
+  }
+
+  int intAt(long offset) {
+    return read(offset, Integer.BYTES).getInt();
   }
 
   private static StoredRow row(ByteBuffer body) {

@@ -8,6 +8,7 @@ import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +37,17 @@ public record ExportHeader(
    *
    * @param from tasks that ended before this time are left out; null for none
    * @param to later events are left out; null for none
-   * @param archive whether it holds nothing but the tasks that were archived into it
+   * @param archive whether it holds nothing but the tasks that were archived into it; with {@code
+   *     from}, nothing but a range of the feed that follows a seal
    */
   public record Scope(@Nullable Instant from, @Nullable Instant to, boolean archive) {
     /** The whole log. */
     public static final Scope ALL = new Scope(null, null, false);
+
+    /** Whether it is a range of the feed, whose entities may have begun earlier. */
+    public boolean isPart() {
+      return archive && from != null;
+    }
   }
 
   /** Copies the list. */
@@ -51,12 +58,16 @@ public record ExportHeader(
   /** The caveats for a reader of this export, in sentences. */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
-    if (scope.archive()) {
+    if (scope.isPart()) {
+      notes.add(
+          "this file is a part of the log: it holds events from %s to %s"
+              .formatted(scope.from(), Objects.requireNonNullElse(scope.to(), created)));
+    } else if (scope.archive()) {
       notes.add("this file is an archive: it holds only tasks that ended before " + scope.to());
     } else if (scope.to() != null) {
       notes.add("this file leaves out the events after " + scope.to());
     }
-    if (scope.from() != null) {
+    if (scope.from() != null && !scope.isPart()) {
       notes.add("this file leaves out the tasks that ended before " + scope.from());
     }
     if (!trust.isEndorsed()) {

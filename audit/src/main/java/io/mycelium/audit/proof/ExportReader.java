@@ -36,12 +36,18 @@ public final class ExportReader implements JournalReader {
 
   /** The offsets of one entity's events, in the order of the file. */
   private static final class Offsets {
+    /** The entity that had this id before it was removed. */
+    private final @Nullable Offsets earlier;
+
+    private final long firstIndex;
     private final long firstNumber;
     private long[] values = new long[4];
     private int count;
 
-    Offsets(long firstNumber) {
-      this.firstNumber = firstNumber;
+    Offsets(StoredRow first, @Nullable Offsets earlier) {
+      this.earlier = earlier;
+      this.firstIndex = first.ordering();
+      this.firstNumber = first.sequenceNr();
     }
 
     void add(long offset) {
@@ -89,7 +95,21 @@ public final class ExportReader implements JournalReader {
 
   @Override
   public synchronized List<StoredRow> events(String persistenceId, long from, long to, int limit) {
-    Offsets offsets = entities().get(persistenceId);
+    return events(entities().get(persistenceId), from, to, limit);
+  }
+
+  @Override
+  public synchronized Optional<StoredRow> before(StoredRow row) {
+    Offsets offsets = entities().get(row.persistenceId());
+    while (offsets != null && offsets.firstIndex > row.ordering()) {
+      offsets = offsets.earlier;
+    }
+    return events(offsets, row.sequenceNr() - 1, row.sequenceNr() - 1, 1).stream()
+        .filter(before -> before.ordering() < row.ordering())
+        .findFirst();
+  }
+
+  private List<StoredRow> events(@Nullable Offsets offsets, long from, long to, int limit) {
     List<StoredRow> rows = new ArrayList<>();
     if (offsets != null) {
       int first = Math.clamp(from - offsets.firstNumber, 0, offsets.count);
@@ -139,7 +159,10 @@ public final class ExportReader implements JournalReader {
         file.firstRecord(),
         (event, offset) -> {
           StoredRow row = event.row();
-          all.computeIfAbsent(row.persistenceId(), _ -> new Offsets(row.sequenceNr())).add(offset);
+          all.compute(
+                  row.persistenceId(),
+                  (_, last) -> last == null || row.sequenceNr() == 1 ? new Offsets(row, last) : last)
+              .add(offset);
           return true;
         });
     entities = new SoftReference<>(all);

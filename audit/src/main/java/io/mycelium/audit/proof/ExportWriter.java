@@ -2,6 +2,7 @@ package io.mycelium.audit.proof;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.MerkleRange;
 import io.mycelium.distribution.cbor.CborWriter;
@@ -10,11 +11,13 @@ import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,8 +33,11 @@ final class ExportWriter {
 
   /**
    * A writer whose file shows the root at each checkpoint, and after each of {@code sizes} leaves.
+   *
+   * @param start the leaves up to this seal are left out, and not passed
    */
-  ExportWriter(OutputStream target, ExportHeader header, List<Long> sizes) throws IOException {
+  ExportWriter(OutputStream target, ExportHeader header, List<Long> sizes, Optional<Seal> start)
+      throws IOException {
     out =
         new DataOutputStream(
             new BufferedOutputStream(new DigestOutputStream(target, sha256), BUFFER_BYTES));
@@ -40,12 +46,21 @@ final class ExportWriter {
             .flatMap(node -> node.signed().stream())
             .map(signed -> Checkpoint.read(signed).size())
             .collect(Collectors.toCollection(() -> new HashSet<>(sizes)));
-    out.write(header.hasAnnex() ? ExportFile.BEGIN_WITH_ANNEX : ExportFile.BEGIN);
+    out.write(
+        header.scope().isPart()
+            ? ExportFile.BEGIN_OF_PART
+            : header.hasAnnex() ? ExportFile.BEGIN_WITH_ANNEX : ExportFile.BEGIN);
     write(ExportFile.HEADER, header.encoded());
+    if (start.isPresent()) {
+      omitted = start.get().tree();
+      writeOmitted(omitted.end());
+    }
   }
 
-  void include(StoredRow row) throws IOException {
+  /** Returns the offset of the record, which is right for the first 2 GiB. */
+  int include(StoredRow row) throws IOException {
     writeOmitted(omitted.end() + 1);
+    int offset = out.size();
     byte[] entity = row.persistenceId().getBytes(UTF_8);
     out.writeByte(ExportFile.EVENT);
     out.writeInt(EVENT_FIELD_BYTES + entity.length + row.bytes().length);
@@ -55,6 +70,17 @@ final class ExportWriter {
     out.write(entity);
     out.write(Arrays.copyOf(row.digest(), Digest.BYTES));
     out.write(row.bytes());
+    return offset;
+  }
+
+  /** Writes the offsets of all events in the order of their entities; returns its own offset. */
+  int index(List<Integer> offsets) throws IOException {
+    writeOmitted(omitted.end());
+    int offset = out.size();
+    ByteBuffer body = ByteBuffer.allocate(offsets.size() * Integer.BYTES);
+    offsets.forEach(body::putInt);
+    write(ExportFile.INDEX, body.array());
+    return offset;
   }
 
   void omit(Leaf leaf) throws IOException {

@@ -32,6 +32,12 @@ final class FeedCursor {
   private record Run(long index, ArchiveLog.Part part, @Nullable ByteBuffer leaves) {}
 
   FeedCursor(JournalReader journal) {
+    this(journal, 0);
+  }
+
+  /** A cursor that begins after an index. */
+  FeedCursor(JournalReader journal, long after) {
+    this.position = after;
     this.journal = journal;
     this.archives = new ArchiveLog(journal);
   }
@@ -54,7 +60,9 @@ final class FeedCursor {
       return false;
     }
     // INVARIANT: after the page. Leaves are recorded before their events are deleted.
-    archives.newParts().forEach(part -> archived.add(new Run(part.firstIndex(), part, null)));
+    archives.newParts().stream()
+        .filter(part -> part.lastIndex() > position)
+        .forEach(part -> archived.add(new Run(part.firstIndex(), part, null)));
     rows.addAll(page);
     lastPage = page.size() < PAGE;
     return true;

@@ -3,6 +3,7 @@ package io.mycelium.audit.proof;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.api.Outcome;
@@ -21,18 +22,23 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.eclipse.jetty.io.Content;
 
 /**
  * Verifies and exports one fleet's event log, in a node or in the command line.
  *
  * @param store the event log
  * @param archives the folder of its archives
+ * @param seals follows the store's seals
+ * @param sealed finds their files
  * @param trust the keys whose signatures count
  * @param key signs exports
  * @param witnesses the nodes that sign checkpoints
@@ -42,6 +48,8 @@ import java.util.function.Supplier;
 public record JournalProof(
     JournalReader store,
     Path archives,
+    SealLog seals,
+    SealedFiles sealed,
     FleetTrust trust,
     NodeKey key,
     Witnesses witnesses,
@@ -76,14 +84,27 @@ public record JournalProof(
     return verdict(skipArchives, progress).facts();
   }
 
+  /** The store with its sealed files; of entities with one id, the latest by this time. */
+  public SealedJournal withSealed(Instant asOf) {
+    return new SealedJournal(store, seals, sealed, asOf);
+  }
+
   /** As {@link #verify}. */
   public Verdict verdict(boolean skipArchives, LongConsumer progress) {
-    try (ArchivedJournal all = new ArchivedJournal(store, archives)) {
+    try (SealedJournal withSealed = withSealed(Instant.MAX);
+        ArchivedJournal all = new ArchivedJournal(withSealed, archives)) {
       Verdict verdict =
           reading(
-              () ->
-                  Verifier.ofStore(
-                      skipArchives ? store : whole(all), trust, witnesses.collect(), progress));
+              () -> {
+                Witnesses.Collected signed = witnesses.collect();
+                Verifier.Source source =
+                    new Verifier.Source(
+                        skipArchives ? withSealed : whole(all),
+                        skipArchives ? startAt(List.of()) : Optional.empty(),
+                        false,
+                        () -> seals.current().sealedIndex());
+                return Verifier.ofStore(source, trust, signed, progress, this::sealedFault);
+              });
       if (verdict.fault() != null) {
         witnesses.doubt();
       }
@@ -91,41 +112,84 @@ public record JournalProof(
     }
   }
 
+  /** The last seal before these sizes of the log. */
+  private Optional<Seal> startAt(List<Long> sizes) {
+    return seals.current().upTo(sizes.stream().reduce(Long.MAX_VALUE, Math::min), trust);
+  }
+
+  private Optional<Fault> sealedFault(Runnable progress) {
+    SealedCheck check = new SealedCheck(store);
+    Optional<Seal> previous = Optional.empty();
+    for (Seal seal : seals.current().seals()) {
+      progress.run();
+      Path file = sealed.require(seal);
+      Optional<Fault> fault =
+          seal.signedIn(trust) && SealedCheck.matches(file, seal)
+              ? check.fault(file, previous, seal)
+              : Optional.of(new Fault(null, file + " is not the file that was sealed"));
+      if (fault.isPresent()) {
+        return fault;
+      }
+      previous = Optional.of(seal);
+    }
+    return Optional.empty();
+  }
+
   @Override
   public Content export(ExportOrder order) {
-    try (ArchivedJournal all = new ArchivedJournal(store, archives)) {
+    Optional<Seal> start =
+        needsArchives(order) ? Optional.empty() : reading(() -> startAt(order.sizes()));
+    long after = start.map(Seal::lastIndex).orElse(0L);
+    try (SealedJournal withSealed = withSealed(Instant.MAX);
+        ArchivedJournal all = new ArchivedJournal(withSealed, archives)) {
       JournalReader journal = reading(() -> needsArchives(order) ? whole(all) : store);
+      reading(seals::current).seals().stream()
+          .filter(seal -> seal.lastIndex() > after)
+          .forEach(sealed::require);
       Instant to = order.to();
       if (to != null) {
         requireBegun(journal, to);
       }
     }
     if (order.format() == ExportOrder.Format.JSONL || order.format() == ExportOrder.Format.CSV) {
-      return out -> write(order, journal -> writeLines(journal, order, out));
+      return out -> write(order, all -> writeLines(new FeedCursor(all, after), order, out));
     }
     witnesses.signNow();
+    ExportHeader.Scope asked = new ExportHeader.Scope(order.from(), order.to(), false);
+    boolean digests = order.format() == ExportOrder.Format.DIGESTS;
     ExportHeader header =
         header(
-            new ExportHeader.Scope(order.from(), order.to(), false),
-            order.format() == ExportOrder.Format.NATIVE ? annex.get() : ExportAnnex.NONE);
+            start
+                .filter(_ -> !digests)
+                .map(seal -> new ExportHeader.Scope(seal.latest(), order.to(), true))
+                .orElse(asked),
+            order.format() == ExportOrder.Format.NATIVE ? annex.get() : ExportAnnex.NONE,
+            start.map(Seal::leaves).orElse(0L));
     return out ->
         write(
             order,
             journal ->
                 writeExport(
-                    journal,
-                    order.format() == ExportOrder.Format.DIGESTS
+                    new FeedCursor(journal, after),
+                    digests
                         ? _ -> false
-                        : ExportFilter.of(journal, header.scope()),
-                    new ExportWriter(out, header, order.sizes())));
+                        : ExportFilter.of(start.isPresent() ? store : journal, asked),
+                    new ExportWriter(out, header, order.sizes(), start)));
   }
 
   private static boolean needsArchives(ExportOrder order) {
     return !order.skipArchives() && order.format() != ExportOrder.Format.DIGESTS;
   }
 
-  ExportHeader header(ExportHeader.Scope scope, ExportAnnex annexed) {
-    return new ExportHeader(trust, clock.instant(), scope, witnesses.collect().nodes(), annexed);
+  /** A header with the checkpoints of at least {@code fromSize} events. */
+  ExportHeader header(ExportHeader.Scope scope, ExportAnnex annexed, long fromSize) {
+    List<NodeCheckpoints> nodes = new ArrayList<>();
+    for (NodeCheckpoints node : witnesses.collect().nodes()) {
+      List<byte[]> signed =
+          node.signed().stream().filter(it -> Checkpoint.read(it).size() >= fromSize).toList();
+      nodes.add(new NodeCheckpoints(node.certificate(), node.alarm(), signed));
+    }
+    return new ExportHeader(trust, clock.instant(), scope, nodes, annexed);
   }
 
   private interface Writing {
@@ -133,20 +197,20 @@ public record JournalProof(
   }
 
   private void write(ExportOrder order, Writing writing) throws IOException {
-    try (ArchivedJournal all = new ArchivedJournal(store, archives)) {
-      writing.from(needsArchives(order) ? all : store);
+    try (SealedJournal withSealed = withSealed(Instant.MAX);
+        ArchivedJournal all = new ArchivedJournal(withSealed, archives)) {
+      writing.from(needsArchives(order) ? all : withSealed);
     } catch (JournalUnavailableException | EventFormatException e) {
       throw refusal(e);
     }
   }
 
-  void writeExport(JournalReader journal, Predicate<StoredRow> included, ExportWriter writer)
+  void writeExport(FeedCursor feed, Predicate<StoredRow> included, ExportWriter writer)
       throws IOException {
-    FeedCursor feed = new FeedCursor(journal);
     for (Leaf leaf = feed.next(); leaf != null; leaf = feed.next()) {
       StoredRow row = leaf.row();
       if (row != null && included.test(row)) {
-        writer.include(row);
+        var _ = writer.include(row);
       } else {
         writer.omit(leaf);
       }
@@ -154,14 +218,13 @@ public record JournalProof(
     writer.seal(key);
   }
 
-  private static void writeLines(JournalReader journal, ExportOrder order, OutputStream out)
+  private static void writeLines(FeedCursor feed, ExportOrder order, OutputStream out)
       throws IOException {
     Instant from = order.from() == null ? Instant.MIN : order.from();
     Instant to = order.to() == null ? Instant.MAX : order.to();
     boolean csv = order.format() == ExportOrder.Format.CSV;
     Writer lines = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
     lines.write(csv ? EventLines.CSV_HEADER : "");
-    FeedCursor feed = new FeedCursor(journal);
     for (Leaf leaf = feed.next(); leaf != null; leaf = feed.next()) {
       StoredRow row = leaf.row();
       if (row != null) {
@@ -202,7 +265,8 @@ public record JournalProof(
     return all;
   }
 
-  static <T> T reading(Supplier<T> read) {
+  /** Turns the failures of a read of the log into refusals. */
+  public static <T> T reading(Supplier<T> read) {
     try {
       return read.get();
     } catch (JournalUnavailableException | EventFormatException e) {

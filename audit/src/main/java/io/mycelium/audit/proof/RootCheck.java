@@ -1,5 +1,6 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.MerkleRange;
 import java.util.ArrayDeque;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the Merkle tree over the feed and compares its roots with checkpoints. */
 final class RootCheck {
-  private final MerkleRange tree = new MerkleRange(0);
+  private final MerkleRange tree;
   private final Deque<Checkpoint> ahead;
   private final Predicate<Checkpoint> count;
   private final Set<Long> sizes;
@@ -24,17 +25,32 @@ final class RootCheck {
   private @Nullable Checkpoint refuted;
   private @Nullable EventName firstUnproven;
 
-  RootCheck(List<Checkpoint> checkpoints) {
-    this(checkpoints, _ -> true, Set.of());
+  RootCheck(List<Checkpoint> checkpoints, Optional<Seal> start) {
+    this(checkpoints, start, _ -> true, Set.of());
   }
 
-  /** Compares the checkpoints that {@code count} accepts, and notes the roots at these sizes. */
-  RootCheck(List<Checkpoint> checkpoints, Predicate<Checkpoint> count, Set<Long> sizes) {
+  /**
+   * Compares the checkpoints that {@code count} accepts, and notes the roots at these sizes.
+   *
+   * @param start the tree goes on from this seal, and earlier checkpoints are not compared
+   */
+  RootCheck(
+      List<Checkpoint> checkpoints,
+      Optional<Seal> start,
+      Predicate<Checkpoint> count,
+      Set<Long> sizes) {
     this.count = count;
     this.sizes = sizes;
+    tree = start.map(Seal::tree).orElseGet(() -> new MerkleRange(0));
     ahead =
         new ArrayDeque<>(
-            checkpoints.stream().sorted(Comparator.comparingLong(Checkpoint::size)).toList());
+            checkpoints.stream()
+                .filter(checkpoint -> checkpoint.size() >= tree.end())
+                .sorted(Comparator.comparingLong(Checkpoint::size))
+                .toList());
+    if (start.isPresent()) {
+      compare();
+    }
   }
 
   void add(Leaf leaf) {
@@ -75,6 +91,15 @@ final class RootCheck {
 
   long size() {
     return tree.end();
+  }
+
+  /** The size of the last good checkpoint. */
+  long provenSize() {
+    return lastGood == null ? 0 : lastGood.size();
+  }
+
+  List<MerkleRange.Subtree> subtrees() {
+    return tree.subtrees();
   }
 
   Digest root() {

@@ -66,6 +66,11 @@ public final class TaskArchiver {
 
   /** Archives the tasks that ended before a time; refuses a log that is not intact. */
   public Moved before(Instant time) throws IOException {
+    if (log.seals().current().sealedIndex() > 0) {
+      throw new AuditException(
+          Outcome.Reason.CONFLICT,
+          "this fleet seals its old events by itself; to move more, lower journal.retention");
+    }
     try (ArchivedJournal all = new ArchivedJournal(log.store(), log.archives())) {
       JournalProof.requireBegun(all, time);
     }
@@ -117,7 +122,7 @@ public final class TaskArchiver {
   }
 
   private Path write(Set<String> tasks, Instant time) throws IOException {
-    ExportHeader header = log.header(new ExportHeader.Scope(null, time, true), ExportAnnex.NONE);
+    ExportHeader header = log.header(new ExportHeader.Scope(null, time, true), ExportAnnex.NONE, 0);
     Path file = log.archives().resolve(NAME.format(header.created()));
     progress.accept("writing %d tasks to %s".formatted(tasks.size(), file));
     try {
@@ -137,9 +142,9 @@ public final class TaskArchiver {
           try (OutputStream out =
               Files.newOutputStream(Files.createFile(draft, DurableFile.OWNER_ONLY))) {
             log.writeExport(
-                log.store(),
+                new FeedCursor(log.store()),
                 row -> tasks.contains(row.persistenceId()),
-                new ExportWriter(out, header, List.of()));
+                new ExportWriter(out, header, List.of(), Optional.empty()));
           }
           DurableFile.force(draft);
           requireIntact(Verifier.ofFile(draft, _ -> {}));

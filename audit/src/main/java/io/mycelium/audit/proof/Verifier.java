@@ -1,6 +1,7 @@
 package io.mycelium.audit.proof;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.persistence.JournalReader;
@@ -14,28 +15,42 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a store or an export: every hash chain, and the tree against every checkpoint. */
 public final class Verifier {
   private static final int PROGRESS_EVERY = 1_024;
-  private static final int MAX_TASK_HEADS = 20_000;
+  private static final int MAX_HEADS = 20_000;
 
   private final FleetTrust trust;
   private final LongConsumer progress;
   private final List<String> notes = new ArrayList<>();
   private final ChainCheck chains;
+  private final LongSupplier sealedIndex;
   private final RootCheck roots;
   private final Demands demands;
   private final Revocations revocations;
   private final Set<NodeId> ignored = new TreeSet<>();
   private @Nullable Fault fault;
   private long events;
+  private long sealed;
+
+  /**
+   * The events to verify.
+   *
+   * @param start the events up to this seal are left out
+   * @param isPart whether the journal may lack the first events of an entity
+   * @param sealedIndex the chains of sealed events are not checked again
+   */
+  record Source(
+      JournalReader journal, Optional<Seal> start, boolean isPart, LongSupplier sealedIndex) {}
 
   private Verifier(
-      JournalReader journal,
+      Source source,
       FleetTrust trust,
       List<NodeCheckpoints> nodes,
       Demands demands,
@@ -44,7 +59,9 @@ public final class Verifier {
     this.revocations = new Revocations(demands.revoked());
     this.trust = trust;
     this.progress = progress;
-    this.chains = new ChainCheck(journal, MAX_TASK_HEADS);
+    this.chains = new ChainCheck(source.journal(), MAX_HEADS, source.isPart());
+    this.sealedIndex = source.sealedIndex();
+    this.sealed = sealedIndex.getAsLong();
     List<Checkpoint> checkpoints = new ArrayList<>();
     for (NodeCheckpoints each : nodes) {
       try {
@@ -63,6 +80,7 @@ public final class Verifier {
     this.roots =
         new RootCheck(
             checkpoints,
+            source.start(),
             this::counts,
             demands.witnessed().stream().map(Countersignature::size).collect(Collectors.toSet()));
     noteStart(checkpoints);
@@ -115,7 +133,13 @@ public final class Verifier {
     try (ExportFile file = ExportFile.open(path)) {
       ExportHeader header = file.header();
       Verifier verifier =
-          new Verifier(new ExportReader(file), header.trust(), header.nodes(), demands, progress);
+          new Verifier(
+              new Source(
+                  new ExportReader(file), Optional.empty(), header.scope().isPart(), () -> 0),
+              header.trust(),
+              header.nodes(),
+              demands,
+              progress);
       Optional<Fault> unsealed = Optional.empty();
       try {
         unsealed = verifier.read(file);
@@ -200,13 +224,20 @@ public final class Verifier {
   /**
    * Verifies a store. The checkpoints must have been collected before.
    *
-   * @param journal an {@link ArchivedJournal}, or the store alone to skip archived events
+   * @param source its journal is an {@link ArchivedJournal}, unless archived events are skipped
+   * @param further finds another fault once the log is known to be intact
    */
   static Verdict ofStore(
-      JournalReader journal, FleetTrust trust, Witnesses.Collected signed, LongConsumer progress) {
-    Verifier verifier = new Verifier(journal, trust, signed.nodes(), Demands.NONE, progress);
+      Source source,
+      FleetTrust trust,
+      Witnesses.Collected signed,
+      LongConsumer progress,
+      Function<Runnable, Optional<Fault>> further) {
+    JournalReader journal = source.journal();
+    Verifier verifier = new Verifier(source, trust, signed.nodes(), Demands.NONE, progress);
     verifier.notes.addAll(signed.notes());
-    FeedCursor feed = new FeedCursor(journal);
+    long after = source.start().map(Seal::lastIndex).orElse(0L);
+    FeedCursor feed = new FeedCursor(journal, after);
     long reached = 0;
     for (Leaf leaf = feed.next(); leaf != null && verifier.fault == null; leaf = feed.next()) {
       reached = leaf.index();
@@ -220,17 +251,19 @@ public final class Verifier {
     if (found != null) {
       long upTo =
           verifier.fault == null ? verifier.roots.unmet().orElseThrow().last().index() : reached;
-      found = named(found, signed.directories(), journal, upTo);
+      found = named(found, signed.directories(), journal, after, upTo);
     } else if (journal instanceof ArchivedJournal archived) {
-      found = TaskStubs.firstWrong(archived, () -> progress.accept(verifier.events)).orElse(null);
+      Runnable alive = () -> progress.accept(verifier.events);
+      found = TaskStubs.firstWrong(archived, alive).or(() -> further.apply(alive)).orElse(null);
     }
     return verifier.verdict(found);
   }
 
   /** The earliest event that a node knows to differ, which may precede the one that showed it. */
-  private static Fault named(Fault found, List<Path> nodes, JournalReader journal, long upTo) {
+  private static Fault named(
+      Fault found, List<Path> nodes, JournalReader journal, long after, long upTo) {
     return nodes.stream()
-        .flatMap(node -> EventNames.firstDifference(node, journal, upTo).stream())
+        .flatMap(node -> EventNames.firstDifference(node, journal, after, upTo).stream())
         .findFirst()
         .orElse(found);
   }
@@ -238,7 +271,13 @@ public final class Verifier {
   private void add(Leaf leaf) {
     StoredRow row = leaf.row();
     if (row != null) {
-      fault = chains.add(row, leaf.digest()).orElse(null);
+      fault = row.ordering() <= sealed ? null : chains.add(row, leaf.digest()).orElse(null);
+      if (row.ordering() <= sealed || fault != null) {
+        // The event before may have been removed meanwhile.
+        sealed = fault == null ? sealed : sealedIndex.getAsLong();
+        fault = row.ordering() <= sealed ? null : fault;
+        chains.skip(row);
+      }
       if (++events % PROGRESS_EVERY == 0) {
         progress.accept(events);
       }

@@ -19,6 +19,11 @@ public sealed interface AuditQuery {
       List.of(
           ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);
 
+  /** The latest time that the question is about. */
+  default Instant time() {
+    return this instanceof Diff diff ? diff.to() : Instant.MAX;
+  }
+
   /**
    * The state at a time.
    *

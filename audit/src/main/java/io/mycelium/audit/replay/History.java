@@ -21,6 +21,7 @@ import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.persistence.JournalReader;
@@ -144,7 +145,14 @@ final class History {
   /** The state of an entity at a time; shows each event up to that time to a visitor. */
   <E, S extends Folding<E, S>> S replay(
       Kind<E, S> kind, String id, Instant time, Consumer<Recorded<E, S>> visitor) {
-    return replay(kind, Audited.empty(kind.prefix() + id, kind.empty()), time, visitor);
+    Audited<S> start = Retained.start(journal, kind.prefix() + id, kind.empty());
+    if (start.sequenceNr() > 0 && !isBy(start.time().wall(), time)) {
+      throw new AuditException(
+          Outcome.Reason.NOT_FOUND,
+          "the events of %s up to %s are sealed"
+              .formatted(kind.prefix() + id, start.time().wall()));
+    }
+    return replay(kind, start, time, visitor);
   }
 
   /** The newest saved point that has no event after a time; without one, the start of the log. */
@@ -160,7 +168,7 @@ final class History {
   }
 
   private ReplayPoint point(Predicate<ReplayPoints.Name> test) {
-    return points == null ? new ReplayPoint() : points.newest(test);
+    return points == null ? new ReplayPoint(journal) : points.newest(test);
   }
 
   /** An instance at a time. Of the events up to the point, the visitor sees those of its trail. */

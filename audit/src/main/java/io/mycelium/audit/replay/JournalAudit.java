@@ -85,7 +85,7 @@ public final class JournalAudit implements FleetAudit {
   /**
    * An audit of one journal.
    *
-   * @param journal must hold each of its entities from the first event on
+   * @param journal must hold each of its entities from the first event or its base on
    * @param known the verified part of the fleet's release log; without a node, {@code
    *     ReleaseLog.rootedIn(root)}
    */
@@ -113,6 +113,15 @@ public final class JournalAudit implements FleetAudit {
 
   @Override
   public Map<String, Object> answer(AuditQuery query, LongConsumer progress) {
+    return answer(query, new History(journal, points, progress, beside.clock().instant()));
+  }
+
+  /** The answer from another reader of the same log, which is replayed from its start. */
+  public Map<String, Object> answer(AuditQuery query, LongConsumer progress, JournalReader whole) {
+    return answer(query, new History(whole, null, progress, beside.clock().instant()));
+  }
+
+  private Map<String, Object> answer(AuditQuery query, History history) {
     if (!running.tryAcquire()) {
       throw new AuditException(
           Outcome.Reason.OVERLOADED,
@@ -120,7 +129,6 @@ public final class JournalAudit implements FleetAudit {
               .formatted(MAX_RUNNING));
     }
     try {
-      History history = new History(journal, points, progress, beside.clock().instant());
       Set<String> notes = new LinkedHashSet<>();
       ApiRecord answer =
           switch (query) {
@@ -172,7 +180,8 @@ public final class JournalAudit implements FleetAudit {
     }
   }
 
-  private static Map<String, Object> withNote(Map<String, Object> fields, String note) {
+  /** An answer with one more note, if it has notes. */
+  public static Map<String, Object> withNote(Map<String, Object> fields, String note) {
     Map<String, Object> answer = new LinkedHashMap<>(fields);
     if (answer.get("notes") instanceof List<?> notes) {
       answer.put("notes", Stream.concat(notes.stream(), Stream.of(note)).toList());

@@ -7,10 +7,12 @@ import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.saved.Fold;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,11 +27,18 @@ final class ReplayPoint implements Fold {
 
   private final TaskWindow tasks = new TaskWindow();
   private final Map<String, Instance> instances = new HashMap<>();
+  private final Map<String, Audited<ComponentState>> bases = new HashMap<>();
+  private final JournalReader journal;
   private long index;
   private long latestMs;
 
   /** An instance as of its last event. Its state omits the fields that no answer shows. */
   record Instance(Envelope last, ComponentState state, InstanceTrail trail) {}
+
+  /** The point before the first event of a journal. */
+  ReplayPoint(JournalReader journal) {
+    this.journal = journal;
+  }
 
   /** Folds the next row of the feed, and checks the chain of an instance. */
   @Override
@@ -51,8 +60,18 @@ final class ReplayPoint implements Fold {
     Instance known = instances.get(id);
     Audited<ComponentState> before =
         known == null
-            ? Audited.empty(id, ComponentState.EMPTY)
+            ? bases.computeIfAbsent(id, _ -> Retained.INSTANCE.start(journal, id))
             : Audited.at(known.last(), known.state());
+    if (known == null && envelope.sequenceNr() <= before.sequenceNr()) {
+      return;
+    }
+    bases.remove(id);
+    if (envelope.sequenceNr() == 1 && known != null) {
+      // The instance of a departed node was removed, and has got a late event.
+      instances.remove(id);
+      addToInstance(id, envelope);
+      return;
+    }
     before.follow(envelope);
     ComponentEvent event = Kind.INSTANCE.events().decode(envelope.payload());
     InstanceTrail trail = known == null ? new InstanceTrail(null) : known.trail();
@@ -100,8 +119,8 @@ final class ReplayPoint implements Fold {
                             .state(STATES, kept.before())));
   }
 
-  static ReplayPoint read(SavedInput in) {
-    ReplayPoint point = new ReplayPoint();
+  static ReplayPoint read(SavedInput in, JournalReader journal) {
+    ReplayPoint point = new ReplayPoint(journal);
     point.index = in.number();
     point.latestMs = in.number();
     point.tasks.read(in);

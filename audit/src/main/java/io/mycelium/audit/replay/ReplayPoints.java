@@ -54,13 +54,14 @@ public final class ReplayPoints implements SavedView {
 
   /** The newest usable point whose name passes a test; without one, the start of the log. */
   ReplayPoint newest(Predicate<Name> test) {
-    return saved(test).map(SavedFile.Saved::content).orElseGet(ReplayPoint::new);
+    return saved(test).map(SavedFile.Saved::content).orElseGet(() -> new ReplayPoint(journal));
   }
 
   private Optional<SavedFile.Saved<ReplayPoint>> saved(Predicate<Name> test) {
     for (Name name : names().reversed()) {
       if (test.test(name)) {
-        Optional<SavedFile.Saved<ReplayPoint>> saved = file(name).read(ReplayPoint::read);
+        Optional<SavedFile.Saved<ReplayPoint>> saved =
+            file(name).read(in -> ReplayPoint.read(in, journal));
         if (saved.filter(is -> Name.of(is.content()).equals(name)).isPresent()) {
           return saved;
         }
@@ -94,7 +95,7 @@ public final class ReplayPoints implements SavedView {
   }
 
   private SavedFile.Saved<ReplayPoint> start() {
-    ReplayPoint empty = new ReplayPoint();
+    ReplayPoint empty = new ReplayPoint(journal);
     return new SavedFile.Saved<>(file(Name.of(empty)).start(), empty);
   }
 

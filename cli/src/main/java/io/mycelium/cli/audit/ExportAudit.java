@@ -93,6 +93,12 @@ final class ExportAudit {
 
   /** The answer that a node would give; its notes say what the file omits. */
   JsonNode answer(AuditQuery query) {
+    if (header.scope().isPart()) {
+      throw new RefusedException(
+          ("%s holds only a part of the log; ask the fleet, or a file from 'mycelium audit export'"
+                  + " without --skip-archives")
+              .formatted(file));
+    }
     ReleaseLog releases = ReleaseLog.rootedIn(header.trust().root());
     JournalAudit.Beside beside =
         JournalAudit.Beside.ofExport(

@@ -1,14 +1,18 @@
 package io.mycelium.cli.audit;
 
+import com.typesafe.config.Config;
 import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.audit.proof.ExportAnnex;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.NodeKey;
+import io.mycelium.audit.proof.SealLog;
+import io.mycelium.audit.proof.SealedFiles;
 import io.mycelium.audit.proof.Witnesses;
 import io.mycelium.audit.replay.BundleSboms;
 import io.mycelium.audit.replay.JournalAudit;
+import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.LocalNodes;
@@ -20,11 +24,14 @@ import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.settings.OperatorFile;
+import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -76,6 +83,8 @@ public final class LocalLog {
           new JournalProof(
               store.reader(),
               fleet.archives(),
+              new SealLog(store.reader()),
+              seal -> SealedFiles.in(sealedFolders(fleet, store.reader())).find(seal),
               Endorsement.trustOf(fleet, signer),
               NodeKey.of(signer),
               witnesses,
@@ -85,6 +94,22 @@ public final class LocalLog {
     } catch (AuditException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static List<Path> sealedFolders(FleetDirectory fleet, JournalReader journal) {
+    Config own = OperatorFile.read(fleet.root().resolve(FleetDirectory.OPERATOR_FILE));
+    List<Path> folders = new ArrayList<>(List.of(fleet.archives()));
+    RetentionSettings.from(own).folder().ifPresent(folders::add);
+    new SettingLog(journal)
+        .latest()
+        .values()
+        .forEach(
+            (id, value) -> {
+              if (id.key().equals(RetentionSettings.FOLDER)) {
+                folders.add(Path.of(value));
+              }
+            });
+    return folders;
   }
 
   private static ExportAnnex annex(FleetDirectory fleet, JournalReader journal) {

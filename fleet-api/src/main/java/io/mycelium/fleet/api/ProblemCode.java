@@ -37,6 +37,10 @@ public enum ProblemCode {
   SANDBOX_MISSING,
   /** The nodes do not use the newest statements of the release log. */
   RELEASE_LOG_WAITS,
+  /** Old events can't be sealed, or can't leave the journal. */
+  SEALING_FAILING,
+  /** A sealed file is missing or damaged. */
+  SEALED_FILE_LOST,
   /** The last backup is old, or there is none. */
   BACKUP_OLD,
   /** The last backup of a machine lacks the files of a component that offers them. */

@@ -1,7 +1,9 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.persistence.JournalCopies;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.cassandra.CassandraSettings;
@@ -11,6 +13,8 @@ import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -47,9 +51,15 @@ final class CassandraBackup {
 
   private static void copyEvents(CassandraStore source, Path scratch, Consumer<String> progress) {
     try (JournalImport into = JournalImport.into(scratch)) {
+      // The entities that may be removed meanwhile, of which the copy could then hold a part.
+      Set<String> sealed = new HashSet<>();
+      long through = SealLog.sealedIndex(source.reader());
       long lastIndex =
           source.export(
               (row, change) -> {
+                if (row.ordering() <= through) {
+                  sealed.add(row.persistenceId());
+                }
                 into.add(row, change);
                 progress.accept("copying event " + row.ordering());
               });
@@ -59,6 +69,12 @@ final class CassandraBackup {
       if (!source.reader().eventsAfter(lastIndex, ARCHIVE_LOG, 1).isEmpty()) {
         throw new IllegalStateException(
             "'journal archive' ran during the backup; repeat the backup");
+      }
+      JournalReader now = source.reader();
+      if (SealLog.sealedIndex(now) != through
+          || sealed.stream()
+              .anyMatch(id -> now.events(id, 1, 1, 1).isEmpty() && now.stub(id).isEmpty())) {
+        throw new IllegalStateException(JournalCopies.REMOVED_MEANWHILE);
       }
       into.continueAfter(lastIndex);
     }

@@ -4,6 +4,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.LockFile;
+import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalStore;
@@ -77,6 +78,11 @@ public final class FleetStore implements JournalStore {
   @Override
   public EventStore events() {
     return store.events();
+  }
+
+  @Override
+  public EventRemoval removal() {
+    return store.removal();
   }
 
   @Override

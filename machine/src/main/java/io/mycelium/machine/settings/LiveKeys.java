@@ -19,7 +19,7 @@ public final class LiveKeys {
   private static final String LABELS = "labels.";
   private static final String CAPABILITIES = "capabilities";
 
-  /** The keys below {@code mycelium}. None makes a node delete data, or trust anything more. */
+  /** The keys below {@code mycelium}. None makes the fleet lose data, or trust anything more. */
   private static final List<String> OF_NODES =
       List.of(
           CAPABILITIES,
@@ -28,6 +28,8 @@ public final class LiveKeys {
           "files.max-bytes",
           "instance.drain-deadline",
           "instance.idle-grace",
+          "journal.retention",
+          RetentionSettings.FOLDER,
           LABELS + "NAME",
           "problems.backup-age",
           "problems.ignore",
@@ -67,6 +69,7 @@ public final class LiveKeys {
       var _ = ComponentSettings.from(changed);
       var _ = QueueLimits.from(changed);
       var _ = ProblemSettings.from(changed);
+      var _ = RetentionSettings.from(changed);
       var _ = erasesTasks(changed);
     } catch (ConfigException e) {
       throw new IllegalArgumentException(

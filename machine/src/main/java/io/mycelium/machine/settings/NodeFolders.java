@@ -79,6 +79,11 @@ public record NodeFolders(Path root) {
     return root.resolve("audit.cache");
   }
 
+  /** The sealed file that is being written. */
+  public Path sealingDraft() {
+    return root.resolve("sealing.draft");
+  }
+
   /** The logs of the attempts that ran on the node. */
   public Path attemptLogs() {
     return root.resolve("attempt-logs");

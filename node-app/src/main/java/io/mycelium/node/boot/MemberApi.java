@@ -82,7 +82,9 @@ final class MemberApi implements AutoCloseable {
     this.roster = roster;
     this.started = started;
     this.sboms = new FleetSboms(context, bundles.disk());
-    this.proof = new ProofWiring(context, sboms, features.agent.files().fleet()::read);
+    this.proof =
+        new ProofWiring(
+            context, sboms, features.agent.files().folder(), features.agent.files().fleet());
     this.dashboard = new DashboardWiring(context, proof);
     this.checks = new ProblemWiring(context, roster, features, proof);
     NodeMetrics node =
@@ -121,6 +123,7 @@ final class MemberApi implements AutoCloseable {
     SecurityWiring security = features.security;
     AgentAssembly agent = features.agent;
     features.ports.start(fleet.commands(), security.pastTasks(fleet.queries()));
+    proof.startSealing(gate());
     LoginRoutes login =
         new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), remote.tokens());
     List<Route> routes = new ArrayList<>(named(dashboard.start(login, remote::call)));
@@ -168,7 +171,8 @@ final class MemberApi implements AutoCloseable {
             named(ResourceTypes.start(kinds)),
             steps.routes(),
             notices.start(jobs.ends(), jobs::schedulesOf, started),
-            FleetFileRoutes.over(new LiveFleetFile(kinds, settings, notices.webhooks())))
+            FleetFileRoutes.over(
+                new LiveFleetFile(kinds, settings, notices.webhooks(), proof.log())))
         .flatMap(List::stream)
         .toList();
   }

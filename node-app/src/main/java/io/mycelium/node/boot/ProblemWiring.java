@@ -87,7 +87,8 @@ final class ProblemWiring {
                         features.taskMetrics.waiting(),
                         queue.get().maxWaiting(),
                         features.taskMetrics.waitingInputBytes(),
-                        queue.get().maxInputBytes())),
+                        queue.get().maxInputBytes()),
+                    proof.sealingProblems()),
             clock);
     this.board =
         new ProblemBoard(

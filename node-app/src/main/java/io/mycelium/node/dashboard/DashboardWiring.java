@@ -37,7 +37,7 @@ public final class DashboardWiring {
             context.journal(),
             ViewSettings.from(context.config()),
             context.folders().taskList(),
-            proof::basis,
+            proof::basisOfTasks,
             InstantSource.system());
   }
 

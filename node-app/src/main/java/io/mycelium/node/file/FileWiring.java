@@ -8,11 +8,13 @@ import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
@@ -55,7 +57,14 @@ public final class FileWiring {
     JournalReader journal = context.journal();
     PlannedFiles planned =
         new PlannedFiles(journal, files::read, limits.retention(), InstantSource.system());
-    this.needed = () -> new OpenTaskFiles(journal, files::read).get().flatMap(planned::and);
+    SealedDigests sealed =
+        new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
+    this.needed =
+        () ->
+            new OpenTaskFiles(journal, files::read)
+                .get()
+                .flatMap(planned::and)
+                .flatMap(sealed::and);
     this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
     this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
@@ -100,7 +109,7 @@ public final class FileWiring {
     return names;
   }
 
-  /** The files of open tasks, jobs and schedules; empty while the journal is away. Blocks. */
+  /** The files of open work and of the sealed log; empty while the journal is away. Blocks. */
   public Optional<Set<Digest>> needed() {
     return needed.get();
   }

@@ -1,6 +1,7 @@
 package io.mycelium.node.problem;
 
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Problem;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param releasesWait whether it does not use the newest statements of the release log
  * @param alarm whether the event log does not extend what it has signed
  * @param singleCopies the files of tasks that it has, and that no second node takes
+ * @param sealing the problems of sealing that it has found
  */
 public record MemberFacts(
     Instant time,
@@ -23,7 +25,8 @@ public record MemberFacts(
     boolean releasesWait,
     boolean alarm,
     long singleCopies,
-    Queue queue)
+    Queue queue,
+    List<Problem> sealing)
     implements ApiRecord {
   /** The tasks that wait in a member's queue, and their input, each with its cap. */
   public record Queue(long tasks, long maxTasks, long inputBytes, long maxInputBytes)

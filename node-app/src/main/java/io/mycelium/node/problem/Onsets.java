@@ -3,7 +3,9 @@ package io.mycelium.node.problem;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +52,7 @@ public final class Onsets {
       String entity, String aspect, EventCodec<E> events, Function<E, Mark> marks) {
     String key = entity + " " + aspect;
     Known before = known.getOrDefault(key, new Known(0, Optional.empty()));
-    long last = lastSequenceNr(entity, before.through());
+    long last = journal.last(entity).map(StoredRow::sequenceNr).orElse(0L);
     Optional<Instant> start =
         scan(entity, before, last, event -> marks.apply(events.decode(event.payload())));
     if (known.size() >= MAX_KNOWN) {
@@ -65,7 +67,12 @@ public final class Onsets {
     Instant fault = null;
     for (long to = last; to > before.through(); to -= PAGE) {
       long from = Math.max(before.through(), to - PAGE) + 1;
-      for (Envelope event : journal.envelopes(entity, from, to, PAGE).reversed()) {
+      List<Envelope> page = journal.envelopes(entity, from, to, PAGE);
+      if (page.isEmpty()) {
+        // The earlier events are sealed.
+        break;
+      }
+      for (Envelope event : page.reversed()) {
         Mark mark = marks.apply(event);
         if (mark == Mark.FAULT || mark == Mark.FIRST) {
           fault = event.time().wall();
@@ -76,23 +83,5 @@ public final class Onsets {
       }
     }
     return before.start().isPresent() ? before.start() : Optional.ofNullable(fault);
-  }
-
-  /** Doubles the step from a number that exists, and then halves it. */
-  private long lastSequenceNr(String entity, long existing) {
-    long last = existing;
-    long step = 1;
-    while (exists(entity, last + step)) {
-      last += step;
-      step *= 2;
-    }
-    for (step /= 2; step > 0; step /= 2) {
-      last += exists(entity, last + step) ? step : 0;
-    }
-    return last;
-  }
-
-  private boolean exists(String entity, long sequenceNr) {
-    return !journal.events(entity, sequenceNr, sequenceNr, 1).isEmpty();
   }
 }

@@ -9,19 +9,27 @@ import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.LastVerification;
 import io.mycelium.audit.proof.NodeCheckpoints;
 import io.mycelium.audit.proof.NodeKey;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.proof.Witnesses;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.audit.replay.ReplayPoints;
 import io.mycelium.audit.replay.Sboms;
 import io.mycelium.audit.saved.ViewSaver;
+import io.mycelium.audit.sealing.TieredAudit;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.cbor.CborException;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Problem;
 import io.mycelium.machine.identity.Endorsement;
+import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.erasure.StoredTaskKeys;
+import io.mycelium.node.problem.Finding;
 import io.mycelium.node.wiring.LocalNode;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
@@ -64,21 +72,28 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   private final ArchivedJournal archived;
   private final CheckpointSigner signer;
   private final ReplayPoints points;
+  private final SealingWiring sealing;
   private final ScheduledExecutorService rounds =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("checkpoints").factory());
 
-  /** Signs nothing yet; {@code files} reads the stored lists of files. */
-  public ProofWiring(NodeContext context, Sboms sboms, Function<StoredFile, byte[]> files) {
+  /** Signs nothing yet. */
+  public ProofWiring(NodeContext context, Sboms sboms, FileFolder own, FileStore stored) {
     LocalNode self = context.self();
     Path archives = self.directory().archives();
     JournalReader journal = context.journal();
     this.sboms = sboms;
-    this.files = files;
+    this.files = stored::read;
     NodeKey key = NodeKey.of(self.identity());
     InstantSource clock = InstantSource.system();
     this.context = context;
-    this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
+    SealedFileKeeper sealed =
+        new SealedFileKeeper(
+            archives,
+            context.folders().sealingDraft(),
+            own,
+            stored,
+            context.live().reading(RetentionSettings::from));
     this.archived = new ArchivedJournal(journal, archives);
     this.points =
         new ReplayPoints(
@@ -87,11 +102,17 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
         new JournalProof(
             journal,
             archives,
+            new SealLog(journal),
+            sealed,
             Endorsement.trustOf(self.directory(), self.identity()),
             key,
             this,
             clock,
             () -> new ExportAnnex(context.names().get(), sboms.of(context.registry().verified())));
+    this.signer =
+        new CheckpointSigner(
+            proof.withSealed(Instant.MAX), proof::trust, context.folders().root(), key, clock);
+    this.sealing = new SealingWiring(context, proof, sealed);
     Path verification = self.directory().root().resolve(LastVerification.FILE);
     this.remembered = new LastVerification(proof, verification, clock);
   }
@@ -101,6 +122,21 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
     context.spawn("checkpoints", CheckpointEndpoint.create(() -> signer.checkpoints().encoded()));
     long intervalMs = Math.max(1, context.settings().checkpointInterval().toMillis());
     var _ = rounds.scheduleWithFixedDelay(this::round, 0, intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Starts to seal old events, whenever the gate allows it. */
+  public void startSealing(VersionGate gate) {
+    sealing.start(gate);
+  }
+
+  /** The problems of sealing that this member has found. */
+  public List<Problem> sealingProblems() {
+    return sealing.findings().stream().map(Finding::problem).toList();
+  }
+
+  /** The log with its seals. */
+  public JournalProof log() {
+    return proof;
   }
 
   /** Verifies and exports the log, and remembers the last result. */
@@ -113,8 +149,14 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
     return archived;
   }
 
-  /** The inputs of saved views besides the events. An alarm makes the earlier ones unusable. */
+  /** The inputs of saved views besides the events. A removal makes the earlier ones unusable. */
   public String basis() {
+    long freed = proof.seals().current().freedIndex();
+    return basisOfTasks() + (freed == 0 ? "" : " " + freed);
+  }
+
+  /** The same for the list of tasks, which follows removals. An alarm makes it unusable. */
+  public String basisOfTasks() {
     return archived.revision() + signer.checkpoints().alarm();
   }
 
@@ -130,13 +172,14 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
 
   /** Replays the log with its archives; the notes of an answer say what it can't prove. */
   public FleetAudit audit() {
-    FleetAudit audit =
+    JournalAudit recent =
         new JournalAudit(
             archived,
             context.registry()::verified,
             points,
             new JournalAudit.Beside(
                 sboms, StoredTaskKeys.of(context)::read, files, InstantSource.system()));
+    FleetAudit audit = new TieredAudit(recent, proof);
     return (query, progress) -> {
       Map<String, Object> answer = new LinkedHashMap<>(audit.answer(query, progress));
 
@@ -159,7 +202,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
       doubts.add(
           "%s is in the future; the answer covers the log as it was at %s".formatted(time, now));
     }
-    String alarm = signer.checkpoints().alarm();
+    String alarm = sealing.difference().orElse(signer.checkpoints().alarm());
     if (!alarm.isEmpty()) {
       doubts.add("this node has raised an alarm, so the answer may be false: " + alarm);
     }
@@ -174,7 +217,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
             "1 if the event log does not extend what this node has signed",
             Metric.Type.GAUGE,
             Map.of(),
-            hasAlarm() ? 1 : 0),
+            hasAlarm() || sealing.difference().isPresent() ? 1 : 0),
         new Metric(
             "mycelium_audit_signed_events",
             "Events that this node's latest checkpoint covers",
@@ -237,6 +280,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   @Override
   public void doubt() {
     signer.doubt();
+    sealing.doubt();
     rounds.execute(this::round);
   }
 
@@ -245,6 +289,8 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
       signer.sign();
     } catch (JournalUnavailableException e) {
       LOG.debug("no checkpoint while the journal is unreachable", e);
+    } catch (AuditException e) {
+      LOG.warn("no checkpoint was signed: {}", e.getMessage());
     } catch (IOException | RuntimeException e) {
       LOG.warn("no checkpoint was signed", e);
     }

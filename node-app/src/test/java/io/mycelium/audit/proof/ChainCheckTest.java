@@ -18,12 +18,13 @@ final class ChainCheckTest {
       log.end("long");
       List<StoredRow> feed = log.feed();
       StoredRow last = feed.getLast();
-      ChainCheck check = new ChainCheck(h2.store().reader(), 1);
+      ChainCheck check = new ChainCheck(h2.store().reader(), 1, false);
       assertThat(feed).allSatisfy(row -> assertThat(check.add(row, row.digest())).isEmpty());
 
       h2.delete(feed.get(1));
 
-      assertThat(new ChainCheck(h2.store().reader(), 1).add(last, last.digest())).isPresent();
+      assertThat(new ChainCheck(h2.store().reader(), 1, false).add(last, last.digest()))
+          .isPresent();
     }
   }
 }

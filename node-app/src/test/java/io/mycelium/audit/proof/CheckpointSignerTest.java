@@ -76,7 +76,7 @@ final class CheckpointSignerTest {
                   }
                   return read;
                 });
-    CheckpointSigner signer = new CheckpointSigner(counting, node, SignedLog.KEY, log::now);
+    CheckpointSigner signer = log.signerOf(counting);
     signer.sign();
     log.begin("c");
     rows.set(0);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.task.NetworkTask;
@@ -16,6 +17,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.sealing.SealedRemoval;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.Digest;
@@ -29,6 +31,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -89,7 +92,68 @@ final class SignedLog {
   }
 
   CheckpointSigner restartedSigner() {
-    return new CheckpointSigner(store.reader(), folder, KEY, this::now);
+    return signerOf(store.reader());
+  }
+
+  CheckpointSigner signerOf(JournalReader journal) {
+    SealedJournal whole = new SealedJournal(journal, new SealLog(journal), sealed(), Instant.MAX);
+    return new CheckpointSigner(whole, () -> TRUST, folder, KEY, this::now);
+  }
+
+  private SealedFiles sealed() {
+    return SealedFiles.in(List.of(folder.resolve("archive")));
+  }
+
+  /** Signs the log, and seals all of it into files of about this size. */
+  void seal(long fileBytes) throws IOException {
+    signer.sign();
+    now = now.plusSeconds(1);
+    new LogSealer(proof(), store.events(), fileBytes).sealBefore(now, keeper(), _ -> {});
+    now = now.plusSeconds(1);
+  }
+
+  LogSealer.Keeper keeper() {
+    return new LogSealer.Keeper() {
+      @Override
+      public Path draft() {
+        return folder.resolve("draft");
+      }
+
+      @Override
+      public void keep(Path draft, SealEvent.Seal seal) throws IOException {
+        Files.copy(
+            draft,
+            Files.createDirectories(folder.resolve("archive")).resolve(seal.name()),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
+    };
+  }
+
+  /** Removes the sealed events; returns how many entities are gone. */
+  long free() {
+    long through = SealLog.sealedIndex(store.reader());
+    return new SealedRemoval(store.reader(), store.removal(), through, _ -> {}).run();
+  }
+
+  /** Appends events of any entity in one write. */
+  <E> void write(String id, EventCodec<E> codec, List<? extends E> events) {
+    Audited<String> head =
+        store
+            .reader()
+            .last(id)
+            .map(row -> Audited.at(row.envelope(), ""))
+            .orElse(Audited.empty(id, ""));
+    List<NewEvent> rows = new ArrayList<>();
+    Openness change = Openness.UNCHANGED;
+    for (E event : events) {
+      Envelope next = head.seal(codec.encode(event), HybridTime.next(now, head.time()), 1, CAUSE);
+      rows.add(NewEvent.sealed(next, "envelope"));
+      head = Audited.at(next, "");
+      Openness said = codec.openness(next.payload());
+      change = said == Openness.UNCHANGED ? change : said;
+    }
+    store.events().append(rows, change).join();
+    now = now.plusSeconds(1);
   }
 
   JournalProof proof() {
@@ -98,7 +162,15 @@ final class SignedLog {
             new Witnesses.Collected(
                 List.of(CheckpointFile.shown(folder, KEY)), List.of(folder), List.of());
     return new JournalProof(
-        store.reader(), folder.resolve("archive"), TRUST, KEY, node, this::now, () -> annex);
+        store.reader(),
+        folder.resolve("archive"),
+        new SealLog(store.reader()),
+        sealed(),
+        TRUST,
+        KEY,
+        node,
+        this::now,
+        () -> annex);
   }
 
   Verdict verify() {

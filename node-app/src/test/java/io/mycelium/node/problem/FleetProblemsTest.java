@@ -108,7 +108,7 @@ final class FleetProblemsTest {
   @Test
   void member_tellsOfFilesWithOneCopy_andOfTheInputInItsQueue() {
     MemberFacts sent =
-        new MemberFacts(NOW, NOW, List.of(), days(31), false, false, 3, queue(1, 81));
+        new MemberFacts(NOW, NOW, List.of(), days(31), false, false, 3, queue(1, 81), List.of());
     MemberFacts facts =
         Records.read(
             Json.readObject(Json.write(sent).getBytes(StandardCharsets.UTF_8), "facts"),
@@ -136,14 +136,14 @@ final class FleetProblemsTest {
     assertThat(
             MemberProblems.of(
                 "a",
-                new MemberFacts(NOW, null, List.of(), days(3), true, true, 0, queue(9, 0)),
+                new MemberFacts(NOW, null, List.of(), days(3), true, true, 0, queue(9, 0), List.of()),
                 NOW))
         .extracting(each -> each.problem().code())
         .containsExactly("audit-alarm", "release-log-waits", "expires", "cap-near");
     assertThat(
             MemberProblems.of(
                 "a",
-                new MemberFacts(NOW, null, List.of(), days(31), false, false, 0, queue(8, 80)),
+                new MemberFacts(NOW, null, List.of(), days(31), false, false, 0, queue(8, 80), List.of()),
                 NOW))
         .isEmpty();
   }
@@ -151,7 +151,7 @@ final class FleetProblemsTest {
   @Test
   void backup_thatLacksAComponent_isListedHoweverNewItIs() {
     MemberFacts facts =
-        new MemberFacts(NOW, NOW, List.of("redis"), days(31), false, false, 0, queue(0, 0));
+        new MemberFacts(NOW, NOW, List.of("redis"), days(31), false, false, 0, queue(0, 0), List.of());
 
     assertThat(MemberProblems.of("a", facts, NOW))
         .extracting(each -> each.problem().code() + ": " + each.problem().says())

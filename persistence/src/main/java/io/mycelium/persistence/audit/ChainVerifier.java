@@ -49,9 +49,11 @@ public final class ChainVerifier {
     this.journal = journal;
   }
 
-  /** Checks one entity. */
+  /** Checks one entity, from its base on if it has one. */
   public Verdict verify(String persistenceId) {
-    return verify(persistenceId, new Check(persistenceId));
+    Check check = new Check(persistenceId);
+    journal.base(persistenceId).ifPresent(base -> check.last = Audited.at(base, ""));
+    return verify(persistenceId, check);
   }
 
   private Verdict verify(String persistenceId, Check check) {

@@ -46,9 +46,19 @@ public final class Replay<E, S> {
     return fold(journal, persistenceId, envelope -> true);
   }
 
+  /** The state after an event, continued from an earlier one. */
+  public Audited<S> from(Audited<S> start, JournalReader journal, long sequenceNr) {
+    return fold(journal, start, envelope -> envelope.sequenceNr() <= sequenceNr);
+  }
+
   private Audited<S> fold(
       JournalReader journal, String persistenceId, Predicate<Envelope> included) {
-    Audited<S> audited = Audited.empty(persistenceId, empty);
+    return fold(journal, Audited.empty(persistenceId, empty), included);
+  }
+
+  private Audited<S> fold(JournalReader journal, Audited<S> start, Predicate<Envelope> included) {
+    String persistenceId = start.persistenceId();
+    Audited<S> audited = start;
     List<StoredRow> page;
     do {
       page = journal.events(persistenceId, audited.sequenceNr() + 1, Long.MAX_VALUE, PAGE);

@@ -112,7 +112,7 @@ public final class CassandraImport {
       List<Reservation> reservations =
           rows.stream()
               .filter(row -> row.ordering() >= first && row.ordering() <= last)
-              .map(row -> new Reservation(row.ordering(), row.persistenceId(), row.sequenceNr(), 1))
+              .map(Reservation::of)
               .toList();
       if (!feed.add(new FeedPage(first, last, reservations))) {
         throw new JournalUnavailableException(

@@ -1,6 +1,8 @@
 package io.mycelium.persistence.cassandra;
 
+import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.persistence.AnsweringTime;
+import io.mycelium.persistence.BaseSnapshots;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** Reads a journal in Cassandra. Closing it closes its connection. */
 public final class CassandraReader implements JournalReader {
@@ -40,6 +43,19 @@ public final class CassandraReader implements JournalReader {
     return read(
         limit,
         () -> feed.after(ordering, idPrefix, limit).stream().map(EventTable.Event::row).toList());
+  }
+
+  @Override
+  public Optional<StoredSnapshot> base(String persistenceId) {
+    String id = BaseSnapshots.idOf(persistenceId);
+    return read(1, () -> new SnapshotTables(cql).latest(id, SnapshotSelectionCriteria.latest()))
+        .map(BaseSnapshots::read);
+  }
+
+  @Override
+  public Optional<StoredRow> last(String persistenceId) {
+    long number = read(1, () -> events.tail(persistenceId)).sequenceNr();
+    return events(persistenceId, number, number, 1).stream().findFirst();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.mycelium.persistence.cassandra;
 
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
+import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
@@ -49,6 +50,11 @@ public final class CassandraStore implements JournalStore, EventStore {
   }
 
   @Override
+  public EventRemoval removal() {
+    return new CassandraRemoval(this);
+  }
+
+  @Override
   public SnapshotStore snapshots() {
     return snapshots;
   }
@@ -66,6 +72,11 @@ public final class CassandraStore implements JournalStore, EventStore {
   @Override
   public long highest(String persistenceId) {
     return tail(persistenceId).sequenceNr();
+  }
+
+  /** Whether an entity is open, after the list was corrected by its last event. */
+  boolean isOpen(String id) {
+    return lists.isOpen(id) && tail(id).closedAt() == 0;
   }
 
   private EventTable.Tail tail(String id) {

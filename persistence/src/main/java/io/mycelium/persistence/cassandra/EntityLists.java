@@ -53,6 +53,16 @@ final class EntityLists {
             id));
   }
 
+  /** Takes an id out of the live entities, unless it was added after this time. Blocks. */
+  void removeAsOf(String id, long timeMs) {
+    cql.rows(
+        "DELETE FROM mycelium.entities USING TIMESTAMP ? WHERE list = ? AND shard = ? AND id = ?",
+        timeMs * 1_000,
+        LIVE,
+        shard(id),
+        id);
+  }
+
   // The index is the timestamp, so openings and closings apply in log order whatever the clocks
   // say.
   CompletableFuture<List<Row>> open(String id, long index) {

@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The statements on the table {@code events}. An entity has one partition for each bucket of
  * sequence numbers. The events of one append are all in the bucket of the first.
+ *
+ * <p>Without {@code stub_nr}, the column {@code stub} of the first partition holds the sequence
+ * number of the entity's base: the partitions before that event may be empty.
  */
 final class EventTable {
   /** The most events of one append. */
@@ -24,8 +27,8 @@ final class EventTable {
 
   static final long BUCKET_SIZE = 10_000;
 
-  private static final String PARTITION = " WHERE id = ? AND bucket = ?";
-  private static final String ROW = PARTITION + " AND sequence_nr = ?";
+  static final String PARTITION = " WHERE id = ? AND bucket = ?";
+  static final String ROW = PARTITION + " AND sequence_nr = ?";
   private static final String SET =
       " SET ordering = ?, openness = ?, serializer = ?, manifest = ?, previous = ?, digest = ?,"
           + " encoded = ?"
@@ -71,10 +74,41 @@ final class EventTable {
     return (sequenceNr - 1) / BUCKET_SIZE;
   }
 
-  /** Stores the events under their reservation, unless that or a sequence number is gone. */
+  /** The first bucket that may hold an event: an append that began there may reach this far. */
+  static long firstBucket(long sequenceNr) {
+    return bucket(Math.max(1, sequenceNr - MAX_APPEND + 1));
+  }
+
+  /** Stores the events, unless their reservation, a sequence number or their entity is gone. */
   CompletableFuture<Outcome> insert(Reservation reserved, List<NewEvent> events, Openness change) {
     long bucket = bucket(reserved.sequenceNr());
+    if (bucket == 0 || change != Openness.OPENED) {
+      return insertAll(reserved, events, change);
+    }
+    // A condition can't reach the first partition, which a removal deletes first.
+    return range(reserved.id(), 0, 1, 1, 1)
+        .thenCompose(
+            first ->
+                first.isEmpty()
+                    ? CompletableFuture.completedFuture(Outcome.TAKEN)
+                    : insertAll(reserved, events, change));
+  }
+
+  private CompletableFuture<Outcome> insertAll(
+      Reservation reserved, List<NewEvent> events, Openness change) {
+    long bucket = bucket(reserved.sequenceNr());
     List<Query> batch = new ArrayList<>();
+    StoredRow first = events.getFirst().row();
+    if (bucket == 0 && first.isSealed() && first.sequenceNr() > 1) {
+      // A condition needs a write, so this one repeats a value of the event before.
+      batch.add(
+          Query.of(
+              "UPDATE mycelium.events SET serializer = ?" + ROW + " IF ordering != null",
+              first.serializer(),
+              reserved.id(),
+              bucket,
+              first.sequenceNr() - 1));
+    }
     for (int i = 0; i < events.size(); i++) {
       Openness said = i == events.size() - 1 ? change : Openness.UNCHANGED;
       List<Object> values = values(events.get(i).row(), reserved.index() + i, said, bucket);
@@ -189,8 +223,7 @@ final class EventTable {
   List<StoredRow> ofEntity(String id, long from, long to, int limit) {
     List<StoredRow> rows = new ArrayList<>();
     long next = Math.max(from, 1);
-    // An append that began in the bucket before may reach this far.
-    long bucket = bucket(Math.max(1, next - MAX_APPEND + 1));
+    long bucket = firstBucket(next);
     while (rows.size() < limit && next <= to && bucket <= bucket(next)) {
       for (Event event : Cql.await(range(id, bucket++, next, to, limit - rows.size()))) {
         rows.add(event.row());
@@ -221,7 +254,7 @@ final class EventTable {
     for (long bucket = 0; bucket <= bucket(tail.sequenceNr() + 1); bucket++) {
       Query last =
           Query.of(
-              "SELECT sequence_nr, ordering, openness, stub_nr FROM mycelium.events"
+              "SELECT sequence_nr, ordering, openness, stub_nr, stub FROM mycelium.events"
                   + PARTITION
                   + " ORDER BY sequence_nr DESC LIMIT 1",
               id,
@@ -230,7 +263,11 @@ final class EventTable {
         if (!row.isNull("stub_nr")) {
           return new Tail(row.getLong("stub_nr"), 0, true);
         }
-        if (!row.isNull("sequence_nr")) {
+        if (!row.isNull("stub")) {
+          tail = new Tail(ByteBuffer.wrap(Cql.bytes(row, "stub")).getLong(), 0, false);
+          bucket = Math.max(bucket, firstBucket(tail.sequenceNr()) - 1);
+        }
+        if (!row.isNull("sequence_nr") && row.getLong("sequence_nr") >= tail.sequenceNr()) {
           boolean closed = Cql.text(row, "openness").equals(Openness.CLOSED.name());
           tail = new Tail(row.getLong("sequence_nr"), closed ? row.getLong("ordering") : 0, false);
         }
@@ -271,7 +308,8 @@ final class EventTable {
     return true;
   }
 
-  private static Query mark(Stub stub, long bucket) {
+  /** Makes a partition refuse appends, unless an event follows the stub's. */
+  static Query mark(Stub stub, long bucket) {
     return Query.of(
         "UPDATE mycelium.events SET stub_nr = ?, stub = ?" + ROW + " IF ordering = null",
         stub.sequenceNr(),

@@ -1,6 +1,7 @@
 package io.mycelium.persistence.cassandra;
 
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.StoredRow;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,6 +23,10 @@ record FeedPage(long first, long last, List<Reservation> reservations) {
 
   /** Consecutive indexes for consecutive events of one entity, which may never be stored. */
   record Reservation(long index, String id, long sequenceNr, int count) {
+    static Reservation of(StoredRow row) {
+      return new Reservation(row.ordering(), row.persistenceId(), row.sequenceNr(), 1);
+    }
+
     long lastIndex() {
       return index + count - 1;
     }

@@ -64,10 +64,14 @@ final class FeedReader {
    * The events after an index, up to the limit or to all that were acknowledged before the call.
    */
   List<Event> after(long index, String idPrefix, int limit) {
+    // Without this bound, a reader that keeps up with busy writers would never return.
+    return between(index, feed.head(), idPrefix, limit);
+  }
+
+  /** The events after an index, up to the limit or to a reserved index. */
+  List<Event> between(long index, long head, String idPrefix, int limit) {
     List<Event> found = new ArrayList<>();
     long scanned = Math.max(index, 0);
-    // Without this bound, a reader that keeps up with busy writers would never return.
-    long head = feed.head();
     while (found.size() < limit && scanned < head) {
       List<FeedPage> pages =
           feed.from(scanned + 1, idPrefix.isEmpty() ? Math.min(limit, SPAN) : SPAN);
@@ -100,6 +104,10 @@ final class FeedReader {
     NavigableMap<Long, Event> stored = lookUp(window);
     List<Reservation> missing =
         window.stream().filter(each -> !stored.containsKey(each.index())).toList();
+    if (!missing.isEmpty()) {
+      long gaps = feed.gapsThrough();
+      missing = missing.stream().filter(each -> each.index() > gaps).toList();
+    }
     stored.putAll(lookUp(decide(missing)));
     return List.copyOf(stored.values());
   }

@@ -1,6 +1,7 @@
 package io.mycelium.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -8,6 +9,9 @@ import java.util.UUID;
 /** The statements on the table {@code feed}. They block. */
 final class FeedTable {
   private static final String COLUMNS = "SELECT first, last, reservations FROM mycelium.feed";
+
+  private static final String GAPS = " WHERE kind = 'feed' AND name = 'gaps'";
+  private static final int RESERVATIONS_OF_PAGE = 1_000;
 
   private final Cql cql;
   private volatile long knownHead;
@@ -18,7 +22,7 @@ final class FeedTable {
 
   /** The last reserved index; 0 for none. */
   long head() {
-    long head = knownHead;
+    long head = knownHead == 0 ? gapsThrough() : knownHead;
     while (true) {
       List<Row> last =
           cql.rows(
@@ -30,6 +34,60 @@ final class FeedTable {
         return head;
       }
     }
+  }
+
+  /** The index up to which a reservation without its events means that they were removed. */
+  long gapsThrough() {
+    return cql.rows("SELECT value FROM mycelium.records" + GAPS).stream()
+        .mapToLong(row -> Long.parseLong(Cql.text(row, "value")))
+        .sum();
+  }
+
+  /** Raises {@link #gapsThrough}. The index is the timestamp, so the highest one wins. */
+  void allowGaps(long index) {
+    cql.rows(
+        "UPDATE mycelium.records USING TIMESTAMP ? SET value = ?" + GAPS,
+        index,
+        Long.toString(index));
+  }
+
+  /** How many events the pages of the bucket that begins with this index name. */
+  long reservedEvents(long first) {
+    long count = 0;
+    for (long next = first; next <= FeedPage.bucketEnd(first); ) {
+      List<FeedPage> pages = from(next, RESERVATIONS_OF_PAGE);
+      for (FeedPage page : pages) {
+        count += page.reservations().stream().mapToInt(FeedPage.Reservation::count).sum();
+      }
+      next = pages.isEmpty() ? Long.MAX_VALUE : pages.getLast().last() + 1;
+    }
+    return count;
+  }
+
+  /** Atomically replaces the pages of a full bucket by new ones with these reservations. */
+  void replace(long first, List<FeedPage.Reservation> kept) {
+    long bucket = FeedPage.bucket(first);
+    long micros = InstantSource.system().millis() * 1_000;
+    List<Cql.Query> batch = new ArrayList<>();
+    batch.add(
+        Cql.Query.of(
+            "DELETE FROM mycelium.feed USING TIMESTAMP ? WHERE bucket = ?", micros, bucket));
+    long next = first;
+    for (int from = 0; next <= FeedPage.bucketEnd(first); from += RESERVATIONS_OF_PAGE) {
+      int to = Math.min(kept.size(), from + RESERVATIONS_OF_PAGE);
+      long last = to == kept.size() ? FeedPage.bucketEnd(first) : kept.get(to - 1).index();
+      batch.add(
+          Cql.Query.of(
+              "INSERT INTO mycelium.feed (bucket, first, last, reservations) VALUES (?, ?, ?, ?)"
+                  + " USING TIMESTAMP ?",
+              bucket,
+              next,
+              last,
+              new FeedPage(next, last, kept.subList(from, to)).encoded(),
+              micros + 1));
+      next = last + 1;
+    }
+    Cql.await(cql.run(batch));
   }
 
   /** Adds a page after the head; false if another writer was first. */

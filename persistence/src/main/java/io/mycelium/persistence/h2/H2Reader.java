@@ -1,6 +1,8 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.persistence.AnsweringTime;
+import io.mycelium.persistence.BaseSnapshots;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** Reads the journal of an H2 server. */
 public final class H2Reader implements JournalReader {
@@ -38,6 +41,23 @@ public final class H2Reader implements JournalReader {
     return read(
         "read on from " + ordering,
         session -> EventTable.inOrder(session, ordering, idPrefix, limit));
+  }
+
+  @Override
+  public Optional<StoredSnapshot> base(String persistenceId) {
+    return read(
+            "read " + persistenceId,
+            session ->
+                SnapshotTable.latest(
+                    session, BaseSnapshots.idOf(persistenceId), SnapshotSelectionCriteria.latest()))
+        .map(BaseSnapshots::read);
+  }
+
+  @Override
+  public Optional<StoredRow> last(String persistenceId) {
+    long number =
+        read("read " + persistenceId, session -> EventTable.highest(session, persistenceId));
+    return events(persistenceId, number, number, 1).stream().findFirst();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.mycelium.persistence.h2;
 
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
+import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
@@ -42,6 +43,11 @@ public final class H2Store implements JournalStore, EventStore, SnapshotStore {
   @Override
   public EventStore events() {
     return this;
+  }
+
+  @Override
+  public EventRemoval removal() {
+    return new H2Removal(administrator, this);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
@@ -132,16 +133,29 @@ public final class JournalPlugin extends AsyncWriteJournal {
             int limit = (int) Math.min(PAGE, left);
             List<StoredRow> page = store.reader().events(persistenceId, from, toSequenceNr, limit);
             page.forEach(row -> replay.accept(event(row)));
-            if (page.isEmpty() && from == 1) {
-              store.reader().stub(persistenceId).ifPresent(stub -> replay.accept(event(stub)));
-            }
-            if (page.size() < limit) {
+            if (page.isEmpty()) {
+              replayStub(persistenceId, from, replay);
               return;
             }
-            left -= limit;
+            left -= page.size();
             from = page.getLast().sequenceNr() + 1;
           }
         });
+  }
+
+  /** Without a stub, the entity would go on with a state that lacks its later events. */
+  private void replayStub(String persistenceId, long from, Consumer<PersistentRepr> replay) {
+    replay.accept(
+        event(
+            store
+                .reader()
+                .stub(persistenceId)
+                .filter(_ -> from == 1)
+                .orElseThrow(
+                    () ->
+                        new JournalUnavailableException(
+                            "event %d of %s is not in the journal"
+                                .formatted(from, persistenceId)))));
   }
 
   /** An archived entity recovers from its stub, which is an envelope. */

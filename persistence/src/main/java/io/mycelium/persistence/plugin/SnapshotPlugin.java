@@ -1,6 +1,7 @@
 package io.mycelium.persistence.plugin;
 
 import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.persistence.BaseSnapshots;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.SnapshotStore.Snapshot;
@@ -15,6 +16,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
+import scala.util.Try;
 
 /** The snapshot plug-in of Pekko Persistence, for any store. */
 public final class SnapshotPlugin extends SnapshotStore {
@@ -39,13 +41,32 @@ public final class SnapshotPlugin extends SnapshotStore {
       String persistenceId, SnapshotSelectionCriteria criteria) {
     return FutureConverters.asScala(
         calls.submit(
-            "load the snapshot of " + persistenceId,
-            () ->
-                store
-                    .snapshots()
-                    .latest(persistenceId, criteria)
-                    .map(this::selected)
-                    .filter(SnapshotPlugin::isCurrent)));
+            "load the snapshot of " + persistenceId, () -> newest(persistenceId, criteria)));
+  }
+
+  /** The entity's own snapshot, or its base if that is newer or the only usable one. */
+  private Optional<SelectedSnapshot> newest(String id, SnapshotSelectionCriteria criteria) {
+    Optional<Snapshot> own = store.snapshots().latest(id, criteria);
+    Try<Optional<SelectedSnapshot>> read =
+        Try.apply(() -> own.map(this::selected).filter(SnapshotPlugin::isCurrent));
+    long usable =
+        read.isFailure() ? 0 : read.get().map(is -> is.metadata().sequenceNr()).orElse(0L);
+    return base(id, usable).or(read::get);
+  }
+
+  private Optional<SelectedSnapshot> base(String id, long after) {
+    return store
+        .snapshots()
+        .latest(
+            BaseSnapshots.idOf(id),
+            SnapshotSelectionCriteria.create(Long.MAX_VALUE, Long.MAX_VALUE, after + 1, 0))
+        .map(this::selected)
+        .map(
+            base ->
+                SelectedSnapshot.create(
+                    SnapshotMetadata.apply(
+                        id, base.metadata().sequenceNr(), base.metadata().timestamp()),
+                    base.snapshot()));
   }
 
   private static boolean isCurrent(SelectedSnapshot selected) {

@@ -1,8 +1,10 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Folding;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.Objects;
@@ -27,14 +29,15 @@ record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
         .findFirst();
   }
 
-  /** An entity's state, from all its events. */
+  /** An entity's state, from its base and its events. */
   <E, S extends Folding<E, S>> S replay(String name, EventCodec<E> events, S empty) {
     return EntityClient.reading(
         () -> {
-          AtomicReference<S> state = new AtomicReference<>(empty);
+          Audited<S> start = Retained.start(journal, prefix() + name, empty);
+          AtomicReference<S> state = new AtomicReference<>(start.state());
           journal.forEach(
               prefix() + name,
-              1,
+              start.sequenceNr() + 1,
               row ->
                   state.updateAndGet(
                       before -> before.after(events.decode(row.envelope().payload()))));

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.persistence.JournalReader;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,12 @@ final class JobIndex {
   synchronized List<String> oldestFirst() {
     JournalReader journal = names.journal();
     long reached = journal.lastIndex();
+    // Jobs are removed before each such event.
+    if (journal.last(SealLog.ID).filter(row -> row.ordering() > read).isPresent()) {
+      timesMs.clear();
+      ordered.clear();
+      read = 0;
+    }
     if (read == 0 || reached == 0 || reached - read > MAX_FOLLOWED) {
       names.all().forEach(this::add);
     } else {

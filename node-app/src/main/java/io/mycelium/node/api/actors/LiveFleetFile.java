@@ -3,6 +3,8 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.api.ComponentId;
+import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.audit.replay.PastRules;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -32,7 +34,8 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Joins the sections of the fleet file. */
-public record LiveFleetFile(KindPorts ports, FleetSettingStore settings, Webhooks webhooks)
+public record LiveFleetFile(
+    KindPorts ports, FleetSettingStore settings, Webhooks webhooks, JournalProof log)
     implements FleetFileControl {
   private static final String SETTINGS = "settings";
   private static final String POLICIES = "update-policies";
@@ -64,9 +67,12 @@ public record LiveFleetFile(KindPorts ports, FleetSettingStore settings, Webhook
 
   @Override
   public FleetFile export(Principal who, Instant time) {
-    try {
+    try (SealedJournal sealed = log.withSealed(time)) {
       return EntityClient.reading(
-          () -> export(who, new PastRules(ports.context().journal(), time)));
+          () -> {
+            boolean isRecent = time.isAfter(log.seals().current().sealedTime());
+            return export(who, new PastRules(isRecent ? log.store() : sealed, time));
+          });
     } catch (AuditException e) {
       throw new ApiException(ApiError.of(e.reason()), String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
@@ -8,13 +9,13 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -43,9 +44,7 @@ public final class PlannedFiles {
   private final InstantSource clock;
 
   /** Each schedule as far as it was read, since one may have a million events. */
-  private final Map<String, Read> schedules = new HashMap<>();
-
-  private record Read(long sequenceNr, ScheduleState state) {}
+  private final Map<String, Audited<ScheduleState>> schedules = new HashMap<>();
 
   /** The reader of a node whose files expire after {@code retention}. */
   public PlannedFiles(
@@ -89,21 +88,17 @@ public final class PlannedFiles {
   private List<JobPlan> scheduled() {
     List<String> names = new EntityNames(journal, ScheduleActor.KEY).open();
     schedules.keySet().retainAll(names);
-    Read none = new Read(0, ScheduleState.EMPTY);
     for (String name : names) {
-      journal.forEach(
-          ScheduleActor.KEY.name() + "|" + name,
-          schedules.getOrDefault(name, none).sequenceNr() + 1,
-          row -> {
-            ScheduleEvent event = ScheduleActor.EVENTS.decode(row.envelope().payload());
-            schedules.put(
-                name,
-                new Read(
-                    row.sequenceNr(), schedules.getOrDefault(name, none).state().after(event)));
-          });
+      String id = Retained.prefixOf(ScheduleActor.KEY) + name;
+      Audited<ScheduleState> base = Retained.SCHEDULE.start(journal, id);
+      Audited<ScheduleState> known = schedules.getOrDefault(name, base);
+      schedules.put(
+          name,
+          Retained.SCHEDULE.after(
+              known.sequenceNr() < base.sequenceNr() ? base : known, journal, Long.MAX_VALUE));
     }
     return schedules.values().stream()
-        .map(Read::state)
+        .map(Audited::state)
         .filter(state -> state.set() != null)
         .map(state -> state.rule().plan())
         .toList();

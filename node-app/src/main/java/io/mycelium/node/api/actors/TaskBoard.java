@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.saved.MemoryView;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.SavedInput;
@@ -26,6 +27,7 @@ public final class TaskBoard extends MemoryView<TaskIndex> {
   private static final int BYTES_OF_TASK = 300;
 
   private final JournalReader journal;
+  private final SealLog seals;
   private final ViewSettings settings;
   private final InstantSource clock;
 
@@ -41,6 +43,7 @@ public final class TaskBoard extends MemoryView<TaskIndex> {
         clock,
         ChronoUnit.FOREVER.getDuration());
     this.journal = journal;
+    this.seals = new SealLog(journal);
     this.settings = settings;
     this.clock = clock;
   }
@@ -72,6 +75,7 @@ public final class TaskBoard extends MemoryView<TaskIndex> {
             query(
                 reader -> {
                   reader.readToEnd(() -> {});
+                  reader.content().dropSealed(seals.current());
                   saveIfAhead(SAVE_EVERY);
                   return answer.apply(reader.content());
                 }));

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.saved.Fold;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
@@ -43,6 +44,7 @@ final class TaskIndex implements Fold {
           Comparator.comparingLong(TaskLine::changedMs)
               .thenComparingLong(line -> line.submission().index()));
   private long reasonChars;
+  private long sealEvents;
 
   /** Some tasks, and the cursor of the following page or empty text. */
   record Page(List<TaskLine> lines, String next) {}
@@ -95,6 +97,20 @@ final class TaskIndex implements Fold {
             || finished.first().changedMs() < endedSinceMs)) {
       remove(finished.first());
     }
+  }
+
+  /** Drops the tasks that ended in the sealed time, and those that have left the journal. */
+  void dropSealed(SealLog.State seals) {
+    if (seals.head().sequenceNr() == sealEvents || seals.seals().isEmpty()) {
+      return;
+    }
+    for (TaskLine line : List.copyOf(byIndex.headMap(seals.sealedIndex(), true).values())) {
+      if ((line.hasEnded() && line.changedMs() <= seals.sealedTime().toEpochMilli())
+          || journal.events(TaskLine.ID_PREFIX + line.task(), 1, 1, 1).isEmpty()) {
+        remove(line);
+      }
+    }
+    sealEvents = seals.head().sequenceNr();
   }
 
   private void remove(TaskLine line) {

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.saved.MemoryView;
@@ -99,12 +100,14 @@ public final class Timeline extends MemoryView<TimelineIndex> {
 
   @Override
   protected TimelineIndex empty() {
-    return new TimelineIndex(capacity, journal);
+    SealLog.State seals = new SealLog(journal).current();
+    return new TimelineIndex(capacity, journal)
+        .from(seals.seals().isEmpty() ? 0 : seals.sealedTime().toEpochMilli() + 1);
   }
 
   @Override
   protected TimelineIndex load(SavedInput in) {
-    return empty().read(in);
+    return new TimelineIndex(capacity, journal).read(in);
   }
 
   private static TimelineView indexed(TimelineIndex index, long timeMs, ListQuery query) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.fleet.FleetEvent;
@@ -13,6 +14,7 @@ import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.saved.Fold;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
@@ -61,6 +63,10 @@ final class TimelineIndex implements Fold {
   private final NavigableMap<Long, Track<TaskLine>> tasksInOrder = new TreeMap<>();
   private final Deque<NodeLoss> losses = new ArrayDeque<>();
   private final Deque<Long> segmentEndsMs = new ArrayDeque<>();
+
+  /** The sequence numbers of the bases; not saved, since a copy is past all of them. */
+  private final Map<String, Long> bases = new HashMap<>();
+
   private Track<FleetState> fleet = new Track<>(0, FleetState.EMPTY);
   private long weight;
   private long beginsMs = Long.MAX_VALUE;
@@ -92,6 +98,9 @@ final class TimelineIndex implements Fold {
     int bar = row.persistenceId().indexOf('|');
     String type = row.persistenceId().substring(0, Math.max(0, bar));
     String id = row.persistenceId().substring(bar + 1);
+    if (isInBase(row, id)) {
+      return;
+    }
     if (type.equals(TaskActor.KEY.name())) {
       addTask(id, row, envelope);
     } else if (type.equals(ComponentActor.KEY.name())) {
@@ -110,6 +119,38 @@ final class TimelineIndex implements Fold {
         dropBefore(segmentEndsMs.remove());
       }
     }
+  }
+
+  /** Whether an event is part of its entity's base, at which the entity's states then begin. */
+  private boolean isInBase(StoredRow row, String id) {
+    String entity = row.persistenceId();
+    if (row.sequenceNr() == 1) {
+      if (Retained.is(ComponentActor.KEY, entity)) {
+        ComponentState state = base(Retained.INSTANCE.start(journal, entity));
+        instanceStates.put(id, RecordedViews.withoutAttempts(state, true));
+        Held held = new Held(RecordedViews.withoutAttempts(state, false), state.leases().size());
+        instances.put(id, new Track<>(0, held));
+      } else if (Retained.is(NodeActor.KEY, entity)) {
+        nodes.put(id, new Track<>(0, base(Retained.NODE.start(journal, entity))));
+      } else if (Retained.is(FleetSupervisor.KEY, entity)) {
+        fleet = new Track<>(0, base(Retained.FLEET.start(journal, entity)));
+      }
+    }
+    return row.sequenceNr() <= bases.getOrDefault(entity, 0L);
+  }
+
+  private <S> S base(Audited<S> start) {
+    if (start.sequenceNr() > 0) {
+      bases.put(start.persistenceId(), start.sequenceNr());
+      horizonMs = Math.max(horizonMs, start.time().wallMs());
+    }
+    return start.state();
+  }
+
+  /** Leaves the times up to this one to a replay, since the journal lacks their events. */
+  TimelineIndex from(long timeMs) {
+    horizonMs = Math.max(horizonMs, timeMs);
+    return this;
   }
 
   private void addTask(String id, StoredRow row, Envelope envelope) {

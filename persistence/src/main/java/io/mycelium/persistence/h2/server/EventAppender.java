@@ -3,6 +3,7 @@ package io.mycelium.persistence.h2.server;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.api.TaskId;
+import io.mycelium.persistence.Done;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
@@ -51,35 +52,60 @@ final class EventAppender implements AutoCloseable {
 
   /** Commits all events or none; they are not on disk yet. */
   void append(NewEvents events) throws SQLException {
-    takeTurn();
-    try {
-      Set<String> entities = new HashSet<>();
-      for (NewEvent event : events.events()) {
-        if (entities.add(event.row().persistenceId())) {
-          archiver.requireNotArchived(event.row().persistenceId());
-        }
-        bind(event.row(), event.envelope());
-        var _ = insert.executeUpdate();
-      }
-      for (Map.Entry<String, Openness> change : events.changes().entrySet()) {
-        change(change.getKey(), change.getValue());
-      }
-      connection.commit();
-    } catch (SQLException | RuntimeException | Error e) {
-      undo(e);
-      throw e;
-    } finally {
-      turn.unlock();
-    }
+    insert(events, true);
+  }
+
+  /** The same for events of another journal, in which earlier ones may have been removed. */
+  void copy(NewEvents events) throws SQLException {
+    insert(events, false);
+  }
+
+  private void insert(NewEvents events, boolean checked) throws SQLException {
+    var _ =
+        commit(
+            () -> {
+              Set<String> entities = new HashSet<>();
+              for (NewEvent event : events.events()) {
+                if (checked && entities.add(event.row().persistenceId())) {
+                  archiver.requireContinuable(event.row());
+                }
+                bind(event.row(), event.envelope());
+                var _ = insert.executeUpdate();
+              }
+              for (Map.Entry<String, Openness> change : events.changes().entrySet()) {
+                change(change.getKey(), change.getValue());
+              }
+              return Done.DONE;
+            });
   }
 
   /** Commits the replacement of an entity by its stub; it is not on disk yet. */
   boolean archive(Stub stub) throws SQLException {
+    return commit(() -> archiver.archive(stub));
+  }
+
+  /** Commits the removal of the closed entities whose last events have these indexes. */
+  int remove(String[] ids, Long[] lastIndexes) throws SQLException {
+    return commit(
+        () -> {
+          int removed = 0;
+          for (int i = 0; i < ids.length; i++) {
+            removed += archiver.remove(ids[i], lastIndexes[i]) ? 1 : 0;
+          }
+          return removed;
+        });
+  }
+
+  private interface Transaction<T> {
+    T run() throws SQLException;
+  }
+
+  private <T> T commit(Transaction<T> transaction) throws SQLException {
     takeTurn();
     try {
-      boolean archived = archiver.archive(stub);
+      T result = transaction.run();
       connection.commit();
-      return archived;
+      return result;
     } catch (SQLException | RuntimeException | Error e) {
       undo(e);
       throw e;

@@ -52,13 +52,26 @@ public final class JournalCalls {
   /** {@code CALL JOURNAL.ARCHIVE(id, sequenceNr, bytes)}, for the administrator only. */
   public static boolean archive(Connection caller, String id, long sequenceNr, byte[] bytes)
       throws SQLException {
-    if (!caller.getMetaData().getUserName().equals(Secrets.ADMINISTRATOR_USER)) {
-      throw DbException.get(ErrorCode.ADMIN_RIGHTS_REQUIRED).getSQLException();
-    }
-    OpenJournal served = called(caller);
+    OpenJournal served = calledByAdministrator(caller);
     boolean archived = served.appender().archive(new Stub(id, sequenceNr, bytes));
     served.force().force();
     return archived;
+  }
+
+  /** {@code CALL JOURNAL.REMOVE(ids, indexes of their last events)}, for the administrator only. */
+  public static int remove(Connection caller, String[] ids, Long[] lastIndexes)
+      throws SQLException {
+    OpenJournal served = calledByAdministrator(caller);
+    int removed = served.appender().remove(ids, lastIndexes);
+    served.force().force();
+    return removed;
+  }
+
+  private static OpenJournal calledByAdministrator(Connection caller) throws SQLException {
+    if (!caller.getMetaData().getUserName().equals(Secrets.ADMINISTRATOR_USER)) {
+      throw DbException.get(ErrorCode.ADMIN_RIGHTS_REQUIRED).getSQLException();
+    }
+    return called(caller);
   }
 
   private static OpenJournal called(Connection caller) throws SQLException {

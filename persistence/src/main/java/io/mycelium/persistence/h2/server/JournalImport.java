@@ -97,7 +97,7 @@ public final class JournalImport implements AutoCloseable {
 
   private void flush() {
     try {
-      appender.append(new NewEvents(pending, changes));
+      appender.copy(new NewEvents(pending, changes));
     } catch (SQLException e) {
       throw failed(e);
     }

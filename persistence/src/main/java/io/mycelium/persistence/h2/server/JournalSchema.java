@@ -82,7 +82,7 @@ final class JournalSchema {
       }
       statement.execute("SET DEFAULT_LOCK_TIMEOUT 10000");
 
-      for (String call : List.of("FORCE", "APPEND", "ARCHIVE")) {
+      for (String call : List.of("FORCE", "APPEND", "ARCHIVE", "REMOVE")) {
         statement.execute("DROP ALIAS IF EXISTS JOURNAL." + call);
         statement.execute(
             "CREATE ALIAS JOURNAL.%s FOR '%s.%s'"

@@ -1,0 +1,205 @@
+package io.mycelium.audit.proof;
+
+import io.mycelium.audit.proof.SealEvent.Seal;
+import io.mycelium.audit.retention.Retained;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * A store together with its sealed files, as if no event had been removed. The id of a removed
+ * entity can be used again, so a read by id finds the latest entity that began by a given time.
+ * Closing leaves the store open.
+ */
+public final class SealedJournal implements JournalReader {
+  private static final int MAX_OPEN = 32;
+  private static final int MAX_ENTITIES = 256;
+
+  private final JournalReader store;
+  private final SealLog log;
+  private final SealedFiles files;
+  private final Instant asOf;
+  private final SequencedMap<Long, SealedFile> open = new LinkedHashMap<>();
+  private final SequencedMap<String, Entity> entities = new LinkedHashMap<>();
+
+  /** The events of an entity in one file: their positions, and the first one's number. */
+  private record Part(Seal seal, int from, int to, long firstNumber) {
+    long lastNumber() {
+      return firstNumber + to - from - 1;
+    }
+  }
+
+  /** The sealed events of an entity, and whether the store has its later ones. */
+  private record Entity(List<Part> parts, boolean goesOn) {}
+
+  /** A reader that opens files as it needs them. */
+  public SealedJournal(JournalReader store, SealLog log, SealedFiles files, Instant asOf) {
+    this.store = store;
+    this.log = log;
+    this.files = files;
+    this.asOf = asOf;
+  }
+
+  SealLog.State seals() {
+    return log.current();
+  }
+
+  @Override
+  public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
+    List<StoredRow> rows = new ArrayList<>();
+    long after = ordering;
+    SealLog.State known = log.current();
+    while (true) {
+      for (Seal seal : known.seals()) {
+        if (seal.lastIndex() > after && rows.size() < limit) {
+          rows.addAll(sealedAfter(seal, after, idPrefix, limit - rows.size()));
+          after = seal.lastIndex();
+        }
+      }
+      if (rows.size() == limit) {
+        return rows;
+      }
+      List<StoredRow> stored = store.eventsAfter(after, idPrefix, limit - rows.size());
+      // INVARIANT: after the store was read. A seal is recorded before its events are removed.
+      known = log.current();
+      if (known.sealedIndex() <= Math.max(0, after)) {
+        rows.addAll(stored);
+        return rows;
+      }
+    }
+  }
+
+  private synchronized List<StoredRow> sealedAfter(
+      Seal seal, long after, String prefix, int limit) {
+    return file(seal).eventsAfter(after, prefix, limit);
+  }
+
+  @Override
+  public synchronized List<StoredRow> events(String persistenceId, long from, long to, int limit) {
+    if (Retained.isKeptWhole(persistenceId)) {
+      return store.events(persistenceId, from, to, limit);
+    }
+    Entity entity = entities.get(persistenceId);
+    entities.putLast(persistenceId, entity = entity == null ? find(persistenceId) : entity);
+    if (entities.size() > MAX_ENTITIES) {
+      entities.pollFirstEntry();
+    }
+    List<StoredRow> rows = new ArrayList<>();
+    long next = from;
+    for (Part part : entity.parts()) {
+      next = Math.max(next, part.firstNumber());
+      for (; next <= Math.min(to, part.lastNumber()) && rows.size() < limit; next++) {
+        rows.add(file(part.seal()).at(part.from() + (int) (next - part.firstNumber())));
+      }
+    }
+    if (entity.goesOn() && next <= to && rows.size() < limit) {
+      rows.addAll(store.events(persistenceId, next, to, limit - rows.size()));
+    }
+    return rows;
+  }
+
+  /** Goes back through the files to the entity's first event. No file has two with one id. */
+  private Entity find(String id) {
+    Optional<StoredRow> stored = store.events(id, 1, 1, 1).stream().findFirst();
+    SealLog.State known = log.current();
+    Entity later = new Entity(List.of(), true);
+    boolean isNew = stored.filter(first -> first.ordering() > known.sealedIndex()).isPresent();
+    if (isNew && hasBegun(stored.get())) {
+      return later;
+    }
+    boolean goesOn = stored.isPresent() && !isNew;
+    List<Part> parts = new ArrayList<>();
+    for (Seal seal : known.seals().reversed()) {
+      SealedFile file = file(seal);
+      int from = file.from(id);
+      int to = file.after(id);
+      if (from < to) {
+        StoredRow first = file.at(from);
+        parts.addFirst(new Part(seal, from, to, first.sequenceNr()));
+        if (first.sequenceNr() == 1) {
+          later = new Entity(List.copyOf(parts), goesOn);
+          if (hasBegun(first)) {
+            break;
+          }
+          parts.clear();
+          goesOn = false;
+        }
+      }
+    }
+    return later;
+  }
+
+  private boolean hasBegun(StoredRow first) {
+    return !first.envelope().time().wall().isAfter(asOf);
+  }
+
+  /** The store keeps the event before each one that is not sealed. */
+  @Override
+  public Optional<StoredRow> before(StoredRow row) {
+    return store.before(row);
+  }
+
+  @Override
+  public synchronized List<String> persistenceIds(String prefix, String after, int limit) {
+    SortedSet<String> ids = new TreeSet<>(store.persistenceIds(prefix, after, limit));
+    log.current()
+        .seals()
+        .forEach(seal -> ids.addAll(file(seal).persistenceIds(prefix, after, limit)));
+    return ids.stream().limit(limit).toList();
+  }
+
+  private SealedFile file(Seal seal) {
+    SealedFile file = open.get(seal.lastIndex());
+    file = file == null ? new SealedFile(files.require(seal), seal) : file;
+    open.putLast(seal.lastIndex(), file);
+    if (open.size() > MAX_OPEN) {
+      open.pollFirstEntry().getValue().close();
+    }
+    return file;
+  }
+
+  @Override
+  public List<String> openIds(String prefix, String after, int limit) {
+    return store.openIds(prefix, after, limit);
+  }
+
+  @Override
+  public Optional<Stub> stub(String persistenceId) {
+    return store.stub(persistenceId);
+  }
+
+  @Override
+  public List<Stub> stubs(String prefix, String after, int limit) {
+    return store.stubs(prefix, after, limit);
+  }
+
+  @Override
+  public void awaitDurable() {
+    store.awaitDurable();
+  }
+
+  @Override
+  public void check() {
+    store.check();
+  }
+
+  @Override
+  public long nanos() {
+    return store.nanos();
+  }
+
+  /** Closes the open files; a later read opens them again. */
+  @Override
+  public synchronized void close() {
+    open.values().forEach(SealedFile::close);
+    open.clear();
+  }
+}

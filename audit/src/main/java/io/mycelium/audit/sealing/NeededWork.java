@@ -1,0 +1,118 @@
+package io.mycelium.audit.sealing;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.proof.AwaitedTasks;
+import io.mycelium.audit.retention.Retained;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * The ended tasks and jobs, and the pages of items, that other entities of the journal still need.
+ * Not thread-safe.
+ */
+final class NeededWork {
+  /** Steps are kept as bits of their keys' hashes, so a few stay that need not. */
+  private static final int STEP_BITS = 1 << 26;
+
+  private final JournalReader journal;
+  private final AwaitedTasks awaited = new AwaitedTasks();
+  private final Set<String> tasks = new HashSet<>();
+  private final Set<String> runs = new HashSet<>();
+  private final Set<JobName> jobs = new HashSet<>();
+  private final Set<String> pages = new HashSet<>();
+  private final BitSet steps = new BitSet();
+
+  NeededWork(JournalReader journal) {
+    this.journal = journal;
+  }
+
+  /**
+   * An instance would refuse the first attempt of a new task whose id it knows with a later one.
+   */
+  void addInstance(ComponentState instance) {
+    instance.attempts().oldestFirst().stream()
+        .filter(holder -> holder.attempt() > 1)
+        .forEach(holder -> tasks.add(holder.task().value()));
+  }
+
+  /** A schedule would start an open run again if that were gone. */
+  void addSchedule(ScheduleState schedule) {
+    runs.addAll(schedule.runs().open());
+    if (schedule.set() != null) {
+      addPlan(schedule.rule().plan());
+    }
+  }
+
+  /** Takes the next event of any task; {@code isRecent} if it is not sealed. */
+  void addTaskEvent(StoredRow row, boolean isRecent) {
+    awaited.add(row.envelope());
+    if (isRecent) {
+      addStep(Retained.nameOf(row.persistenceId()));
+    }
+  }
+
+  void addRun(String run, StepsRecorded recorded) {
+    tasks.add(run);
+    recorded.steps().forEach(step -> step.changed().forEach(item -> addStep(item.task())));
+  }
+
+  void addJob(JobName name, JobPlan plan) {
+    jobs.add(name);
+    addPlan(plan);
+    if (plan.recipe() != null) {
+      for (JobPlan.Page page : plan.pages()) {
+        String id = Retained.prefixOf(ItemPageActor.KEY) + page.digest().hex();
+        for (Envelope stored : journal.envelopes(id, 1, 1, 1)) {
+          ItemPageActor.EVENTS
+              .decode(stored.payload())
+              .items()
+              .forEach(item -> addStep(StepId.of(plan.keyOf(item), 1).value()));
+        }
+      }
+    }
+  }
+
+  private void addPlan(JobPlan plan) {
+    plan.pages().forEach(page -> pages.add(page.digest().hex()));
+    plan.template().work().options().after().forEach(task -> tasks.add(task.value()));
+  }
+
+  private void addStep(String task) {
+    if (task.startsWith(StepId.PREFIX)) {
+      steps.set(bitOf(task));
+    }
+  }
+
+  /** The tasks of one key share a bit, since a search counts up from the first. */
+  private static int bitOf(String step) {
+    return Math.floorMod(step.substring(0, step.lastIndexOf('.')).hashCode(), STEP_BITS);
+  }
+
+  boolean hasTask(String task) {
+    return tasks.contains(task)
+        || runs.contains(task)
+        || awaited.contains(Retained.prefixOf(TaskActor.KEY) + task)
+        || (task.startsWith(StepId.PREFIX) && steps.get(bitOf(task)))
+        || JobName.ofTask(new TaskId(task)).filter(jobs::contains).isPresent();
+  }
+
+  boolean hasJob(String job) {
+    return runs.contains(job);
+  }
+
+  boolean hasPage(String digest) {
+    return pages.contains(digest);
+  }
+}

@@ -1,0 +1,202 @@
+package io.mycelium.audit.sealing;
+
+import static java.util.function.Predicate.not;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.step.StepLogActor;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.api.NodeId;
+import io.mycelium.audit.retention.Retained;
+import io.mycelium.audit.retention.TrimmedType;
+import io.mycelium.persistence.EventRemoval;
+import io.mycelium.persistence.EventRemoval.Last;
+import io.mycelium.persistence.JournalCopies;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One removal of the sealed events that the fleet no longer needs. Each entity goes before those
+ * that it needs, so the journal is consistent after every step, and a removal can be repeated.
+ */
+public final class SealedRemoval {
+  private static final Logger LOG = LoggerFactory.getLogger(SealedRemoval.class);
+
+  /** An entity is trimmed once that frees this many events; a base can be larger than fewer. */
+  static final int MIN_TRIMMED = 100;
+
+  private static final int PAGE = 500;
+  private static final int ENTITIES_AT_ONCE = 5_000;
+
+  private final JournalReader journal;
+  private final EventRemoval store;
+  private final long through;
+  private final NeededWork needed;
+  private final Consumer<String> progress;
+  private long removed;
+
+  /** The sealed events of an entity that the journal has, other than the first. */
+  private record Span(long from, Last last) {}
+
+  /** A removal of events up to an index, all of which must be in sealed files. */
+  public SealedRemoval(
+      JournalReader journal, EventRemoval store, long through, Consumer<String> progress) {
+    this.journal = journal;
+    this.store = store;
+    this.through = through;
+    this.progress = progress;
+    this.needed = new NeededWork(journal);
+  }
+
+  /** Returns how many entities were removed whole. Blocks. */
+  public long run() {
+    store.begin(through);
+    trimLivingEntities();
+    forEachId(
+        ScheduleActor.KEY,
+        id -> needed.addSchedule(Retained.SCHEDULE.upTo(journal, id, Long.MAX_VALUE).state()));
+    scan(TaskActor.KEY, Long.MAX_VALUE, row -> needed.addTaskEvent(row, row.ordering() > through));
+    remove(JobActor.KEY, job -> !needed.hasJob(job));
+    forEachId(JobActor.KEY, this::addJob);
+    remove(StepLogActor.KEY, this::isRemovableRun);
+    scan(
+        StepLogActor.KEY,
+        Long.MAX_VALUE,
+        row ->
+            needed.addRun(
+                Retained.nameOf(row.persistenceId()),
+                StepLogActor.EVENTS.decode(row.envelope().payload())));
+    remove(TaskActor.KEY, task -> !needed.hasTask(task));
+    remove(ItemPageActor.KEY, page -> !needed.hasPage(page));
+    store.finish(through);
+    return removed;
+  }
+
+  private void trimLivingEntities() {
+    Map<String, Span> spans = new TreeMap<>();
+    scan(
+        "",
+        through,
+        row -> {
+          if (Retained.trimmed(row.persistenceId()).isPresent()) {
+            spans.merge(
+                row.persistenceId(),
+                new Span(row.sequenceNr(), Last.of(row)),
+                (known, next) ->
+                    new Span(known.from() == 1 ? next.from() : known.from(), next.last()));
+          }
+        });
+    String supervisor = Retained.prefixOf(FleetSupervisor.KEY) + FleetSupervisor.ID;
+    Set<String> nodes =
+        Retained.FLEET.upTo(journal, supervisor, Long.MAX_VALUE).state().nodes().keySet().stream()
+            .map(NodeId::value)
+            .collect(Collectors.toSet());
+    Predicate<Span> hasDeparted =
+        span ->
+            Retained.nodeOf(span.last().persistenceId()).filter(not(nodes::contains)).isPresent();
+    removed += store.remove(spans.values().stream().filter(hasDeparted).map(Span::last).toList());
+    spans.values().stream().filter(hasDeparted.negate()).forEach(this::trim);
+  }
+
+  private void trim(Span span) {
+    String id = span.last().persistenceId();
+    long number = span.last().sequenceNr();
+    progress.accept("trimming " + id);
+    if (number - span.from() >= MIN_TRIMMED) {
+      base(id, number).ifPresent(base -> store.trim(base, span.from()));
+    }
+    if (Retained.is(ComponentActor.KEY, id)) {
+      needed.addInstance(Retained.INSTANCE.upTo(journal, id, number).state());
+    }
+  }
+
+  /** Empty if the state is too large, or if the entity could not read it back. */
+  private Optional<StoredSnapshot> base(String id, long number) {
+    TrimmedType<?, ?> type = Retained.trimmed(id).orElseThrow();
+    try {
+      StoredSnapshot base = StoredSnapshot.decode(type.baseAt(journal, id, number).encoded());
+      var _ = type.states().decode(base.state());
+      return Optional.of(base).filter(it -> it.sequenceNr() == number);
+    } catch (EventFormatException e) {
+      LOG.warn("{} keeps its sealed events: {}", id, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private void addJob(String id) {
+    for (Envelope first : journal.envelopes(id, 1, 1, 1)) {
+      needed.addJob(
+          new JobName(Retained.nameOf(id)),
+          JobState.EMPTY.after(JobActor.EVENTS.decode(first.payload())).plan());
+    }
+  }
+
+  /** The record of a run goes just before its task, so that no new run finds it. */
+  private boolean isRemovableRun(String run) {
+    String task = Retained.prefixOf(TaskActor.KEY) + run;
+    return !needed.hasTask(run)
+        && journal.last(task).filter(last -> last.ordering() > through).isEmpty()
+        && !journal.openIds(task, "", 1).contains(task);
+  }
+
+  /** Offers the store the entities of a type, each with its last sealed event so far. */
+  private void remove(EntityTypeKey<?> type, Predicate<String> isUnneeded) {
+    Map<String, Last> found = new LinkedHashMap<>();
+    Runnable flush =
+        () -> {
+          found.keySet().removeIf(id -> !isUnneeded.test(Retained.nameOf(id)));
+          removed += store.remove(List.copyOf(found.values()));
+          found.clear();
+          progress.accept("removed %d entities".formatted(removed));
+        };
+    scan(
+        type,
+        through,
+        row -> {
+          if (found.size() >= ENTITIES_AT_ONCE && !found.containsKey(row.persistenceId())) {
+            flush.run();
+          }
+          found.put(row.persistenceId(), Last.of(row));
+        });
+    flush.run();
+  }
+
+  private void forEachId(EntityTypeKey<?> type, Consumer<String> action) {
+    JournalCopies.forEachId(
+        after -> journal.persistenceIds(Retained.prefixOf(type), after, PAGE), action);
+  }
+
+  private void scan(EntityTypeKey<?> type, long upTo, Consumer<StoredRow> action) {
+    scan(Retained.prefixOf(type), upTo, action);
+  }
+
+  private void scan(String prefix, long upTo, Consumer<StoredRow> action) {
+    List<StoredRow> page;
+    long after = 0;
+    do {
+      page = journal.eventsAfter(after, prefix, PAGE);
+      page.stream().filter(row -> row.ordering() <= upTo).forEach(action);
+      after = page.isEmpty() ? after : page.getLast().ordering();
+    } while (page.size() == PAGE && after < upTo);
+  }
+}

@@ -1,0 +1,120 @@
+package io.mycelium.node.proof;
+
+import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.SealEvent.Seal;
+import io.mycelium.audit.proof.SealedCheck;
+import io.mycelium.audit.proof.Verdict;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.node.problem.Finding;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Looks after the sealed files on one member, and checks them. One caller; calls block. */
+final class SealedWatch {
+  private final JournalProof log;
+  private final SealedFileKeeper files;
+  private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+  private volatile List<Seal> missing = List.of();
+  private volatile Optional<String> misplaced = Optional.empty();
+  private volatile Optional<String> difference = Optional.empty();
+
+  SealedWatch(JournalProof log, SealedFileKeeper files) {
+    this.log = log;
+    this.files = files;
+  }
+
+  /** Brings this machine's files to their place, and notes those that the member can't reach. */
+  void tend() {
+    List<Seal> seals = log.seals().current().seals();
+    Optional<String> failure = Optional.empty();
+    for (Seal seal : seals) {
+      try {
+        files.tend(seal);
+      } catch (IOException e) {
+        failure = Optional.of(RefusedException.reason(e));
+      } catch (FileStoreException e) {
+        failure = Optional.ofNullable(e.getMessage());
+      }
+      if (damaged.contains(seal.name())
+          && files.local(seal).filter(it -> !isWhole(it, seal)).isEmpty()) {
+        damaged.remove(seal.name());
+      }
+    }
+    misplaced = failure;
+    missing = seals.stream().filter(seal -> !files.isReachable(seal)).toList();
+  }
+
+  /** Compares each file on this machine with its seal and with the journal. */
+  void check() {
+    SealedCheck check = new SealedCheck(log.store());
+    Optional<String> found = Optional.empty();
+    Optional<Seal> previous = Optional.empty();
+    for (Seal seal : log.seals().current().seals()) {
+      Optional<Path> file = files.local(seal);
+      if (found.isEmpty() && !seal.signedIn(log.trust())) {
+        found = Optional.of("no node of this fleet has signed the seal of " + seal.name());
+      } else if (file.isPresent() && !isWhole(file.get(), seal)) {
+        damaged.add(seal.name());
+      } else if (found.isEmpty() && file.isPresent()) {
+        found = check.difference(file.get(), previous, seal);
+      }
+      previous = Optional.of(seal);
+    }
+    difference = found.map(Verdict::printable);
+  }
+
+  private boolean isWhole(Path file, Seal seal) {
+    try {
+      return SealedCheck.matches(file, seal) || files.repair(file, seal);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** How the journal differs from the sealed files, by the last check. */
+  Optional<String> difference() {
+    return difference;
+  }
+
+  /** The problems that this member has found. */
+  List<Finding> findings(String node) {
+    String subject = "sealed-files/" + node;
+    List<Finding> found = new ArrayList<>();
+    difference.ifPresent(
+        what ->
+            found.add(
+                Finding.of(
+                    ProblemCode.AUDIT_ALARM,
+                    subject,
+                    "the journal differs from the sealed files: " + what,
+                    "run 'mycelium audit verify'; the sealed files have the events as they were")));
+    misplaced.ifPresent(
+        why ->
+            found.add(
+                Finding.of(
+                    ProblemCode.SEALING_FAILING,
+                    subject,
+                    "sealed files are not in their place: " + why,
+                    "mend that, or change journal.sealed-folder")));
+    List<String> lost =
+        Stream.concat(missing.stream().map(Seal::name), damaged.stream()).sorted().toList();
+    if (!lost.isEmpty()) {
+      found.add(
+          Finding.of(
+              ProblemCode.SEALED_FILE_LOST,
+              subject,
+              "%d sealed files are missing and %d are damaged, first %s"
+                  .formatted(missing.size(), damaged.size(), lost.getFirst()),
+              "put them from a backup into journal.sealed-folder or the fleet directory's archive/; if you keep them elsewhere, add sealed-file-lost to the setting problems.ignore"));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,108 @@
+package io.mycelium.node.proof;
+
+import io.mycelium.api.Version;
+import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.LogSealer;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.node.problem.Finding;
+import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.plugin.SystemStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Wires the sealing of old events, and the care of their files. */
+final class SealingWiring {
+  private static final Duration TICK = Duration.ofSeconds(2);
+  private static final Version SINCE = Version.parse("0.3.0");
+
+  /** The files are tended this often, and a little less often with each of them. */
+  private static final Duration TEND_EVERY = Duration.ofSeconds(20);
+
+  private static final Duration TEND_EACH = Duration.ofMillis(100);
+
+  /** The first check after a start, which should not compete with the start. */
+  private static final Duration FIRST_CHECK = Duration.ofMinutes(10);
+
+  private final NodeContext context;
+  private final JournalProof log;
+  private final SealedFileKeeper files;
+  private final SealedWatch watch;
+  private volatile Optional<SealingRounds> rounds = Optional.empty();
+  private volatile Deadline check;
+  private Deadline tend = Deadline.after(Duration.ZERO);
+
+  SealingWiring(NodeContext context, JournalProof log, SealedFileKeeper files) {
+    this.context = context;
+    this.log = log;
+    this.files = files;
+    this.watch = new SealedWatch(log, files);
+    this.check = Deadline.after(Collections.min(List.of(FIRST_CHECK, checkInterval())));
+  }
+
+  private Duration checkInterval() {
+    return context.settings().cache().scrub().every();
+  }
+
+  void start(VersionGate gate) {
+    SealingRounds sealing =
+        new SealingRounds(
+            new SealingRounds.Ports(
+                log,
+                SystemStore.of(context.system()),
+                files,
+                this::retention,
+                () -> gate.refusal("sealing the event log", SINCE).ifPresent(Outcome::orThrow),
+                context.folders().settledClock(),
+                System::nanoTime),
+            LogSealer.FILE_BYTES);
+    rounds = Optional.of(sealing);
+    context.repeatBlocking("sealing old events", TICK, sealing::round);
+    context.repeatBlocking("checking the sealed files", TICK, this::watch);
+  }
+
+  /** The reachable member with the lowest id seals. Two at once would only repeat work. */
+  private Duration retention() {
+    return context.reach().get().reachable().stream()
+            .min(Comparator.naturalOrder())
+            .filter(context.node()::equals)
+            .isPresent()
+        ? files.settings().get().retention()
+        : Duration.ZERO;
+  }
+
+  private void watch() {
+    if (tend.isOver()) {
+      watch.tend();
+      tend =
+          Deadline.after(
+              TEND_EVERY.plus(TEND_EACH.multipliedBy(log.seals().current().seals().size())));
+    }
+    if (check.isOver()) {
+      watch.check();
+      check = Deadline.after(checkInterval());
+    }
+  }
+
+  /** Makes the next check of the sealed files begin now. */
+  void doubt() {
+    check = Deadline.after(Duration.ZERO);
+  }
+
+  /** How the journal differs from the sealed files, by the last check. */
+  Optional<String> difference() {
+    return watch.difference();
+  }
+
+  /** The problems that this member has found. */
+  List<Finding> findings() {
+    List<Finding> found = new ArrayList<>(watch.findings(context.self().name()));
+    rounds.flatMap(SealingRounds::failure).ifPresent(found::add);
+    return found;
+  }
+}

@@ -1,0 +1,77 @@
+package io.mycelium.persistence.h2;
+
+import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.persistence.BaseSnapshots;
+import io.mycelium.persistence.EventRemoval;
+import io.mycelium.persistence.SnapshotStore;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.util.List;
+
+/** Removes events from an H2 journal, in sessions of its administrator. */
+record H2Removal(JournalSessions administrator, SnapshotStore snapshots) implements EventRemoval {
+  /** About this many events go in one transaction, for which appends may have to wait. */
+  private static final int EVENTS_AT_ONCE = 2_000;
+
+  @Override
+  public void begin(long throughIndex) {}
+
+  @Override
+  public int remove(List<Last> entities) {
+    int removed = 0;
+    int from = 0;
+    long events = 0;
+    for (int to = 1; to <= entities.size(); to++) {
+      events += entities.get(to - 1).sequenceNr();
+      if (events >= EVENTS_AT_ONCE || to == entities.size()) {
+        removed += removeTogether(entities.subList(from, to));
+        from = to;
+        events = 0;
+      }
+    }
+    return removed;
+  }
+
+  private int removeTogether(List<Last> entities) {
+    return administrator.call(
+        "remove sealed events",
+        session -> {
+          PreparedStatement call = session.prepared("CALL JOURNAL.REMOVE(?, ?)");
+          call.setObject(1, entities.stream().map(Last::persistenceId).toArray(String[]::new));
+          call.setObject(2, entities.stream().map(Last::ordering).toArray(Long[]::new));
+          try (ResultSet result = call.executeQuery()) {
+            return result.next() ? result.getInt(1) : 0;
+          }
+        });
+  }
+
+  @Override
+  public void trim(StoredSnapshot base, long from) {
+    BaseSnapshots.save(snapshots, base);
+    for (long next = Math.max(2, from); next < base.sequenceNr(); next += EVENTS_AT_ONCE) {
+      delete(base.persistenceId(), next, Math.min(next + EVENTS_AT_ONCE, base.sequenceNr()) - 1);
+    }
+  }
+
+  private void delete(String id, long from, long to) {
+    var _ =
+        administrator.call(
+            "remove sealed events of " + id,
+            session -> {
+              PreparedStatement delete =
+                  session.prepared(
+                      "DELETE FROM JOURNAL.EVENTS"
+                          + " WHERE PERSISTENCE_ID = ? AND SEQUENCE_NR BETWEEN ? AND ?");
+              delete.setString(1, id);
+              delete.setLong(2, from);
+              delete.setLong(3, to);
+              int deleted = delete.executeUpdate();
+              EventTable.force(session);
+              return deleted;
+            });
+  }
+
+  /** The server compacts its file by itself. */
+  @Override
+  public void finish(long throughIndex) {}
+}
