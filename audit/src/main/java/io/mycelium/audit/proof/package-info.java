@@ -10,6 +10,9 @@
  * digests of their subtrees. Archiving first stores the leaves of the events that it removes, in
  * the {@link io.mycelium.audit.proof.ArchiveLog}, so that nodes need no archive file to sign.
  *
+ * <p>Sealing copies a whole range into a file, and records the tree's subtrees at its end in the
+ * {@link io.mycelium.audit.proof.SealLog}. A node continues the tree from there.
+ *
  * <p>{@code docs/reference/event-log.md#checkpoints} and {@code
  * docs/reference/event-log.md#export-files} specify the bytes.
  */
