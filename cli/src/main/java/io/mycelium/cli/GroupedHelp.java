@@ -47,7 +47,7 @@ final class GroupedHelp {
           new Group("Configure work", "resident secret config apply diff export"),
           new Group("Watch and audit", "logs wait events notify doctor cache memory audit"),
           new Group("Machines", "join-token join leave autostart node node-process"),
-          new Group("Backups and the event log", "backup restore journal"),
+          new Group("Backups and the event log", "backup backup-schedule restore journal"),
           new Group("Access", "login logout context token policy certificate"),
           new Group("Releases and Java components", "release rollout bundle keys dev"),
           new Group("Other commands", "demo bench generate-completion"));

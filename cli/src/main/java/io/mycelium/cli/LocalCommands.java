@@ -20,6 +20,7 @@ final class LocalCommands {
       Set.of(
           "down",
           "backup",
+          "backup-schedule show",
           "node-process",
           "doctor",
           "keys nodes",
@@ -33,6 +34,9 @@ final class LocalCommands {
           "join",
           "leave",
           "restore",
+          "backup-schedule set",
+          "backup-schedule run",
+          "backup-schedule remove",
           "dev",
           "journal accept-restore",
           "journal init",
@@ -70,7 +74,10 @@ final class LocalCommands {
       }
       var _ = context.setValue(Contexts.LOCAL);
     }
-    if (FOR_THE_OWNER.contains(name(command)) && !last.isUsageHelpRequested()) {
+    // The check of a backup uses no fleet directory.
+    if (FOR_THE_OWNER.contains(name(command))
+        && !last.isUsageHelpRequested()
+        && !last.hasMatchedOption("--check")) {
       requireOwner(command);
     }
     return new CommandLine.RunLast().execute(parsed);

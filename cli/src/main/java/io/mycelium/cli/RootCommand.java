@@ -13,6 +13,7 @@ import io.mycelium.cli.config.ExportCommand;
 import io.mycelium.cli.dashboard.DashboardCommand;
 import io.mycelium.cli.declared.DeclaredVerbs;
 import io.mycelium.cli.fleet.BackupCommand;
+import io.mycelium.cli.fleet.BackupScheduleCommand;
 import io.mycelium.cli.fleet.CacheCommand;
 import io.mycelium.cli.fleet.DescribeCommand;
 import io.mycelium.cli.fleet.DoctorCommand;
@@ -131,6 +132,7 @@ public final class RootCommand extends BaseCommand {
           LogoutCommand.class,
           ContextCommand.class,
           BackupCommand.class,
+          BackupScheduleCommand.class,
           RestoreCommand.class,
           DoctorCommand.class,
           AutoComplete.GenerateCompletion.class,

@@ -141,6 +141,7 @@ final class CassandraEndToEnd {
     assertThat(running.feed().get(embedded.feed().size()).ordering()).isGreaterThan(archivedIndex);
     Path live = temp.resolve("live.backup");
     fleet.done("backup", live.toString());
+    assertThat(fleet.done("backup-schedule", "set", temp.toString())).contains("000001-");
     fleet.done("down");
     Path stopped = temp.resolve("stopped.backup");
     fleet.done("backup", stopped.toString());

@@ -49,7 +49,7 @@ public record CronLine(String text, String timeZone) {
             ? new CronLine(
                 spelt(zoned.group(3) == null ? "" : zoned.group(3)), zone(zoned.group(2), timeZone))
             : new CronLine(spelt(typed.strip()), timeZone);
-    var _ = new CronTimes(line.text, line.timeZone);
+    var _ = line.times();
     return line;
   }
 
@@ -110,6 +110,11 @@ public record CronLine(String text, String timeZone) {
   /** The fields of a stored line, with single spaces between them. */
   static String fields(String line) {
     return NICKNAMES.getOrDefault(line.strip(), line.strip().replaceAll("\\s+", " "));
+  }
+
+  /** The due times of this line. */
+  public CronTimes times() {
+    return new CronTimes(text, timeZone);
   }
 
   /** Whether day and weekday both restrict the times, and both must match, as in Vixie cron. */

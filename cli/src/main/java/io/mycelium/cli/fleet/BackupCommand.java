@@ -89,30 +89,46 @@ public final class BackupCommand extends FleetCommand {
       throw new WardenException(
           "the fleet in %s can't be backed up to %s: %s".formatted(fleet.data(), target, e), e);
     }
-    if (Machine.of(fleet.data()).filter(Machine::embedded).isPresent()) {
+    leftOut.addAll(neverIncluded(fleet.data(), false));
+    return report(this, target, done, leftOut);
+  }
+
+  /** What no backup of this machine holds. */
+  static List<String> neverIncluded(Path data, boolean storedFiles) {
+    List<String> leftOut = new ArrayList<>();
+    if (Machine.of(data).filter(Machine::embedded).isPresent()) {
       leftOut.add("the components' files of workers: copy the folder nodes/NODE/data of each");
-    } else if (Machine.of(fleet.data()).isPresent()) {
+    } else if (Machine.of(data).isPresent()) {
       leftOut.add(
-          "the keys and the components' files of other machines: run 'mycelium backup' on each");
+          storedFiles
+              ? "the keys, the components' files and the stored files of other machines: run 'mycelium backup-schedule set' on each"
+              : "the keys and the components' files of other machines: run 'mycelium backup' on each");
+    }
+    if (!storedFiles) {
+      leftOut.add(
+          "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node, or use 'mycelium backup-schedule set FOLDER --files'");
     }
     leftOut.add(
-        "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node");
-    leftOut.add(
         "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
-    Resource made = new Resource(target.toString(), Map.of("holds", done, "left-out", leftOut));
-    String text =
-        "backed up %s\nleft out: %s".formatted(done, String.join("\nleft out: ", leftOut));
-    return done(made, text);
+    return leftOut;
+  }
+
+  /** Prints what a backup holds and leaves out. */
+  static int report(FleetCommand verb, Path file, String holds, List<String> leftOut) {
+    Resource made = new Resource(file.toString(), Map.of("holds", holds, "left-out", leftOut));
+    return verb.done(
+        made, "backed up %s\nleft out: %s".formatted(holds, String.join("\nleft out: ", leftOut)));
+  }
+
+  private int fetchBundles(FleetDirectory directory, List<String> missing) {
+    return withProgress("backup: ", status -> fetchBundles(directory, status, missing));
   }
 
   /** Gets the bundles that were published through other machines; returns how many. */
-  private int fetchBundles(FleetDirectory directory, List<String> missing) {
+  static int fetchBundles(FleetDirectory directory, Consumer<String> status, List<String> missing) {
     try {
-      return withProgress(
-          "backup: ",
-          status ->
-              FleetReleases.complete(
-                  directory, DirectoryAccess.asMachine(fleet.data()), status, missing::add));
+      return FleetReleases.complete(
+          directory, DirectoryAccess.asMachine(directory.root()), status, missing::add);
     } catch (RefusedException e) {
       missing.add(
           "bundles that were published through other machines since this one's last backup, because %s: repeat the backup while its node runs"

@@ -9,6 +9,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.backup.JournalRestore;
+import io.mycelium.machine.backup.SharedRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.CassandraSetup;
@@ -33,7 +34,7 @@ public final class RestoreCommand extends FleetCommand {
   private static final String RETURNING_WORKERS =
       "; any worker that has left or was removed since the backup can return, so remove it again with 'mycelium node remove'";
 
-  @Parameters(paramLabel = "FILE", description = "A file written by 'backup'.")
+  @Parameters(paramLabel = "FILE", description = "A file written by 'backup' or 'backup-schedule'.")
   private Path file = Path.of("");
 
   @Option(
@@ -49,8 +50,40 @@ public final class RestoreCommand extends FleetCommand {
           "After Cassandra's data was lost: restores only the event log, and keeps this machine's directory.")
   private boolean journalOnly;
 
+  @Option(
+      names = "--check",
+      description =
+          "Only proves that the backup would restore: checks its files, keys and event log in a temporary folder, and starts nothing.")
+  private boolean check;
+
+  @Option(
+      names = "--work-dir",
+      paramLabel = "DIR",
+      description =
+          "Where --check makes that folder, which needs room for the journal and the bundles (default: the system's temporary folder).")
+  private @Nullable Path work;
+
+  @Option(
+      names = "--allow-missing",
+      description =
+          "Restores a scheduled backup even if files in the folder 'shared' beside it are missing or damaged.")
+  private boolean allowMissing;
+
   @Override
   public Integer call() {
+    if (check ? journal != null || journalOnly || allowMissing : work != null) {
+      throw usage("--check takes only FILE and --work-dir, and --work-dir needs --check");
+    }
+    if (check) {
+      Path backup = file.toAbsolutePath().normalize();
+      Path folder = work == null ? Path.of(System.getProperty("java.io.tmpdir")) : work;
+      String holds =
+          withProgress(
+              "check: ", status -> BackupCheck.of(backup, folder.toAbsolutePath(), status));
+      return done(
+          new Resource(backup.toString(), Map.of("holds", holds)),
+          "%s would restore %s".formatted(backup, holds));
+    }
     String done = withProgress("restore: ", this::restore);
     Resource made = new Resource(fleet.data().toString(), Map.of("holds", done));
     return done(made, "restored " + done);
@@ -65,7 +98,13 @@ public final class RestoreCommand extends FleetCommand {
       // A malformed address or a missing driver is refused before the long part.
       var _ = CassandraSetup.settings(data, journal);
     }
-    String restored = FleetRestore.into(file.toAbsolutePath().normalize(), data, status);
+    String restored =
+        FleetRestore.into(
+                file.toAbsolutePath().normalize(),
+                data,
+                allowMissing ? SharedRestore.AVAILABLE : SharedRestore.ALL,
+                status)
+            .in(data);
     if (journal == null) {
       return restored + consequences(data);
     }

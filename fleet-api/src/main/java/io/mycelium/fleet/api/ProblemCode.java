@@ -41,9 +41,11 @@ public enum ProblemCode {
   SEALING_FAILING,
   /** A sealed file is missing or damaged. */
   SEALED_FILE_LOST,
+  /** The scheduled backups of a machine fail, hang or are paused. */
+  BACKUP_FAILING,
   /** The last backup is old, or there is none. */
   BACKUP_OLD,
-  /** The last backup of a machine lacks the files of a component that offers them. */
+  /** The last backup of a machine lacks files that it should have. */
   BACKUP_INCOMPLETE,
   /** Something expires within 30 days, or has expired. */
   EXPIRES,

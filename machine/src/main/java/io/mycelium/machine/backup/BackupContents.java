@@ -1,18 +1,25 @@
 package io.mycelium.machine.backup;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
 /**
  * The index of a backup: the last entry of its file, against which the others are checked.
@@ -25,8 +32,11 @@ import java.util.stream.Collectors;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record BackupContents(int format, int layout, String fleet, String createdAt, List<Entry> entries) {
-  /** The version that this program writes, and the newest that it reads. */
-  static final int FORMAT = 1;
+  /** The version of a backup with shared files, and the newest that this program reads. */
+  static final int FORMAT = 2;
+
+  /** The version of a backup that needs no other file. */
+  static final int SINGLE_FILE = 1;
 
   /** The name of this index's entry. */
   static final String NAME = "mycelium-backup.json";
@@ -37,11 +47,8 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
   /** The folder of the bundles. */
   static final String SOURCE = "source";
 
-  /** The most entries. */
-  static final int MAX_ENTRIES = 10_000;
-
-  /** The most bytes of this index. */
-  static final int MAX_BYTES = 8 * 1024 * 1024;
+  /** The most bytes of this index for each entry of its file. */
+  private static final int MAX_BYTES_PER_ENTRY = 4096;
 
   private static final int MAX_NAME_CHARS = 512;
 
@@ -67,6 +74,22 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
    */
   record Entry(String name, long bytes, String sha256) {}
 
+  /** The index of a file, unchecked; empty if it has none. */
+  static Optional<BackupContents> of(ZipFile zip) throws IOException {
+    ZipEntry entry = zip.getEntry(NAME);
+    if (entry == null) {
+      return Optional.empty();
+    }
+    int limit = Math.clamp((long) zip.size() * MAX_BYTES_PER_ENTRY, 8 << 20, 1 << 30);
+    try (InputStream in = zip.getInputStream(entry)) {
+      byte[] text = in.readNBytes(limit);
+      if (in.read() >= 0) {
+        throw new ZipException("its list of contents is longer than %d bytes".formatted(limit));
+      }
+      return Optional.of(Json.MAPPER.readValue(text, BackupContents.class));
+    }
+  }
+
   /**
    * Refuses a backup that this program can't restore, and names that would lead out of the
    * directory.
@@ -77,10 +100,6 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
           ("it has format %d and layout %d, this program reads up to %d and %d; use the program"
                   + " that wrote it")
               .formatted(format, layout, FORMAT, FleetDirectory.LAYOUT));
-    }
-    if (entries.size() > MAX_ENTRIES) {
-      throw new WardenException(
-          "it has %d entries, at most %d are read".formatted(entries.size(), MAX_ENTRIES));
     }
     Set<String> names = new HashSet<>();
     for (Entry entry : entries) {

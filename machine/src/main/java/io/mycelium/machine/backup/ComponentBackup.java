@@ -98,6 +98,11 @@ public final class ComponentBackup implements Closeable {
     }
   }
 
+  /** Whether each component that offers its files has provided them. */
+  boolean hasAll() {
+    return unsaved.isEmpty();
+  }
+
   /** Records the components that the written backup lacks, for the list of problems. */
   public void recordUnsaved() {
     LastBackup.recordUnsaved(fleet.root(), unsaved);

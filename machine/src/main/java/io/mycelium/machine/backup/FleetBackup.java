@@ -5,11 +5,12 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.DirectoryOwner;
+import io.mycelium.machine.identity.FinishedFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
 import io.mycelium.machine.journal.ServedJournal;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes everything needed to restore a fleet into one file: its identity, its journal, its
@@ -46,6 +48,12 @@ public final class FleetBackup {
   @FunctionalInterface
   public interface JournalCopy {
     void to(Path file);
+  }
+
+  /** Writes the content of an entry. */
+  @FunctionalInterface
+  interface Content {
+    void writeTo(OutputStream out) throws IOException;
   }
 
   private FleetBackup(FleetDirectory fleet, Consumer<String> progress) {
@@ -83,7 +91,10 @@ public final class FleetBackup {
     boolean complete = false;
     try {
       Files.deleteIfExists(copy);
-      String written = new FleetBackup(fleet, progress).assemble(journal, copy, target);
+      progress.accept("copying the journal");
+      journal.to(copy);
+      String written =
+          describe(fleet, new FleetBackup(fleet, progress).assemble(copy, null, target), target);
       complete = true;
       LastBackup.record(fleet.root(), CLOCK.instant());
       return written;
@@ -114,33 +125,50 @@ public final class FleetBackup {
     }
   }
 
-  private String assemble(JournalCopy journal, Path copy, Path target) throws IOException {
-    progress.accept("copying the journal");
-    // INVARIANT: the journal before the bundles, for a bundle is there before its release is.
-    journal.to(copy);
-    try (OutputStream bytes = Files.newOutputStream(target);
+  /** Replaces a file by a copy of the journal, while this process makes no other copy. */
+  static synchronized void copyJournal(JournalCopy journal, Path file) {
+    delete(file);
+    journal.to(file);
+  }
+
+  /** Writes a backup whose unchanging files are shared: it holds only their list. */
+  static BackupContents writeSharing(
+      FleetDirectory fleet, Path journal, Content list, Path target, Consumer<String> progress)
+      throws IOException {
+    create(target);
+    return new FleetBackup(fleet, progress).assemble(journal, list, target);
+  }
+
+  private BackupContents assemble(Path journal, @Nullable Content shared, Path target)
+      throws IOException {
+    String createdAt = CLOCK.instant().toString();
+    BackupContents contents;
+    try (OutputStream bytes = new BufferedOutputStream(Files.newOutputStream(target));
         ZipOutputStream zip = new ZipOutputStream(bytes)) {
       zip.setLevel(Deflater.BEST_SPEED);
       for (Path file : fleet.identityFiles()) {
-        add(zip, name(file), file);
+        add(zip, name(fleet, file), file);
       }
-      add(zip, BackupContents.JOURNAL, copy);
+      for (Path plan : FinishedFiles.below(fleet.root().resolve(BackupPlan.FILE))) {
+        add(zip, BackupPlan.FILE, plan);
+      }
+      add(zip, BackupContents.JOURNAL, journal);
       for (Map.Entry<String, Path> archive : ComponentBackup.collected(fleet).entrySet()) {
         add(zip, archive.getKey(), archive.getValue());
       }
-      // INVARIANT: after the journal too, which names an archive only once it is written.
-      for (Path archive : archives()) {
-        add(zip, name(archive), archive);
+      if (shared != null) {
+        add(zip, SharedEntry.LIST, shared);
+      } else {
+        for (Path file : unchanging(fleet)) {
+          add(zip, name(fleet, file), file);
+        }
       }
-      for (Path bundle : bundles()) {
-        add(zip, BackupContents.SOURCE + "/" + bundle.getFileName(), bundle);
-      }
-      BackupContents contents =
+      contents =
           new BackupContents(
-              BackupContents.FORMAT,
+              shared == null ? BackupContents.SINGLE_FILE : BackupContents.FORMAT,
               FleetDirectory.LAYOUT,
               fleet.fleet(),
-              CLOCK.instant().toString(),
+              createdAt,
               entries);
       contents.check();
       zip.putNextEntry(new ZipEntry(BackupContents.NAME));
@@ -148,57 +176,63 @@ public final class FleetBackup {
       zip.closeEntry();
     }
     DurableFile.force(target);
+    return contents;
+  }
+
+  static String describe(FleetDirectory fleet, BackupContents contents, Path file)
+      throws IOException {
     return "fleet %s with %s in %s, %d KiB%s%s"
         .formatted(
             fleet.fleet(),
             nodes(fleet.nodeNames().size()),
-            target,
-            Files.size(target) >> 10,
-            BackupContents.components(entries),
-            missing());
+            file,
+            Files.size(file) >> 10,
+            BackupContents.components(contents.entries()),
+            missing(fleet));
   }
 
   static String nodes(int count) {
     return count == 1 ? "1 node" : count + " nodes";
   }
 
-  private String missing() {
+  private static String missing(FleetDirectory fleet) {
     return fleet.keysElsewhere().stream()
-        .map(key -> "; without %s, which is not in the fleet directory".formatted(name(key)))
+        .map(key -> "; without %s, which is not in the fleet directory".formatted(name(fleet, key)))
         .collect(Collectors.joining());
   }
 
-  private String name(Path file) {
+  private static String name(FleetDirectory fleet, Path file) {
     return fleet.root().relativize(file).toString();
   }
 
-  private List<Path> archives() throws IOException {
-    if (Files.notExists(fleet.archives())) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(fleet.archives())) {
-      return files.filter(file -> file.toString().endsWith(".export")).sorted().toList();
-    }
-  }
-
-  private List<Path> bundles() throws IOException {
-    try (Stream<Path> files = Files.list(fleet.source())) {
-      return files.filter(file -> file.toString().endsWith(BUNDLE)).sorted().toList();
-    }
+  /**
+   * The archives and the bundles. INVARIANT: listed after the journal is copied, which names such a
+   * file only once it is written.
+   */
+  static List<Path> unchanging(FleetDirectory fleet) throws IOException {
+    // Fails if the folder is a link to a disk that is not mounted.
+    var _ = fleet.source().toRealPath();
+    return Stream.concat(
+            FinishedFiles.below(fleet.archives()).stream(),
+            ComponentArchives.list(fleet.source()).stream()
+                .filter(file -> file.toString().endsWith(BUNDLE)))
+        .toList();
   }
 
   private void add(ZipOutputStream zip, String name, Path file) throws IOException {
-    BackupContents.checkName(name);
     progress.accept("writing %s, %d KiB".formatted(name, Files.size(file) >> 10));
-    zip.putNextEntry(new ZipEntry(name));
+    add(zip, name, out -> Files.copy(file, out));
+  }
+
+  private void add(ZipOutputStream zip, String name, Content content) throws IOException {
+    BackupContents.checkName(name);
+    ZipEntry entry = new ZipEntry(name);
+    zip.putNextEntry(entry);
     MessageDigest digest = Digest.sha256();
-    long bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      DigestOutputStream out = new DigestOutputStream(zip, digest);
-      bytes = in.transferTo(out);
-    }
+    content.writeTo(new DigestOutputStream(zip, digest));
     zip.closeEntry();
-    entries.add(new BackupContents.Entry(name, bytes, Digest.ofRaw(digest.digest()).hex()));
+    entries.add(
+        new BackupContents.Entry(name, entry.getSize(), Digest.ofRaw(digest.digest()).hex()));
   }
 
   private static void delete(Path file) {

@@ -4,7 +4,6 @@ import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
@@ -57,6 +56,31 @@ public final class FleetRestore {
    * @return a description of the restored fleet
    */
   public static String into(Path backup, Path root, Consumer<String> progress) {
+    return into(backup, root, SharedRestore.ALL, progress).in(root);
+  }
+
+  /**
+   * The description of a restored fleet.
+   *
+   * @param fleet its id, nodes and time
+   * @param components clauses on the files of its components
+   * @param shared clauses on the shared files that it has and lacks
+   */
+  public record Restored(String fleet, String components, String shared) {
+    /** The description with the fleet's new directory. */
+    public String in(Path root) {
+      return fleet
+          + " in "
+          + root
+          + components
+          + shared
+          + BackupPlan.read(root).map(plan -> "; " + BackupHealth.paused(plan)).orElse("");
+    }
+  }
+
+  /** The same with a choice of the shared files. */
+  public static Restored into(
+      Path backup, Path root, SharedRestore shared, Consumer<String> progress) {
     requireEmpty(root);
     try (ZipFile zip = open(backup)) {
       BackupContents contents = contents(zip);
@@ -64,14 +88,13 @@ public final class FleetRestore {
       Path staging = Files.createTempDirectory(root.resolveSibling(""), ".mycelium-restore");
       try {
         String restored = new FleetRestore(staging, progress).fill(zip, contents);
+        String files =
+            shared.apply(
+                SharedFolder.in(backup.toRealPath().resolveSibling("")), staging, progress);
         LastBackup.record(staging, Instant.parse(contents.createdAt()));
         // Moving replaces an empty directory and no other.
         AtomicFile.rename(staging, root);
-        return restored
-            + " in "
-            + root
-            + BackupContents.components(contents.entries())
-            + "; without the inputs, outputs and logs of tasks, unless you copy nodes/NODE/files there";
+        return new Restored(restored, BackupContents.components(contents.entries()), files);
       } finally {
         FileTree.delete(staging);
       }
@@ -102,6 +125,9 @@ public final class FleetRestore {
   }
 
   private static ZipFile open(Path backup) throws IOException {
+    if (Files.isDirectory(backup)) {
+      throw new WardenException("it is a folder; name one of the files *.backup in or below it");
+    }
     if (!Files.isRegularFile(backup)) {
       throw new WardenException("there is no such file");
     }
@@ -113,19 +139,12 @@ public final class FleetRestore {
   }
 
   private static BackupContents contents(ZipFile zip) throws IOException {
-    ZipEntry entry = zip.getEntry(BackupContents.NAME);
-    if (entry == null) {
-      throw new WardenException("it is not a backup: it contains no " + BackupContents.NAME);
-    }
-    byte[] text;
-    try (InputStream in = zip.getInputStream(entry)) {
-      text = in.readNBytes(BackupContents.MAX_BYTES + 1);
-    }
-    if (text.length > BackupContents.MAX_BYTES) {
-      throw new WardenException(
-          "its list of contents is longer than %d bytes".formatted(BackupContents.MAX_BYTES));
-    }
-    BackupContents contents = Json.MAPPER.readValue(text, BackupContents.class);
+    BackupContents contents =
+        BackupContents.of(zip)
+            .orElseThrow(
+                () ->
+                    new WardenException(
+                        "it is not a backup: it contains no " + BackupContents.NAME));
     contents.check();
     return contents;
   }

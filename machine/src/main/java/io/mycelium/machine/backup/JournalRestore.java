@@ -7,6 +7,7 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.source.DirectoryTarget;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FinishedFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.PrivateFiles;
@@ -57,7 +58,8 @@ public final class JournalRestore {
     Path scratch = fleet.root().resolve("restore.unfinished");
     try {
       FileTree.delete(scratch);
-      var _ = FleetRestore.into(backup, scratch, progress);
+      String files =
+          FleetRestore.into(backup, scratch, SharedRestore.WITHOUT_STORED_FILES, progress).shared();
       FleetDirectory saved = FleetDirectory.open(scratch).orElseThrow();
       if (!saved.fleet().equals(fleet.fleet())) {
         throw new WardenException(
@@ -69,18 +71,18 @@ public final class JournalRestore {
       DurableFile.replace(CassandraSetup.restoreMarker(fleet), new byte[0]);
       var _ = JournalMigration.run(scratch, keyspace, progress);
       accept(fleet, keyspace);
-      return "the journal of fleet %s into %s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
-          .formatted(fleet.fleet(), keyspace, keyspace);
+      return "the journal of fleet %s into %s%s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
+          .formatted(fleet.fleet(), keyspace, files, keyspace);
     } finally {
       FileTree.delete(scratch);
     }
   }
 
   private static void copyMissing(Path from, Path to) throws IOException {
-    for (Path file : ComponentArchives.list(from)) {
-      Path target = to.resolve(file.getFileName());
+    for (Path file : FinishedFiles.below(from)) {
+      Path target = to.resolve(from.relativize(file));
       if (Files.notExists(target)) {
-        PrivateFiles.createDirectories(to);
+        PrivateFiles.createDirectories(target.resolveSibling(""));
         // A copy, since the folder may be a link to another disk.
         DirectoryTarget.copy(file, target);
       }

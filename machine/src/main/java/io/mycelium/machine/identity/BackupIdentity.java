@@ -14,6 +14,9 @@ final class BackupIdentity {
   private static final List<String> COMMAND_KEYS =
       List.of("publishing.key", "publishing.pub", "development.key", "development.pub");
 
+  /** How the files and folders with a node's keys for secrets begin. */
+  private static final String SECRETS = "secrets";
+
   private BackupIdentity() {}
 
   static List<Path> filesOf(FleetDirectory fleet) {
@@ -23,12 +26,14 @@ final class BackupIdentity {
       files.add(root.resolve(name));
     }
     IdentityFiles.AUTHORITY_FILES.forEach(name -> files.add(fleet.authority().resolve(name)));
+    files.addAll(FinishedFiles.below(fleet.authority()));
     for (String node : fleet.nodeNames()) {
       IdentityFiles.NODE_FILES.forEach(name -> files.add(fleet.node(node).resolve(name)));
       files.add(fleet.node(node).resolve(FleetDirectory.NODE_ROOT));
-      Stream.of(fleet.node(node).resolve(FleetDirectory.SECRET_KEYS))
-          .filter(Files::exists)
-          .forEach(files::add);
+      FleetDirectory.filesIn(fleet.node(node)).stream()
+          .filter(file -> String.valueOf(file.getFileName()).startsWith(SECRETS))
+          .filter(FinishedFiles::isFinished)
+          .forEach(file -> files.addAll(FinishedFiles.below(file)));
       FleetDirectory.filesIn(fleet.node(node).resolve(FleetDirectory.GROUPS)).stream()
           .filter(KeyFiles::isNamedKey)
           .forEach(files::add);
@@ -38,7 +43,6 @@ final class BackupIdentity {
     files.addAll(FleetDirectory.filesIn(root.resolve(FleetDirectory.FLEET_FILES)));
     Stream.of(
             root.resolve(FleetDirectory.OPERATOR_FILE),
-            fleet.endorsement(),
             root.resolve(Machine.FILE),
             root.resolve(FleetDirectory.FLEET_SETTINGS))
         .filter(Files::exists)
@@ -47,6 +51,6 @@ final class BackupIdentity {
       files.remove(root.resolve("client.json"));
     }
     files.removeAll(fleet.keysElsewhere());
-    return files;
+    return files.stream().distinct().toList();
   }
 }

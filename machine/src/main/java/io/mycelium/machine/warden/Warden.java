@@ -348,6 +348,12 @@ public final class Warden implements AutoCloseable {
     return plan.backup().write(Path.of(file), progress);
   }
 
+  /** Copies the journal for a scheduled backup; as slow as {@link #backup}. */
+  String copyJournal(Consumer<String> progress) {
+    plan.journalCopy().accept(progress);
+    return "copied";
+  }
+
   /** Stops all nodes, killing those that exceed the time limit, and then the warden. */
   @Override
   public synchronized void close() {

@@ -42,6 +42,7 @@ final class WardenDesk implements ControlServer.Desk {
         yield argument + " is stopping and will be replaced by a new node";
       }
       case "backup" -> warden.backup(argument, progress);
+      case "copy-journal" -> warden.copyJournal(progress);
       default -> throw new WardenException("unknown command '%s'".formatted(order.verb()));
     };
   }

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
  * @param journal the journal's connection file
  * @param secret the secret that every connection to the warden must present
  * @param backup writes a backup of the fleet
+ * @param journalCopy copies the journal for a scheduled backup, and reports its progress
  * @param renewal renews a node's certificate before its start, if needed
  * @param replacement replaces a stopped node by a new one of the same name
  * @param launcher starts the processes of nodes
@@ -25,6 +26,7 @@ record WardenPlan(
     Path journal,
     String secret,
     BackupOrder backup,
+    Consumer<Consumer<String>> journalCopy,
     Consumer<String> renewal,
     Consumer<String> replacement,
     NodeLauncher launcher) {

@@ -4,6 +4,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.ComponentArchives;
 import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.backup.LastBackup;
+import io.mycelium.machine.backup.ScheduledBackup;
 import io.mycelium.machine.identity.ClockRecord;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -130,7 +131,8 @@ public final class WardenProgram {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     try (NodeLauncher launcher = launcher(fleet, names, before);
-        ServedJournal journal = journal(fleet)) {
+        ServedJournal journal = journal(fleet);
+        BackupTimer backups = BackupTimer.of(fleet.root(), CLOCK)) {
       WardenPlan plan =
           new WardenPlan(
               fleet,
@@ -140,6 +142,8 @@ public final class WardenProgram {
               HexFormat.of().formatHex(secret),
               (file, progress) ->
                   FleetBackup.write(fleet, copy -> journal.backup(copy, progress), file, progress),
+              progress ->
+                  ScheduledBackup.copyJournal(fleet, copy -> journal.backup(copy, progress)),
               name -> fleet.renew(name, CLOCK, random),
               name -> fleet.replace(name, CLOCK, random),
               launcher);
@@ -158,6 +162,9 @@ public final class WardenProgram {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> end(warden, finished)));
       launcher.closeSoon();
+      if (!fleet.isWorker()) {
+        backups.start();
+      }
       HeapShrinker.start(journal::dropCache);
       warden.awaitStopped();
       removeState(fleet);

@@ -11,6 +11,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.peer.BundleAccess;
+import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
@@ -79,6 +80,7 @@ final class ProblemWiring {
                     clock.instant(),
                     LastBackup.of(context.self().directory().root()).orElse(null),
                     LastBackup.unsaved(context.self().directory().root(), context.self().name()),
+                    BackupHealth.of(context.self().directory(), clock.instant()).orElse(null),
                     context.self().certificateEnd(),
                     !context.registry().waitsFor().isEmpty(),
                     proof.hasAlarm(),

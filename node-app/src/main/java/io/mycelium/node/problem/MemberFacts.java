@@ -2,6 +2,7 @@ package io.mycelium.node.problem;
 
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.machine.backup.BackupHealth;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the member's wall clock
  * @param lastBackup the time of its machine's last backup
  * @param unsaved its components that this backup has failed to save
+ * @param backups its machine's scheduled backups, if that has a schedule
  * @param releasesWait whether it does not use the newest statements of the release log
  * @param alarm whether the event log does not extend what it has signed
  * @param singleCopies the files of tasks that it has, and that no second node takes
@@ -21,6 +23,7 @@ public record MemberFacts(
     Instant time,
     @Nullable Instant lastBackup,
     List<String> unsaved,
+    @Nullable BackupHealth backups,
     Instant certificateEnd,
     boolean releasesWait,
     boolean alarm,

@@ -45,6 +45,7 @@ public final class MemberProblems {
               "the last backup lacks the files of " + String.join(", ", member.unsaved()),
               "run 'mycelium backup FILE' on its machine, which says why; if need be with the node stopped"));
     }
+    Optional.ofNullable(member.backups()).map(BackupProblems::of).ifPresent(found::addAll);
     CopyProblems.ofFiles(name, member.singleCopies()).ifPresent(found::add);
     Expiries.of(
             "certificate/" + name,
@@ -94,7 +95,7 @@ public final class MemberProblems {
                 "fleet",
                 last.map(time -> "the last backup was made " + Durations.relative(time, now))
                     .orElse("no backup is recorded"),
-                "run 'mycelium backup FILE' on a member, or 'mycelium config set problems.backup-age 0s' if the fleet needs none")
+                "run 'mycelium backup FILE' or 'mycelium backup-schedule set FOLDER' on a member, or 'mycelium config set problems.backup-age 0s' if the fleet needs none")
             .since(due));
   }
 }

@@ -214,7 +214,7 @@ final class FleetBackupTest {
   void restore_ofANewerLayoutOrFormat_isRefusedByItsNumber() throws IOException {
     takeBackup();
     change("\"layout\":1", "\"layout\":2,\"more\":true");
-    assertRefused("layout 2", "up to 1 and 1");
+    assertRefused("layout 2", "up to 2 and 1");
     Files.delete(backup);
     takeBackup();
     change("\"format\":1", "\"format\":7");

@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.join.JoinTokens;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -108,7 +109,7 @@ final class FleetProblemsTest {
   @Test
   void member_tellsOfFilesWithOneCopy_andOfTheInputInItsQueue() {
     MemberFacts sent =
-        new MemberFacts(NOW, NOW, List.of(), days(31), false, false, 3, queue(1, 81), List.of());
+        new MemberFacts(NOW, NOW, List.of(), null, days(31), false, false, 3, queue(1, 81), List.of());
     MemberFacts facts =
         Records.read(
             Json.readObject(Json.write(sent).getBytes(StandardCharsets.UTF_8), "facts"),
@@ -136,14 +137,15 @@ final class FleetProblemsTest {
     assertThat(
             MemberProblems.of(
                 "a",
-                new MemberFacts(NOW, null, List.of(), days(3), true, true, 0, queue(9, 0), List.of()),
+                new MemberFacts(NOW, null, List.of(), null, days(3), true, true, 0, queue(9, 0), List.of()),
                 NOW))
         .extracting(each -> each.problem().code())
         .containsExactly("audit-alarm", "release-log-waits", "expires", "cap-near");
     assertThat(
             MemberProblems.of(
                 "a",
-                new MemberFacts(NOW, null, List.of(), days(31), false, false, 0, queue(8, 80), List.of()),
+                new MemberFacts(
+                    NOW, null, List.of(), null, days(31), false, false, 0, queue(8, 80), List.of()),
                 NOW))
         .isEmpty();
   }
@@ -151,11 +153,34 @@ final class FleetProblemsTest {
   @Test
   void backup_thatLacksAComponent_isListedHoweverNewItIs() {
     MemberFacts facts =
-        new MemberFacts(NOW, NOW, List.of("redis"), days(31), false, false, 0, queue(0, 0), List.of());
+        new MemberFacts(NOW, NOW, List.of("redis"), null, days(31), false, false, 0, queue(0, 0), List.of());
 
     assertThat(MemberProblems.of("a", facts, NOW))
         .extracting(each -> each.problem().code() + ": " + each.problem().says())
         .containsExactly("backup-incomplete: the last backup lacks the files of redis");
+  }
+
+  private static List<Finding> ofBackups(boolean due, String failure, String lacks) {
+    BackupHealth backups = new BackupHealth("a", due, failure, lacks);
+    MemberFacts sent =
+        new MemberFacts(NOW, NOW, List.of(), backups, days(31), false, false, 0, queue(0, 0), List.of());
+    byte[] json = Json.write(sent).getBytes(StandardCharsets.UTF_8);
+    return MemberProblems.of(
+        "b", Records.read(Json.readObject(json, "facts"), MemberFacts.class), NOW);
+  }
+
+  @Test
+  void scheduledBackup_isListedAtOnceIfItFails_andLaterIfItStaysDue() {
+    assertThat(ofBackups(false, "", "")).isEmpty();
+    assertThat(ofBackups(true, "it is full", "a bundle"))
+        .allMatch(each -> each.grace().isZero())
+        .extracting(each -> each.problem().id() + ": " + each.problem().says())
+        .containsExactly(
+            "backup-failing:backups/a: it is full",
+            "backup-incomplete:backups/a: the last backup lacks a bundle");
+    assertThat(ofBackups(true, "", ""))
+        .extracting(Finding::grace)
+        .containsExactly(BackupProblems.GRACE);
   }
 
   @Test

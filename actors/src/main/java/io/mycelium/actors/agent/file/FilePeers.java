@@ -141,7 +141,7 @@ public record FilePeers(
     return silent.isEmpty()
         ? new FileStoreException(
             Reason.ABSENT,
-            "no node has file %s%s: it was never uploaded, its retention is over, or the fleet was restored from a backup, which holds no files; upload it again, or run its task again"
+            "no node has file %s%s: it was never uploaded, its retention is over, or the fleet was restored from a backup without it; upload it again, or run its task again"
                 .formatted(
                     digest,
                     survey

@@ -1,0 +1,94 @@
+package io.mycelium.cli.fleet;
+
+import io.mycelium.audit.proof.ArchivedJournal;
+import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.Verdict;
+import io.mycelium.cli.audit.LocalLog;
+import io.mycelium.cli.task.Unfinished;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.FleetRestore;
+import io.mycelium.machine.backup.SharedRestore;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Proves that a backup would restore, without starting a node or changing a file of it. */
+final class BackupCheck {
+  private BackupCheck() {}
+
+  /** Restores a backup into a new folder below {@code work}, verifies it, and deletes it. */
+  static String of(Path backup, Path work, Consumer<String> status) {
+    try {
+      Path scratch = Files.createTempDirectory(work, "mycelium-check");
+      // The folder holds all keys, so it must not outlive a Ctrl-C.
+      Thread hook = Thread.ofPlatform().unstarted(() -> discard(scratch));
+      Runtime.getRuntime().addShutdownHook(hook);
+      try (Unfinished.Hook _ = new Unfinished.Hook(hook);
+          Closeable _ = () -> FileTree.delete(scratch)) {
+        Path root = scratch.resolve("fleet");
+        FleetRestore.Restored restored =
+            FleetRestore.into(backup, root, SharedRestore.LINKS, status);
+        return restored.fleet()
+            + restored.components()
+            + restored.shared()
+            + verifyLog(root, true, status);
+      }
+    } catch (IOException e) {
+      throw new WardenException(
+          "%s can't be checked in %s (%s); choose another folder with --work-dir"
+              .formatted(backup, work, e),
+          e);
+    }
+  }
+
+  private static void discard(Path scratch) {
+    try {
+      FileTree.delete(scratch);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Verifies the hash chains of a restored directory's event log; returns a clause on them.
+   *
+   * @param archives whether to include the archives, if the directory has all of them
+   */
+  static String verifyLog(Path root, boolean archives, Consumer<String> status) {
+    status.accept("verifying the event log");
+    try {
+      return LocalLog.with(
+          root,
+          (log, _) -> {
+            List<Path> missing = archives ? missingArchives(log) : List.of();
+            Verdict verdict =
+                log.verdict(
+                    !archives || !missing.isEmpty(),
+                    events -> status.accept("verified %d events".formatted(events)));
+            if (verdict.fault() != null) {
+              throw new WardenException(
+                  "the backup's event log is not intact: %s; run 'mycelium audit verify' on the fleet, and check an earlier backup"
+                      .formatted(verdict.fault()));
+            }
+            return "; its %d events are intact".formatted(verdict.events())
+                + (missing.isEmpty()
+                    ? ""
+                    : "; it lacks %d archives of the event log, such as %s, so none was verified"
+                        .formatted(missing.size(), missing.getFirst().getFileName()));
+          });
+    } catch (IOException e) {
+      throw new WardenException("the backup's event log can't be read: " + e, e);
+    }
+  }
+
+  private static List<Path> missingArchives(JournalProof log) {
+    try (ArchivedJournal all = new ArchivedJournal(log.store(), log.archives())) {
+      return all.missing();
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.mycelium.cli.fleet;
+
+import io.mycelium.actors.schedule.CronLine;
+import io.mycelium.cli.base.CommandGroup;
+import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.DirectoryAccess;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.BackupFolder;
+import io.mycelium.machine.backup.BackupHealth;
+import io.mycelium.machine.backup.BackupPlan;
+import io.mycelium.machine.backup.BackupSchedule;
+import io.mycelium.machine.identity.FleetDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The backups that a machine takes by itself. */
+@Command(
+    name = "backup-schedule",
+    description = "Has this machine take backups into a folder by itself, and keep the last ones.")
+public final class BackupScheduleCommand extends CommandGroup {
+  public BackupScheduleCommand() {
+    super("set, show, run or remove");
+  }
+
+  /** When backups are taken, and what stays. */
+  static final class Rule {
+    @Option(
+        names = "--cron",
+        paramLabel = "LINE",
+        defaultValue = "@daily",
+        description = "The times, like '30 2 * * *' or @hourly (default: ${DEFAULT-VALUE}).")
+    private String cron = "";
+
+    @Option(
+        names = "--time-zone",
+        paramLabel = "ZONE",
+        description = "The zone of the cron line, like Europe/Berlin (default: UTC).")
+    private String timeZone = "UTC";
+
+    @Option(
+        names = "--keep",
+        paramLabel = "N",
+        defaultValue = "7",
+        description = "How many backups stay (default: ${DEFAULT-VALUE}).")
+    private int keep;
+
+    @Option(
+        names = "--files",
+        description = "Includes the inputs, outputs and logs of tasks that this machine stores.")
+    private boolean files;
+
+    @Option(
+        names = "--take-over",
+        description =
+            "After a restore: continues the backups of the lost directory, and deletes them in turn.")
+    private boolean takeOver;
+  }
+
+  @Command(
+      name = "set",
+      description = "Sets or replaces the schedule with all its options, and takes a backup now.")
+  int set(
+      @Mixin FleetCommand verb,
+      @Parameters(
+              paramLabel = "FOLDER",
+              description =
+                  "An existing folder, best on another disk. Its backups hold all keys of the fleet.")
+          Path folder,
+      @Mixin Rule rule) {
+    CronLine line = verb.checked(() -> CronLine.parse(rule.cron, rule.timeZone));
+    FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
+    BackupPlan plan =
+        verb.checked(
+            () ->
+                BackupPlan.of(
+                    fleet, folder.toAbsolutePath().normalize(), line, rule.keep, rule.files));
+    try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
+      schedule.set(plan, rule.takeOver);
+      verb.note(
+          "the schedule is set, and keeps %d backups; the next after this one is due at %s"
+              .formatted(plan.keep(), plan.after(InstantSource.system().instant())));
+      warnings(fleet, plan.place()).forEach(text -> verb.note("warning: " + text));
+      return new BackupRun(verb, fleet).take(schedule);
+    }
+  }
+
+  private static List<String> warnings(FleetDirectory fleet, Path place) {
+    List<String> warnings = new ArrayList<>();
+    try {
+      if (Files.getFileStore(place).equals(Files.getFileStore(fleet.root()))) {
+        warnings.add(
+            "%s is on the disk of the fleet directory; mount another one there, or copy the folder elsewhere"
+                .formatted(place));
+      }
+      if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(place)).endsWith("------")) {
+        warnings.add(
+            "other users may open %s, which holds all keys; restrict it, or its mount"
+                .formatted(place));
+      }
+    } catch (IOException e) {
+      warnings.add("%s can't be inspected: %s".formatted(place, OperatorWords.reason(e)));
+    }
+    return warnings;
+  }
+
+  @Command(name = "show", description = "Shows the schedule, its last outcome and its backups.")
+  int show(@Mixin FleetCommand verb) {
+    FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
+    BackupPlan plan = BackupSchedule.planOf(fleet.root());
+    Instant now = InstantSource.system().instant();
+    BackupHealth health = BackupHealth.of(fleet, now).orElseThrow();
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("cron", plan.cron());
+    facts.put("time-zone", plan.timeZone());
+    facts.put("keep", plan.keep());
+    facts.put("files", plan.files());
+    facts.put("due", health.due());
+    facts.put("next", plan.after(now).toString());
+    facts.put("failure", health.failure());
+    facts.put("lacks", health.lacks());
+    facts.put(
+        "backups",
+        new BackupFolder(plan.place(), fleet.fleet())
+            .backups().stream().map(file -> String.valueOf(file.getFileName())).toList());
+    return verb.show(new Resource(plan.place().toString(), facts));
+  }
+
+  @Command(name = "run", description = "Takes a backup now, as the schedule does.")
+  int run(@Mixin FleetCommand verb) {
+    FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
+    try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
+      return new BackupRun(verb, fleet).take(schedule);
+    }
+  }
+
+  @Command(name = "remove", description = "Ends the schedule. Its backups stay.")
+  int remove(@Mixin FleetCommand verb) {
+    FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
+    try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
+      schedule.remove();
+    } catch (IOException e) {
+      throw new WardenException("the schedule can't be removed: " + e, e);
+    }
+    return verb.done(
+        new Resource(fleet.root().toString(), Map.of("scheduled", false)),
+        "this machine takes no more backups by itself; those that it has taken stay");
+  }
+}

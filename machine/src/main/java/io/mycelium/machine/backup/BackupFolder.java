@@ -1,0 +1,144 @@
+package io.mycelium.machine.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.PrivateFiles;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/**
+ * The folder with the scheduled backups of one machine. They are numbered, so no clock decides
+ * which is the oldest. Only files with the names that this class gives are ever deleted.
+ *
+ * @param fleet the id of the fleet
+ */
+public record BackupFolder(Path path, String fleet) {
+  private static final String INCOMPLETE = "-incomplete";
+  private static final Pattern NUMBERED =
+      Pattern.compile("(\\d{6,18})-\\d{8}T\\d{6}Z(" + INCOMPLETE + ")?\\.backup");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** The backup that is being written. */
+  Path draft() {
+    return path.resolve("unfinished");
+  }
+
+  /** The newest backup that has failed its check, until a later one passes. */
+  Path unverified() {
+    return path.resolve("unverified.backup");
+  }
+
+  private Path ownerFile() {
+    return path.resolve("owner.json");
+  }
+
+  /** The directory that writes here; empty if none does, or the disk is not mounted. */
+  Optional<BackupRuns.Owner> owner() {
+    return PrivateFiles.read(ownerFile(), BackupRuns.Owner.class);
+  }
+
+  void claim(BackupRuns.Owner owner) {
+    PrivateFiles.write(ownerFile(), owner);
+  }
+
+  /** The numbered backups, the newest first. */
+  public List<Path> backups() {
+    return ComponentArchives.list(path).stream()
+        .filter(file -> number(file) > 0 && ComponentArchives.isFile(file))
+        .sorted(Comparator.comparingLong(BackupFolder::number).reversed())
+        .toList();
+  }
+
+  private static long number(Path file) {
+    Matcher name = NUMBERED.matcher(String.valueOf(file.getFileName()));
+    return name.matches() ? Long.parseLong(name.group(1)) : 0;
+  }
+
+  long nextNumber() {
+    return backups().stream().mapToLong(BackupFolder::number).findFirst().orElse(0) + 1;
+  }
+
+  /** Makes the draft the newest backup. */
+  Path commit(Instant time, boolean complete) throws IOException {
+    Path file =
+        path.resolve(
+            String.format(
+                Locale.ROOT,
+                "%06d-%s%s.backup",
+                nextNumber(),
+                TIME.format(time),
+                complete ? "" : INCOMPLETE));
+    AtomicFile.rename(draft(), file);
+    DurableFile.force(path);
+    Files.deleteIfExists(unverified());
+    return file;
+  }
+
+  /**
+   * Deletes the backups behind the newest {@code keep} readable ones, except the newest complete
+   * one; returns whether there were any.
+   */
+  boolean prune(int keep) throws IOException {
+    int kept = 0;
+    boolean hasComplete = false;
+    boolean pruned = false;
+    for (Path file : backups()) {
+      Optional<String> of = fleetOf(file);
+      boolean good = of.filter(fleet::equals).isPresent();
+      boolean complete = good && !file.toString().endsWith(INCOMPLETE + ".backup");
+      if (kept < keep || (complete && !hasComplete)) {
+        kept += good ? 1 : 0;
+        hasComplete |= complete;
+      } else if (good || of.isEmpty()) {
+        Files.delete(file);
+        pruned = true;
+      }
+    }
+    return pruned;
+  }
+
+  /** Deletes the shared files that no backup here needs, also none that the operator renamed. */
+  void sweep() throws IOException {
+    // INVARIANT: first, so that no deleted backup returns without its files after a power loss.
+    DurableFile.force(path);
+    List<Path> all = new ArrayList<>();
+    for (Path file : ComponentArchives.list(path)) {
+      if (Files.isRegularFile(file) && fleetOf(file).isPresent()) {
+        all.add(file);
+      }
+    }
+    SharedFolder.in(path).keepOnly(all);
+  }
+
+  /** The fleet of a backup; empty for another or a damaged file. */
+  private static Optional<String> fleetOf(Path file) throws IOException {
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      Optional<BackupContents> contents = BackupContents.of(zip);
+      if (contents.filter(each -> each.format() > BackupContents.FORMAT).isPresent()) {
+        throw new WardenException(
+            "a newer version has written %s; upgrade, or set the schedule with another folder"
+                .formatted(file));
+      }
+      return contents.map(BackupContents::fleet);
+    } catch (ZipException | EOFException | JsonProcessingException _) {
+      return Optional.empty();
+    }
+  }
+}

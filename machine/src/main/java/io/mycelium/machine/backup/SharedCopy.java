@@ -1,0 +1,151 @@
+package io.mycelium.machine.backup;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.NodeFolders;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the files of one backup that the {@link SharedFolder} lacks, and lists all of them. */
+final class SharedCopy {
+  /** Each backup hashes this share of the folder, and replaces the copies that are damaged. */
+  static final int SCRUB_PARTS = 32;
+
+  private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
+
+  private final FleetDirectory fleet;
+  private final BackupFolder folder;
+  private final SharedFolder shared;
+  private final BackupRoom room;
+  private final Consumer<String> progress;
+  private final long scrubbed;
+
+  /** The archives and bundles of the last backup, so that an unchanged one is not read again. */
+  private final Map<String, SharedEntry> known = new HashMap<>();
+
+  private final Map<Digest, Path> damaged = new TreeMap<>();
+  private long listed;
+  private long copied;
+  private long copiedBytes;
+
+  SharedCopy(FleetDirectory fleet, BackupFolder folder, BackupRoom room, Consumer<String> progress)
+      throws IOException {
+    this.fleet = fleet;
+    this.folder = folder;
+    this.shared = SharedFolder.in(folder.path());
+    this.room = room;
+    this.progress = progress;
+    this.scrubbed = folder.nextNumber() % SCRUB_PARTS;
+    for (Path last : folder.backups().stream().limit(1).toList()) {
+      SharedEntry.forEach(
+          last,
+          entry -> {
+            if (!entry.isStoredFile()) {
+              known.put(entry.name(), entry);
+            }
+          });
+    }
+  }
+
+  /** Copies the archives, the bundles and, if wanted, the stored files, and writes their list. */
+  void writeTo(OutputStream list, boolean storedFiles) throws IOException {
+    for (Path file : FleetBackup.unchanging(fleet)) {
+      add(file, null, list);
+    }
+    for (String node : storedFiles ? fleet.nodeNames() : List.<String>of()) {
+      Path files = new NodeFolders(fleet.node(node)).files();
+      for (int group = 0; group < FileFolder.GROUPS; group++) {
+        for (Path file :
+            ComponentArchives.list(files.resolve(HexFormat.of().toHexDigits((byte) group)))) {
+          String name = String.valueOf(file.getFileName());
+          if (DIGEST.matcher(name).matches()) {
+            add(file, new Digest(name), list);
+          }
+        }
+      }
+    }
+    shared.force();
+  }
+
+  private void add(Path file, @Nullable Digest named, OutputStream list) throws IOException {
+    try {
+      Optional<SharedEntry> entry = share(file, named);
+      if (entry.isPresent()) {
+        list.write(entry.get().line().getBytes(StandardCharsets.UTF_8));
+        listed++;
+      }
+    } catch (NoSuchFileException e) {
+      // A file may expire, or be erased or withdrawn, during the backup.
+      if (Files.exists(file)) {
+        throw e;
+      }
+    }
+  }
+
+  private Optional<SharedEntry> share(Path file, @Nullable Digest named) throws IOException {
+    String name = fleet.root().relativize(file).toString();
+    BackupContents.checkName(name);
+    BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);
+    long modifiedMs = is.lastModifiedTime().toMillis();
+    SharedEntry before = known.get(name);
+    Digest expected =
+        before != null && before.bytes() == is.size() && before.modifiedMs() == modifiedMs
+            ? before.digest()
+            : named;
+    progress.accept("%d files, %d of them copied; now %s".formatted(listed, copied, name));
+    if (expected != null) {
+      SharedEntry entry = new SharedEntry(expected, is.size(), modifiedMs, name);
+      if (isScrubbed(expected)
+          ? shared.read(entry, OutputStream.nullOutputStream())
+          : shared.has(entry)) {
+        return Optional.of(entry);
+      }
+    }
+    room.require(folder.path(), is.size());
+    Digest found = shared.add(file, expected);
+    if (expected != null && !expected.equals(found)) {
+      damaged.put(expected, file);
+      return Optional.empty();
+    }
+    copied++;
+    copiedBytes += is.size();
+    return Optional.of(new SharedEntry(found, is.size(), modifiedMs, name));
+  }
+
+  private boolean isScrubbed(Digest digest) {
+    return HexFormat.fromHexDigits(digest.hex(), 0, 2) % SCRUB_PARTS == scrubbed;
+  }
+
+  /** The omission of the files that are damaged on each node of this machine that has them. */
+  Optional<String> omission() {
+    List<Path> lost =
+        damaged.entrySet().stream()
+            .filter(each -> Files.notExists(shared.path(each.getKey())))
+            .map(Map.Entry::getValue)
+            .toList();
+    return lost.stream()
+        .findFirst()
+        .map(first -> "%d damaged files, such as %s".formatted(lost.size(), first));
+  }
+
+  /** A clause with the numbers of this copy. */
+  String summary() {
+    return "; %d more files in %s, of which %d with %d KiB were new"
+        .formatted(listed, shared.root(), copied, copiedBytes >> 10);
+  }
+}
