@@ -122,8 +122,11 @@ final class ScheduledBackupEndToEnd {
         () ->
             assertThat(restored.run("logs", "--component", "upper").output()).contains("AT NIGHT"));
     await(() -> assertThat(restored.done("get", "problems")).contains("backup-failing", "paused"));
-    assertThat(restored.done("backup-schedule", "set", disk.toString(), "--files", "--take-over"))
-        .contains("000003-");
+    assertThat(restored.done("backup-schedule", "set", disk.toString(), "--take-over"))
+        .contains("000003-", "keeps 1 backups")
+        .doesNotContain("logs of tasks");
+    assertThat(restored.done("backup-schedule", "set", disk.toString(), "--no-files"))
+        .contains("left out: the inputs, outputs and logs of tasks");
   }
 
   @Test

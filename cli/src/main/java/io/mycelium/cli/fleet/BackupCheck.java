@@ -86,7 +86,7 @@ final class BackupCheck {
     }
   }
 
-  private static List<Path> missingArchives(JournalProof log) {
+  static List<Path> missingArchives(JournalProof log) {
     try (ArchivedJournal all = new ArchivedJournal(log.store(), log.archives())) {
       return all.missing();
     }

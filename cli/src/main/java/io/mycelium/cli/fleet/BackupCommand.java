@@ -11,8 +11,10 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.warden.WardenClient;
@@ -63,6 +65,10 @@ public final class BackupCommand extends FleetCommand {
           "%s belongs to a worker, which has no journal and no key of the fleet; run 'mycelium backup' on a member, and copy %s for the data of this machine's components"
               .formatted(
                   fleet.data(), directory.node(directory.nodeNames().getFirst()).resolve("data")));
+    }
+    DirectoryOwner.requireOrRoot(directory.root());
+    if (BackupSchedule.isRunning(directory.root())) {
+      note("backup: waiting for the scheduled backup to end");
     }
     List<String> leftOut = new ArrayList<>();
     String done;

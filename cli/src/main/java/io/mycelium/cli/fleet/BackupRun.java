@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.fleet.operator.WardenException;
@@ -10,6 +11,8 @@ import io.mycelium.machine.identity.FleetLock;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.machine.warden.WardenClient;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -45,6 +48,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
               new BackupTasks(verb.fleet, fleet, COMPONENTS_LIMIT, verb.spec()),
               () -> copyJournal(status),
               () -> fetchBundles(status),
+              this::absentArchives,
               restored -> BackupCheck.verifyLog(restored, false, status),
               FreeSpace.ofFileSystem(),
               InstantSource.system(),
@@ -81,5 +85,13 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
       var _ = BackupCommand.fetchBundles(fleet, status, missing);
     }
     return missing;
+  }
+
+  private List<Path> absentArchives() {
+    try {
+      return LocalLog.with(fleet.root(), (log, _) -> BackupCheck.missingArchives(log));
+    } catch (IOException e) {
+      throw new WardenException("the event log can't be read: " + e, e);
+    }
   }
 }

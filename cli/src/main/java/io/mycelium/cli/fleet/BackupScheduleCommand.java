@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,43 +38,58 @@ public final class BackupScheduleCommand extends CommandGroup {
     super("set, show, run or remove");
   }
 
-  /** When backups are taken, and what stays. */
+  /** When backups are taken, and what stays. A forgotten option must not delete backups. */
   static final class Rule {
+    private static final BackupPlan FIRST = new BackupPlan("", "", "@daily", "UTC", 7, false);
+
     @Option(
         names = "--cron",
         paramLabel = "LINE",
-        defaultValue = "@daily",
-        description = "The times, like '30 2 * * *' or @hourly (default: ${DEFAULT-VALUE}).")
-    private String cron = "";
+        description = "The times, like '30 2 * * *' or @hourly (at first: @daily).")
+    private @Nullable String cron;
 
     @Option(
         names = "--time-zone",
         paramLabel = "ZONE",
-        description = "The zone of the cron line, like Europe/Berlin (default: UTC).")
-    private String timeZone = "UTC";
+        description = "The zone of the cron line, like Europe/Berlin (at first: UTC).")
+    private @Nullable String timeZone;
 
     @Option(
         names = "--keep",
         paramLabel = "N",
-        defaultValue = "7",
-        description = "How many backups stay (default: ${DEFAULT-VALUE}).")
-    private int keep;
+        description = "How many backups stay (at first: 7).")
+    private @Nullable Integer keep;
 
     @Option(
         names = "--files",
-        description = "Includes the inputs, outputs and logs of tasks that this machine stores.")
-    private boolean files;
+        negatable = true,
+        description =
+            "Includes the inputs, outputs and logs of tasks that this machine stores (at first: no).")
+    private @Nullable Boolean files;
 
     @Option(
         names = "--take-over",
         description =
             "After a restore: continues the backups of the lost directory, and deletes them in turn.")
     private boolean takeOver;
+
+    BackupPlan plan(FleetDirectory fleet, Path folder) {
+      BackupPlan before = BackupPlan.read(fleet.root()).orElse(FIRST);
+      String line = Objects.requireNonNullElse(cron, before.cron());
+      // A line may name its own zone.
+      String zone = line.contains("TZ") ? FIRST.timeZone() : before.timeZone();
+      return BackupPlan.of(
+          fleet,
+          folder.toAbsolutePath().normalize(),
+          CronLine.parse(line, Objects.requireNonNullElse(timeZone, zone)),
+          Objects.requireNonNullElse(keep, before.keep()),
+          Objects.requireNonNullElse(files, before.files()));
+    }
   }
 
   @Command(
       name = "set",
-      description = "Sets or replaces the schedule with all its options, and takes a backup now.")
+      description = "Sets the schedule, and takes a backup now. Omitted options keep their values.")
   int set(
       @Mixin FleetCommand verb,
       @Parameters(
@@ -81,13 +98,8 @@ public final class BackupScheduleCommand extends CommandGroup {
                   "An existing folder, best on another disk. Its backups hold all keys of the fleet.")
           Path folder,
       @Mixin Rule rule) {
-    CronLine line = verb.checked(() -> CronLine.parse(rule.cron, rule.timeZone));
     FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
-    BackupPlan plan =
-        verb.checked(
-            () ->
-                BackupPlan.of(
-                    fleet, folder.toAbsolutePath().normalize(), line, rule.keep, rule.files));
+    BackupPlan plan = verb.checked(() -> rule.plan(fleet, folder));
     try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
       schedule.set(plan, rule.takeOver);
       verb.note(

@@ -56,9 +56,8 @@ public record BackupPlan(
     return new CronLine(cron, timeZone).times().after(time);
   }
 
-  /** The command that sets this plan. */
+  /** The command that sets this plan again. */
   public String command() {
-    return "mycelium backup-schedule set \"%s\" --cron \"%s\" --time-zone %s --keep %d%s"
-        .formatted(folder, cron, timeZone, keep, files ? " --files" : "");
+    return "mycelium backup-schedule set \"%s\"".formatted(folder);
   }
 }

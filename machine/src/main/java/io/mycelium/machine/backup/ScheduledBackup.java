@@ -36,12 +36,14 @@ public final class ScheduledBackup {
    *
    * @param copyJournal has {@link #copyJournal} called in the process that serves the journal
    * @param fetchBundles gets the bundles of other machines, and names those that it can't get
+   * @param absentArchives the archives that the event log names and the fleet directory lacks
    * @param verifyLog refuses a restored fleet directory whose event log is not intact
    */
   public record Ports(
       ComponentBackup.Nodes nodes,
       Runnable copyJournal,
       Supplier<List<String>> fetchBundles,
+      Supplier<List<Path>> absentArchives,
       Consumer<Path> verifyLog,
       FreeSpace space,
       InstantSource clock,
@@ -130,7 +132,7 @@ public final class ScheduledBackup {
             journal,
             list -> {
               lacks.addAll(ports.fetchBundles().get());
-              shared.writeTo(list, plan.files());
+              shared.writeTo(list, plan.files(), ports.absentArchives());
             },
             folder.draft(),
             ports.progress());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ final class SharedCopy {
   private final Consumer<String> progress;
   private final long scrubbed;
 
-  /** The archives and bundles of the last backup, so that an unchanged one is not read again. */
+  /** The last backup's archives and bundles that are yet to be listed; they need no new digest. */
   private final Map<String, SharedEntry> known = new HashMap<>();
 
   private final Map<Digest, Path> damaged = new TreeMap<>();
@@ -62,10 +63,24 @@ final class SharedCopy {
     }
   }
 
-  /** Copies the archives, the bundles and, if wanted, the stored files, and writes their list. */
-  void writeTo(OutputStream list, boolean storedFiles) throws IOException {
+  /**
+   * Copies the archives, the bundles and, if wanted, the stored files, and writes their list.
+   *
+   * @param absentArchives the archives that the event log names and the fleet directory lacks
+   */
+  void writeTo(OutputStream list, boolean storedFiles, Supplier<List<Path>> absentArchives)
+      throws IOException {
     for (Path file : FleetBackup.unchanging(fleet)) {
       add(file, null, list);
+    }
+    // The folder may have the last copy of an archive that was deleted by mistake.
+    if (known.keySet().stream().anyMatch(name -> name.startsWith(name(fleet.archives())))) {
+      for (Path archive : absentArchives.get()) {
+        SharedEntry before = known.remove(name(archive));
+        if (before != null && shared.has(before)) {
+          write(before, list);
+        }
+      }
     }
     for (String node : storedFiles ? fleet.nodeNames() : List.<String>of()) {
       Path files = new NodeFolders(fleet.node(node)).files();
@@ -86,8 +101,7 @@ final class SharedCopy {
     try {
       Optional<SharedEntry> entry = share(file, named);
       if (entry.isPresent()) {
-        list.write(entry.get().line().getBytes(StandardCharsets.UTF_8));
-        listed++;
+        write(entry.get(), list);
       }
     } catch (NoSuchFileException e) {
       // A file may expire, or be erased or withdrawn, during the backup.
@@ -97,12 +111,21 @@ final class SharedCopy {
     }
   }
 
+  private void write(SharedEntry entry, OutputStream list) throws IOException {
+    list.write(entry.line().getBytes(StandardCharsets.UTF_8));
+    listed++;
+  }
+
+  private String name(Path file) {
+    return fleet.root().relativize(file).toString();
+  }
+
   private Optional<SharedEntry> share(Path file, @Nullable Digest named) throws IOException {
-    String name = fleet.root().relativize(file).toString();
+    String name = name(file);
     BackupContents.checkName(name);
     BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);
     long modifiedMs = is.lastModifiedTime().toMillis();
-    SharedEntry before = known.get(name);
+    SharedEntry before = known.remove(name);
     Digest expected =
         before != null && before.bytes() == is.size() && before.modifiedMs() == modifiedMs
             ? before.digest()

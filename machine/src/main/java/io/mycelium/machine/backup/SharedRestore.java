@@ -61,7 +61,7 @@ public enum SharedRestore {
     if (counts.bad > 0 && this != AVAILABLE && this != WITHOUT_STORED_FILES) {
       throw new WardenException(
           bad
-              + "; a backup needs the folder 'shared' beside it. While the fleet exists, delete a damaged file and run 'mycelium backup-schedule run'; else restore with --allow-missing");
+              + "; put the folder 'shared' beside the backup, or restore with --allow-missing; if the fleet still exists, delete the damaged file, and its next backup copies it again");
     }
     String stored =
         counts.storedFiles > 0

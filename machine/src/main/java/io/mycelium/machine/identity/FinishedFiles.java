@@ -14,7 +14,9 @@ public final class FinishedFiles {
 
   private FinishedFiles() {}
 
-  /** The regular files at or below a path, in order. A link must lead somewhere. */
+  /**
+   * The regular files at or below a path, in order. If the path is a link, it must lead somewhere.
+   */
   public static List<Path> below(Path path) {
     if (Files.isSymbolicLink(path) && !Files.exists(path)) {
       throw new WardenException(
@@ -24,7 +26,7 @@ public final class FinishedFiles {
       return List.of(path);
     }
     return FleetDirectory.filesIn(path).stream()
-        .filter(FinishedFiles::isFinished)
+        .filter(each -> isFinished(each) && Files.exists(each))
         .flatMap(each -> below(each).stream())
         .toList();
   }

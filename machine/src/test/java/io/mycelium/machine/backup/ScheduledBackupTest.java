@@ -43,6 +43,7 @@ final class ScheduledBackupTest {
   private final Path disk;
   private final FleetDirectory fleet;
   private final List<String> missingBundles = new ArrayList<>();
+  private final List<Path> absentArchives = new ArrayList<>();
   private long freeBytes = Long.MAX_VALUE;
   private Consumer<Path> verifyLog = _ -> {};
   private Consumer<String> progress = _ -> {};
@@ -108,6 +109,7 @@ final class ScheduledBackupTest {
               stopped,
               () -> ScheduledBackup.copyJournal(of, to -> copy(founded.resolve("journal.zip"), to)),
               () -> missingBundles,
+              () -> absentArchives,
               verifyLog,
               folder -> folder.startsWith(disk) ? freeBytes : Long.MAX_VALUE,
               InstantSource.fixed(NOW),
@@ -154,6 +156,8 @@ final class ScheduledBackupTest {
             write("authority/next/authority.key", "key"),
             write("nodes/node-1/secrets.retired", "keys"));
     write("archive/b.export.17.partial", "draft");
+    Files.delete(fleet.authority().resolve("authority.key"));
+    Files.createSymbolicLink(fleet.authority().resolve("authority.key"), temp.resolve("unplugged"));
     set(fleet, 7, false);
 
     assertThat(run(fleet).holds()).contains("4 more files", "of which 3 with");
@@ -180,7 +184,12 @@ final class ScheduledBackupTest {
     Path pinned = Files.copy(run(fleet).file(), plan.place().resolve("before-upgrade"));
     Files.delete(wanted);
     Path erased = store("node-1", "erased");
+    Path lost = write("archive/lost", "still in the log");
+    Path expired = write("archive/expired", "no longer in the log");
     run(fleet);
+    Files.delete(lost);
+    absentArchives.add(lost);
+    Files.delete(expired);
     List<Path> foreign =
         List.of(
             Files.writeString(plan.place().resolve("mine.backup"), "mine"),
@@ -192,6 +201,8 @@ final class ScheduledBackupTest {
 
     assertThat(backups(plan)).containsExactly(last);
     assertThat(shared(plan, "erased")).doesNotExist();
+    assertThat(shared(plan, "no longer in the log")).doesNotExist();
+    assertThat(shared(plan, "still in the log")).exists();
     assertThat(shared(plan, "wanted")).exists();
     assertThat(foreign).allMatch(Files::exists);
   }
