@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -129,6 +130,21 @@ final class ScheduledBackupEndToEnd {
         .contains("left out: the inputs, outputs and logs of tasks");
   }
 
+  private void checkArchivesAreVerifiedAndKept() throws Exception {
+    fleet.done("journal", "archive", "--before", InstantSource.system().instant().toString());
+    Path disk = Files.createDirectory(temp.resolve("disk"));
+    fleet.done("backup-schedule", "set", disk.toString(), "--keep", "1");
+    Files.move(fleet.data().resolve("archive"), temp.resolve("moved"));
+    fleet.done("backup-schedule", "run");
+    Path place = BackupPlan.read(fleet.data()).orElseThrow().place();
+    String kept = new BackupFolder(place, "").backups().getFirst().toString();
+    assertThat(fleet.done("restore", "--check", kept)).contains("intact").doesNotContain("lacks");
+
+    String single = temp.resolve("single.backup").toString();
+    fleet.done("backup", single);
+    assertThat(fleet.done("restore", "--check", single)).contains("it lacks 1 archives");
+  }
+
   @Test
   void check_ofAChangedEventLog_isRefused_andOfReleasedBackupsPasses() throws Exception {
     for (String release : List.of("0.1.0", "0.1.0-90934f81", "0.2.0")) {
@@ -136,6 +152,7 @@ final class ScheduledBackupEndToEnd {
       assertThat(fleet.doneAlone("restore", "--check", sample.toString())).contains("are intact");
     }
     fleet.done("restore", Program.HOME.resolve("compatibility/0.2.0/fleet.backup").toString());
+    checkArchivesAreVerifiedAndKept();
     try (H2Log journal = new H2Log(fleet.data().resolve("journal"))) {
       journal.execute("DELETE FROM JOURNAL.EVENTS WHERE SEQUENCE_NR = 2");
     }
