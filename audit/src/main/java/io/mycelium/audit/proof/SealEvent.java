@@ -40,7 +40,9 @@ public sealed interface SealEvent {
       byte[] signature)
       implements SealEvent {
     private static final String DOMAIN = "mycelium-seal-1";
-    private static final int NAME_DIGITS = 16;
+
+    /** How many digits of the digest are in the name of the file. */
+    public static final int NAME_DIGITS = 16;
 
     static Seal of(StoredFile file, long indexAt, SealedRange range, NodeKey key) {
       ByteArrayOutputStream subtrees = new ByteArrayOutputStream();

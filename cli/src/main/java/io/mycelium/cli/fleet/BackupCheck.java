@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Proves that a backup would restore, without starting a node or changing a file of it. */
 final class BackupCheck {
@@ -88,7 +89,11 @@ final class BackupCheck {
 
   static List<Path> missingArchives(JournalProof log) {
     try (ArchivedJournal all = new ArchivedJournal(log.store(), log.archives())) {
-      return all.missing();
+      Stream<Path> sealed =
+          log.seals().current().seals().stream()
+              .filter(seal -> log.sealed().find(seal).isEmpty())
+              .map(seal -> log.archives().resolve(seal.name()));
+      return Stream.concat(all.missing().stream(), sealed).toList();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.machine.backup;
 
+import io.mycelium.audit.proof.SealEvent;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -127,7 +128,7 @@ final class SharedCopy {
     long modifiedMs = is.lastModifiedTime().toMillis();
     SharedEntry before = known.remove(name);
     Digest expected =
-        before != null && before.bytes() == is.size() && before.modifiedMs() == modifiedMs
+        before != null && before.bytes() == is.size() && isUnchanged(before, modifiedMs)
             ? before.digest()
             : named;
     progress.accept("%d files, %d of them copied; now %s".formatted(listed, copied, name));
@@ -148,6 +149,12 @@ final class SharedCopy {
     copied++;
     copiedBytes += is.size();
     return Optional.of(new SharedEntry(found, is.size(), modifiedMs, name));
+  }
+
+  /** A sealed file is named by its digest, and its time changes while the fleet retains it. */
+  private static boolean isUnchanged(SharedEntry before, long modifiedMs) {
+    return before.modifiedMs() == modifiedMs
+        || before.name().contains(before.digest().hex().substring(0, SealEvent.Seal.NAME_DIGITS));
   }
 
   private boolean isScrubbed(Digest digest) {
