@@ -36,8 +36,8 @@ final class Certificates {
   private Certificates() {}
 
   /** The certificate of a new authority, signed by itself. */
-  static X509Certificate authority(String fleet, KeyPair keys, Instant now, SecureRandom random) {
-    X500Name name = new X500Name("CN=mycelium authority " + fleet);
+  static X509Certificate authority(String label, KeyPair keys, Instant now, SecureRandom random) {
+    X500Name name = new X500Name("CN=mycelium authority " + label);
     X509v3CertificateBuilder builder =
         builder(name, name, keys.getPublic(), now, FleetAuthority.AUTHORITY_LIFE, random);
     try {

@@ -6,6 +6,7 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +26,7 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
   /** How long a node's certificate lives. */
   public static final Duration NODE_LIFE = Duration.ofDays(825);
 
-  /** A node renews its certificate at its start if less than this lifetime remains. */
+  /** A node renews its certificate if less than this lifetime remains. */
   public static final Duration RENEWAL = NODE_LIFE.dividedBy(3);
 
   /** Certificates start this much in the past, for hosts whose clocks are behind. */
@@ -60,9 +61,15 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
 
   /** A new authority with a key of its own. */
   public static FleetAuthority create(String fleet, Instant now, SecureRandom random) {
+    return create(fleet, 1, now, random);
+  }
+
+  /** The same for the fleet's authority with this number, which is part of its name from 2 on. */
+  public static FleetAuthority create(String fleet, int number, Instant now, SecureRandom random) {
+    String label = number == 1 ? fleet : fleet + " " + number;
     KeyPair keys = newKeyPair(random);
     return new FleetAuthority(
-        fleet, keys.getPrivate(), Certificates.authority(fleet, keys, now, random));
+        fleet, keys.getPrivate(), Certificates.authority(label, keys, now, random));
   }
 
   /**
@@ -79,6 +86,21 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
   public X509Certificate admitWorker(PublicKey node, Instant now, SecureRandom random) {
     return Certificates.node(
         this, node, workerUri(fleet, NodeIdentity.nodeIdOf(node)), WORKER_HOST, now, random);
+  }
+
+  /** Whether a key is the one that a certificate names. */
+  static boolean isKeyOf(PrivateKey key, X509Certificate certificate) {
+    try {
+      Signature signature = Signature.getInstance(ALGORITHM);
+      signature.initSign(key);
+      signature.update((byte) 0);
+      byte[] signed = signature.sign();
+      signature.initVerify(certificate.getPublicKey());
+      signature.update((byte) 0);
+      return signature.verify(signed);
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
   }
 
   /** The name in the certificate of a worker. */

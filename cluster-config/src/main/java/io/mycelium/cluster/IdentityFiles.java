@@ -30,7 +30,9 @@ import java.util.Set;
 public final class IdentityFiles {
   private static final String NODE_KEY = "node.key";
   private static final String NODE_CERTIFICATE = "node.crt";
-  private static final String AUTHORITY_CERTIFICATE = "authority.crt";
+
+  /** The certificate of an authority, by name in its directory. */
+  public static final String AUTHORITY_CERTIFICATE = "authority.crt";
 
   /** The private key of an authority, by name in its directory. */
   public static final String AUTHORITY_KEY = "authority.key";
@@ -68,8 +70,15 @@ public final class IdentityFiles {
 
   /** Reads the authority of a fleet. */
   public static FleetAuthority loadAuthority(String fleet, Path directory) throws IOException {
-    return new FleetAuthority(
-        fleet, readKey(directory.resolve(AUTHORITY_KEY)), loadAuthorityCertificate(directory));
+    Path file = directory.resolve(AUTHORITY_KEY);
+    FleetAuthority read =
+        new FleetAuthority(fleet, readKey(file), loadAuthorityCertificate(directory));
+    if (!FleetAuthority.isKeyOf(read.key(), read.certificate())) {
+      throw new IOException(
+          "%s is not the key of the fleet's current authority; copy it from the machine that has it, or run 'mycelium keys replace authority'"
+              .formatted(file));
+    }
+    return read;
   }
 
   /** Reads the certificate of a fleet's authority, without the key that admits nodes. */
@@ -109,9 +118,15 @@ public final class IdentityFiles {
     return Files.exists(directory.resolve(NODE_KEY));
   }
 
-  /** Whether an authority with its key is here. */
+  /** Whether an authority with its key is here; the key of a replaced one does not count. */
   public static boolean hasAuthority(Path directory) {
-    return Files.exists(directory.resolve(AUTHORITY_KEY));
+    Path file = directory.resolve(AUTHORITY_KEY);
+    try {
+      return FleetAuthority.isKeyOf(readKey(file), loadAuthorityCertificate(directory));
+    } catch (IOException e) {
+      // Loading a key that can't be read says why.
+      return Files.exists(file);
+    }
   }
 
   /** Writes a certificate into a new file. */

@@ -1,6 +1,5 @@
 package io.mycelium.cluster;
 
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
@@ -19,7 +18,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +38,7 @@ public final class MutualTls {
 
   private final NodeIdentity self;
   private final KeyStore keys;
+  private final NodeTrustManager trust;
   private final SSLContext context;
   private volatile X509Certificate certificate;
   private final Predicate<String> admitted;
@@ -54,10 +54,11 @@ public final class MutualTls {
    */
   public MutualTls(NodeIdentity self, Predicate<String> admitted) {
     this.self = self;
-    this.keys = emptyStore();
+    this.keys = NodeTrustManager.emptyStore();
+    this.trust = new NodeTrustManager(self.fleet(), self.authorities());
     this.certificate = self.certificate();
     store(certificate);
-    this.context = contextOf(self, keys);
+    this.context = contextOf(self, keys, trust);
     this.admitted = admitted;
   }
 
@@ -72,11 +73,39 @@ public final class MutualTls {
     return certificate;
   }
 
+  /** The authorities by which peers are judged. */
+  public Authorities authorities() {
+    return trust.authorities();
+  }
+
+  /** Judges peers by these authorities from now on, and ends the connections that they void. */
+  public void trust(Authorities authorities) {
+    if (!authorities.equals(trust.authorities())) {
+      trust.trust(authorities);
+      store(certificate);
+      endRefused();
+    }
+  }
+
+  /** Names the action for a peer whose authority is not known here; it must not block. */
+  public void onUnknownAuthority(Runnable action) {
+    trust.onUnknown(action);
+  }
+
+  /** The node's current certificate, and that of its issuer. */
+  public List<X509Certificate> chain() {
+    return chainOf(certificate);
+  }
+
+  private List<X509Certificate> chainOf(X509Certificate own) {
+    return List.of(own, authorities().issuerOf(own).orElse(self.authority()));
+  }
+
   private void store(X509Certificate own) {
     try {
       // The PKIX key manager reads the store at each handshake.
       keys.setKeyEntry(
-          "node", self.key(), new char[0], new X509Certificate[] {own, self.authority()});
+          "node", self.key(), new char[0], chainOf(own).toArray(X509Certificate[]::new));
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("can't use the identity of " + self, e);
     }
@@ -219,6 +248,7 @@ public final class MutualTls {
    */
   public String memberOrWorkerOf(X509Certificate certificate) throws CertificateException {
     if (NodeCertificates.isOfWorker(self.fleet(), certificate)) {
+      authorities().requireStanding(self.fleet(), certificate);
       String worker = NodeIdentity.nodeIdOf(certificate.getPublicKey());
       workers.add(worker);
       return worker;
@@ -256,37 +286,24 @@ public final class MutualTls {
       return "its certificate names %s, expected %s"
           .formatted(uris, FleetAuthority.uri(self.fleet(), node));
     }
+    try {
+      // An open connection or a resumed session has not passed the current trust manager.
+      authorities().requireStanding(self.fleet(), certificate);
+    } catch (CertificateException e) {
+      return e.getMessage();
+    }
     return admitted.test(node) ? null : "node " + node + " is not admitted";
   }
 
-  private static SSLContext contextOf(NodeIdentity self, KeyStore keys) {
+  private static SSLContext contextOf(NodeIdentity self, KeyStore keys, TrustManager trust) {
     try {
       KeyManagerFactory keyManagers = KeyManagerFactory.getInstance("PKIX");
       keyManagers.init(keys, new char[0]);
-
-      KeyStore anchors = emptyStore();
-      anchors.setCertificateEntry("authority", self.authority());
-      TrustManagerFactory trustManagers = TrustManagerFactory.getInstance("PKIX");
-      trustManagers.init(anchors);
-
       SSLContext context = SSLContext.getInstance(PROTOCOL);
-      context.init(keyManagers.getKeyManagers(), trustManagers.getTrustManagers(), null);
+      context.init(keyManagers.getKeyManagers(), new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("can't use the identity of " + self, e);
-    }
-  }
-
-  /**
-   * PKCS #12 would encrypt the key with ten thousand hashes, for a store that no file ever holds.
-   */
-  private static KeyStore emptyStore() {
-    try {
-      KeyStore store = KeyStore.getInstance("JKS");
-      store.load(null, null);
-      return store;
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("this Java platform has no JKS key store", e);
     }
   }
 }

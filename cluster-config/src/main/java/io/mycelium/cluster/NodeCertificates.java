@@ -17,16 +17,22 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Validates the certificates of a fleet's nodes outside of a connection, for data that a node has
  * signed. The rules are those of {@link MutualTls}.
  *
  * @param fleet the fleet's id
- * @param authority the certificate of the fleet's authority
+ * @param authorities gives the fleet's authorities as they are now
  */
-public record NodeCertificates(String fleet, X509Certificate authority) {
+public record NodeCertificates(String fleet, Supplier<Authorities> authorities) {
   private static final int SAN_URI = 6;
+
+  /** Validates under one authority. */
+  public NodeCertificates(String fleet, X509Certificate authority) {
+    this(fleet, () -> Authorities.of(authority));
+  }
 
   /**
    * The key that a certificate is for.
@@ -59,6 +65,8 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
     if (!Arrays.equals(certificate.getEncoded(), encoded)) {
       throw new CertificateException("the certificate is not in canonical form");
     }
+    Authorities known = authorities.get();
+    X509Certificate authority = known.issuerOf(certificate).orElse(known.current());
     try {
       PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
       parameters.setRevocationEnabled(false);
@@ -71,6 +79,7 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
               .formatted(fleet, at, e.getMessage()),
           e);
     }
+    known.requireStanding(fleet, certificate);
     return certificate;
   }
 

@@ -18,13 +18,35 @@ import java.util.Set;
  * @param fleet the fleet's id
  * @param key the node's private key; it never leaves the node
  * @param certificate issued by {@code authority} for the public half of {@code key}
- * @param authority the certificate of the fleet's authority
+ * @param authority the certificate of that authority
+ * @param authorities all that the fleet has had
  */
 public record NodeIdentity(
-    String fleet, PrivateKey key, X509Certificate certificate, X509Certificate authority) {
+    String fleet,
+    PrivateKey key,
+    X509Certificate certificate,
+    X509Certificate authority,
+    Authorities authorities) {
 
   /** The types of DNS names and IP addresses among subject alternative names (RFC 5280). */
   private static final Set<Integer> SAN_HOSTS = Set.of(2, 7);
+
+  /** A node that knows no other authority than its own. */
+  public NodeIdentity(
+      String fleet, PrivateKey key, X509Certificate certificate, X509Certificate authority) {
+    this(fleet, key, certificate, authority, Authorities.of(authority));
+  }
+
+  /** The same node in a fleet with these authorities. */
+  public NodeIdentity under(Authorities known) {
+    return new NodeIdentity(
+        fleet, key, certificate, known.issuerOf(certificate).orElse(authority), known);
+  }
+
+  /** Whether the authority that issued the certificate has been replaced. */
+  public boolean isOfReplacedAuthority() {
+    return !authority.equals(authorities.current());
+  }
 
   /** The node id: the SHA-256 of the public key in X.509 SubjectPublicKeyInfo form, in hex. */
   public String nodeId() {

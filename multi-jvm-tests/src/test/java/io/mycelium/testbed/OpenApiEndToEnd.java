@@ -240,6 +240,8 @@ final class OpenApiEndToEnd {
     Stream.of("pinBundle", "unpinBundle").forEach(id -> call(id, NETWORK + "-" + VERSION));
     Stream.of("createToken", "revokeToken").forEach(id -> call(id, "ci"));
     Stream.of("measureHeap", "clearSecurityPolicy").forEach(this::call);
+    Stream.of("replaceSecretsKey", "encryptSecrets").forEach(this::call);
+    send("spreadKeyReplacement", Map.of("step", "authority"));
     call("removeSecret", NETWORK, "key");
     Stream.of("restartResident", "removeResident").forEach(id -> call(id, "agent"));
     Stream.of("waits", "runs").forEach(fleet.tasks()::cancel);

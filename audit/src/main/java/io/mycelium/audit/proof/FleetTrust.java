@@ -1,12 +1,14 @@
 package io.mycelium.audit.proof;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.cluster.Authorities;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cose.CoseSign;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.ByteArrayInputStream;
@@ -14,18 +16,28 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The chain of trust: the root key endorses the certificate authority, which certifies nodes.
  *
  * @param fleet the fleet's id
  * @param root the fleet's first root key
- * @param authority the certificate of its authority
- * @param endorsement the root's signature of that certificate; empty if the root key was elsewhere
+ * @param authority the certificate of its current authority
+ * @param endorsement the root's signature of that certificate, or the {@link Succession} that ends
+ *     with it; empty if the root key was elsewhere
  */
 public record FleetTrust(
     String fleet, PublicKeySet root, X509Certificate authority, byte[] endorsement) {
   private static final String CONTENT_TYPE = "application/vnd.mycelium.authority";
+
+  /** Verifying a succession takes much longer than verifying a certificate under it. */
+  private static final AtomicReference<@Nullable Checked> LAST_CHECKED = new AtomicReference<>();
+
+  private record Checked(List<Object> trust, Optional<Succession> succession) {}
 
   /** The root's signature of a certificate authority. */
   public static byte[] endorse(X509Certificate authority, SigningKey root) {
@@ -43,6 +55,42 @@ public record FleetTrust(
 
   /** Whether the root has signed this authority. */
   public boolean isEndorsed() {
+    return succession().isPresent() || isSignedByFirstKey();
+  }
+
+  /** Whether the keys that have signed this authority still count under that root. */
+  public boolean isEndorsedUnder(RootOfTrust now) {
+    return succession()
+        .map(signed -> now.root().isSatisfiedBy(signed.signers()))
+        .orElseGet(() -> now.isAmong(List.of(root.id())));
+  }
+
+  /** Whether the authority with this digest is the current one, or one that it has replaced. */
+  public boolean hasHad(Digest earlier) {
+    return earlier.equals(authorityDigest())
+        || authorities().all().stream().map(FleetTrust::digest).anyMatch(earlier::equals);
+  }
+
+  private Optional<Succession> succession() {
+    List<Object> asked = List.of(fleet, root, authority, Digest.of(endorsement));
+    Checked last = LAST_CHECKED.get();
+    if (last == null || !last.trust().equals(asked)) {
+      last =
+          new Checked(
+              asked,
+              Succession.in(endorsement)
+                  .filter(signed -> signed.authorities().current().equals(authority))
+                  .filter(signed -> signed.fault(fleet, root).isEmpty()));
+      LAST_CHECKED.set(last);
+    }
+    return last.succession();
+  }
+
+  private Authorities authorities() {
+    return succession().map(Succession::authorities).orElseGet(() -> Authorities.of(authority));
+  }
+
+  private boolean isSignedByFirstKey() {
     try {
       CoseSign signed = CoseSign.parse(endorsement, CONTENT_TYPE, Digest.BYTES);
       signed.verify(root);
@@ -54,9 +102,22 @@ public record FleetTrust(
 
   /** The node that the authority issued a certificate to. Its signatures outlast its expiry. */
   NodeId nodeOf(byte[] certificate) throws CertificateException {
+    return nodeOf(certificate, authorities());
+  }
+
+  /**
+   * The same, also for a node that had left when its authority was replaced. A stolen authority can
+   * still make such a certificate, so this is only for a signature that checkpoints cover.
+   */
+  public NodeId pastNodeOf(byte[] certificate) throws CertificateException {
+    X509Certificate issuer = authorities().issuerOf(certificate(certificate)).orElse(authority);
+    return nodeOf(certificate, Authorities.of(issuer));
+  }
+
+  private NodeId nodeOf(byte[] certificate, Authorities under) throws CertificateException {
     return new NodeId(
         NodeIdentity.nodeIdOf(
-            new NodeCertificates(fleet, authority)
+            new NodeCertificates(fleet, () -> under)
                 .keyOf(certificate, certificate(certificate).getNotBefore().toInstant())));
   }
 

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.eclipse.jetty.io.Content;
 
 /**
  * Verifies and exports one fleet's event log, in a node or in the command line.
@@ -39,7 +38,7 @@ import org.eclipse.jetty.io.Content;
  * @param archives the folder of its archives
  * @param seals follows the store's seals
  * @param sealed finds their files
- * @param trust the keys whose signatures count
+ * @param trusted gives the keys whose signatures count now
  * @param key signs exports
  * @param witnesses the nodes that sign checkpoints
  * @param clock dates exports
@@ -50,12 +49,16 @@ public record JournalProof(
     Path archives,
     SealLog seals,
     SealedFiles sealed,
-    FleetTrust trust,
+    Supplier<FleetTrust> trusted,
     NodeKey key,
     Witnesses witnesses,
     InstantSource clock,
     Supplier<ExportAnnex> annex)
     implements FleetProof {
+  /** The keys whose signatures count now. */
+  public FleetTrust trust() {
+    return trusted.get();
+  }
 
   @Override
   public Report checkpoints(boolean sign) {
@@ -65,7 +68,7 @@ public record JournalProof(
     Witnesses.Collected collected = witnesses.collect();
     List<Resource> nodes =
         collected.nodes().stream()
-            .map(node -> shown(node.verified(trust)))
+            .map(node -> shown(node.verified(trust())))
             .sorted(Comparator.comparing(Resource::name))
             .toList();
     return new Report(new CheckpointReportFacts(collected.notes()).fields(), nodes);
@@ -103,7 +106,7 @@ public record JournalProof(
                         skipArchives ? startAt(List.of()) : Optional.empty(),
                         false,
                         () -> seals.current().sealedIndex());
-                return Verifier.ofStore(source, trust, signed, progress, this::sealedFault);
+                return Verifier.ofStore(source, trust(), signed, progress, this::sealedFault);
               });
       if (verdict.fault() != null) {
         witnesses.doubt();
@@ -114,7 +117,7 @@ public record JournalProof(
 
   /** The last seal before these sizes of the log. */
   private Optional<Seal> startAt(List<Long> sizes) {
-    return seals.current().upTo(sizes.stream().reduce(Long.MAX_VALUE, Math::min), trust);
+    return seals.current().upTo(sizes.stream().reduce(Long.MAX_VALUE, Math::min), trust());
   }
 
   private Optional<Fault> sealedFault(Runnable progress) {
@@ -124,7 +127,7 @@ public record JournalProof(
       progress.run();
       Path file = sealed.require(seal);
       Optional<Fault> fault =
-          seal.signedIn(trust) && SealedCheck.matches(file, seal)
+          seal.signedIn(trust()) && SealedCheck.matches(file, seal)
               ? check.fault(file, previous, seal)
               : Optional.of(new Fault(null, file + " is not the file that was sealed"));
       if (fault.isPresent()) {
@@ -189,7 +192,7 @@ public record JournalProof(
           node.signed().stream().filter(it -> Checkpoint.read(it).size() >= fromSize).toList();
       nodes.add(new NodeCheckpoints(node.certificate(), node.alarm(), signed));
     }
-    return new ExportHeader(trust, clock.instant(), scope, nodes, annexed);
+    return new ExportHeader(trust(), clock.instant(), scope, nodes, annexed);
   }
 
   private interface Writing {

@@ -81,7 +81,7 @@ public sealed interface SealEvent {
     public boolean signedIn(FleetTrust trust) {
       try {
         NodeSignature signed = NodeSignature.verify(DOMAIN, signature, Checkpoint.MAX_BYTES);
-        return signed.node().equals(trust.nodeOf(certificate))
+        return signed.node().equals(trust.pastNodeOf(certificate))
             && Arrays.equals(signed.payload(), claim());
       } catch (CertificateException | CborException | IllegalArgumentException e) {
         return false;

@@ -200,7 +200,7 @@ public final class Verifier {
     for (Countersignature seen : demands.witnessed()) {
       Optional<Digest> root = roots.rootAt(seen.size());
       String wrong;
-      if (!seen.authority().equals(trust.authorityDigest())) {
+      if (!trust.hasHad(seen.authority())) {
         wrong = "of another fleet, with the authority " + seen.authority();
       } else if (roots.size() < seen.size()) {
         wrong =

@@ -87,7 +87,7 @@ final class FleetDemand {
       throw new RefusedException(
           "%s is of the fleet with the root %s, not %s".formatted(export, trust.root().id(), root));
     }
-    if (authority != null && !authority.equals(trust.authorityDigest())) {
+    if (authority != null && !trust.hasHad(authority)) {
       throw new RefusedException(
           "%s is of the fleet with the authority %s, not %s"
               .formatted(export, trust.authorityDigest(), authority));
@@ -111,7 +111,7 @@ final class FleetDemand {
           "%s, which --releases names, is NOT INTACT: %s"
               .formatted(newer, Verdict.printable(verdict.fault().toString())));
     }
-    if (!verdict.trust().authorityDigest().equals(trust.authorityDigest())) {
+    if (!verdict.trust().hasHad(trust.authorityDigest())) {
       throw new RefusedException(
           "%s is of the fleet with the authority %s, but %s has %s"
               .formatted(
@@ -129,7 +129,7 @@ final class FleetDemand {
       throw new RefusedException(
           "%s is no release log of the fleet of %s: %s".formatted(file, export, e.getMessage()), e);
     }
-    if (authority == null && !log.root().isAmong(List.of(trust.root().id()))) {
+    if (authority == null && !trust.isEndorsedUnder(log.root())) {
       throw new RefusedException(
           "the root key that vouches for %s has been replaced since; demand the fleet's authority with --authority"
               .formatted(export));

@@ -85,7 +85,7 @@ public final class LocalLog {
               fleet.archives(),
               new SealLog(store.reader()),
               seal -> SealedFiles.in(sealedFolders(fleet, store.reader())).find(seal),
-              Endorsement.trustOf(fleet, signer),
+              () -> Endorsement.trustOf(fleet),
               NodeKey.of(signer),
               witnesses,
               InstantSource.system(),

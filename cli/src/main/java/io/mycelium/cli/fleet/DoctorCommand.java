@@ -236,7 +236,7 @@ public final class DoctorCommand extends FleetCommand {
   private String renewalAdvice() {
     return Machine.of(fleet.data()).isPresent()
         ? "; the node renews it while it runs and reaches a machine with the authority's key"
-        : "; a restart renews node certificates: 'mycelium down', 'mycelium up'";
+        : "; a running node renews it within a minute, and a restart renews node certificates too";
   }
 
   /** The readiness that the running nodes report; it needs their journal. */

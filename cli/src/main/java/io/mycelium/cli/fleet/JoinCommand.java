@@ -2,15 +2,16 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.TextFile;
-import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.join.AuthorityNews;
 import io.mycelium.machine.join.JoinClient;
 import io.mycelium.machine.join.JoinToken;
 import io.mycelium.machine.join.MemberAddresses;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -91,7 +93,7 @@ public final class JoinCommand extends BaseCommand {
     Optional<FleetDirectory> member =
         Files.isDirectory(root) ? FleetDirectory.open(root) : Optional.empty();
     if (member.isPresent()) {
-      requireSameNode(member.get(), wanted);
+      requireSameNode(member.get(), server, wanted);
       if (member.get().isWorker()
           && follow(member.get(), server)
           && WardenClient.find(root).isPresent()) {
@@ -134,9 +136,9 @@ public final class JoinCommand extends BaseCommand {
     }
   }
 
-  private void requireSameNode(FleetDirectory fleet, String wanted) {
+  private void requireSameNode(FleetDirectory fleet, URI server, String wanted) {
     Path root = fleet.root();
-    if (Machine.of(root).isEmpty() || hasTokenOfAnother(fleet)) {
+    if (Machine.of(root).isEmpty() || hasTokenOfAnother(fleet, server)) {
       throw new RefusedException(
           "%s belongs to another fleet (%s); choose another directory with --data"
               .formatted(root, fleet.fleet()));
@@ -192,11 +194,14 @@ public final class JoinCommand extends BaseCommand {
     MachineStart.store(machine, root);
   }
 
-  private boolean hasTokenOfAnother(FleetDirectory fleet) {
+  private boolean hasTokenOfAnother(FleetDirectory fleet, URI server) {
     try {
-      String own = AuthorityPin.digestOf(IdentityFiles.loadAuthorityCertificate(fleet.authority()));
-      return token().filter(given -> !given.authority().equals(own)).isPresent();
-    } catch (IOException | RefusedException | WardenException e) {
+      Optional<Digest> pin = token().map(given -> Digest.ofHex(given.authority()));
+      BooleanSupplier unknown = () -> !pin.map(Endorsement.trustOf(fleet)::hasHad).orElse(true);
+      // The fleet may have replaced its authority while this machine was off.
+      return unknown.getAsBoolean()
+          && (!new AuthorityNews(fleet).askAt(server) || unknown.getAsBoolean());
+    } catch (RefusedException | WardenException e) {
       // A member needs no token, so its file may be gone.
       return false;
     }

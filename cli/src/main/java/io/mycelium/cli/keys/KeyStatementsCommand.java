@@ -16,6 +16,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,11 +47,13 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
               names = "--yes",
               description = "Signs without asking for confirmation; read 'keys show FILE' first.")
           boolean yes) {
-    StatementDraft draft = Statements.read(file);
-    StatementWords.of(draft).forEach(this::note);
-    if (!yes && !keys.agrees("sign this? type yes:")) {
-      throw new RefusedException("not signed; pass --yes to sign without a terminal");
+    Optional<SuccessionDraft> succession = SuccessionDraft.in(file);
+    if (succession.isPresent()) {
+      confirm(succession.get().words(), yes);
+      return succession.get().signedBy(keys.read(key)).show(verb);
     }
+    StatementDraft draft = Statements.read(file);
+    confirm(StatementWords.of(draft), yes);
     StatementDraft signed = draft.signedBy(keys.read(key));
     Statements.write(file, signed);
     String next =
@@ -59,6 +62,13 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
             : "signed; pass %s to the next signer\n%s"
                 .formatted(file, String.join("\n", StatementWords.missing(signed)));
     return verb.done(SigningOptions.resource(signed, file), next);
+  }
+
+  private void confirm(List<String> words, boolean yes) {
+    words.forEach(this::note);
+    if (!yes && !keys.agrees("sign this? type yes:")) {
+      throw new RefusedException("not signed; pass --yes to sign without a terminal");
+    }
   }
 
   @Command(name = "submit", description = "Submits a fully signed draft to the release log.")

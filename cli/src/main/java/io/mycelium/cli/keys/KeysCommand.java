@@ -48,7 +48,7 @@ public final class KeysCommand extends KeyStatementsCommand {
 
   public KeysCommand(PrivateKeys keys) {
     super(
-        "generate, show, nodes, renew, sign, submit, rotate, revoke or"
+        "generate, show, nodes, renew, replace, sign, submit, rotate, revoke or"
             + " revoke-node, appoint-witnesses",
         keys);
   }
@@ -113,6 +113,10 @@ public final class KeysCommand extends KeyStatementsCommand {
   int show(@Mixin OutputCommand verb, @Parameters(paramLabel = "FILE") Path file) {
     try {
       if (!KeyFiles.isKey(file)) {
+        Optional<SuccessionDraft> succession = SuccessionDraft.in(file);
+        if (succession.isPresent()) {
+          return succession.get().show(verb);
+        }
         StatementDraft draft = Statements.read(file);
         return verb.done(
             SigningOptions.resource(draft, file), String.join("\n", StatementWords.of(draft)));
@@ -134,8 +138,8 @@ public final class KeysCommand extends KeyStatementsCommand {
   @Command(
       name = "nodes",
       description =
-          "Lists this machine's nodes with their keys and certificate expiry dates. A start"
-              + " renews certificates that expire soon.")
+          "Lists this machine's nodes with their keys and certificate expiry dates. A node"
+              + " renews its certificate before that.")
   int nodes(@Mixin FleetCommand verb) {
     FleetDirectory directory = DirectoryAccess.open(verb.fleet.data());
     List<Resource> nodes =
@@ -202,6 +206,38 @@ public final class KeysCommand extends KeyStatementsCommand {
         ("%s was not replaced within %d s: see its log; 'mycelium node-process kill %s'"
                 + " stops it at once")
             .formatted(name, limit.toSeconds(), name));
+  }
+
+  @Command(
+      name = "replace",
+      description =
+          "Replaces a key of the running fleet. If it is interrupted, run it again on the same"
+              + " machine. Nodes that are off follow when they return.")
+  int replace(
+      @Mixin FleetCommand verb,
+      @Mixin ReplaceOptions options,
+      @Parameters(
+              paramLabel = "KEY",
+              description =
+                  "authority: that of the certificate authority; secrets: the one that encrypts"
+                      + " secrets and webhooks; journal: the journal's password.")
+          String which) {
+    // The founder, which has the only token, may be the stolen machine.
+    verb.fleet.needNoLogin();
+    KeyReplacements replacements = new KeyReplacements(verb, options, keys, this::note);
+    String misplaced = options.notFor(which);
+    if (!misplaced.isEmpty()) {
+      throw usage(misplaced);
+    }
+    return switch (which) {
+      case "authority" -> replacements.authority();
+      case "secrets" -> replacements.secrets();
+      case "journal" -> replacements.journal();
+      default ->
+          throw usage(
+              "'%s' is not authority, secrets or journal; 'keys renew' replaces a node's key, and 'keys rotate' the root's"
+                  .formatted(which));
+    };
   }
 
   private static WardenState.NodeState state(FleetOptions fleet, String name) {

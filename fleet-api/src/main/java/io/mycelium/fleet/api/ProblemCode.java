@@ -47,6 +47,8 @@ public enum ProblemCode {
   BACKUP_OLD,
   /** The last backup of a machine lacks files that it should have. */
   BACKUP_INCOMPLETE,
+  /** The replacement of a key has not ended. */
+  REPLACEMENT_UNFINISHED,
   /** Something expires within 30 days, or has expired. */
   EXPIRES,
   /** More than 80 % of a cap is used. */

@@ -2,14 +2,11 @@ package io.mycelium.machine.identity;
 
 import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.cluster.IdentityFiles;
-import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.SigningKey;
-import io.mycelium.fleet.operator.WardenException;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,14 +34,14 @@ public final class Endorsement {
     }
   }
 
-  /** The trust of a node of a fleet directory. */
-  public static FleetTrust trustOf(FleetDirectory fleet, NodeIdentity node) {
-    try {
-      Path file = fleet.endorsement();
-      byte[] endorsement = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-      return new FleetTrust(fleet.fleet(), fleet.rootPublicKey(), node.authority(), endorsement);
-    } catch (IOException e) {
-      throw new WardenException("%s can't be read: %s".formatted(fleet.endorsement(), e), e);
-    }
+  /** The trust of a fleet directory. */
+  public static FleetTrust trustOf(FleetDirectory fleet) {
+    AuthorityFiles files = new AuthorityFiles(fleet);
+    byte[] endorsement = files.endorsement();
+    return new FleetTrust(
+        fleet.fleet(),
+        fleet.rootPublicKey(),
+        files.authorities(endorsement).current(),
+        endorsement);
   }
 }

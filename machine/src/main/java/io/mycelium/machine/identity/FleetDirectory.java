@@ -3,6 +3,7 @@ package io.mycelium.machine.identity;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.NodeId;
+import io.mycelium.cluster.Authorities;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.KeyFiles;
@@ -349,12 +350,13 @@ public final class FleetDirectory {
   public NodeIdentity identity(String name) {
     try {
       NodeIdentity identity = IdentityFiles.loadNode(fleet.fleet(), node(name));
-      if (!identity.authority().equals(IdentityFiles.loadAuthorityCertificate(authority()))) {
+      Authorities authorities = new AuthorityFiles(this).authorities();
+      if (!authorities.all().contains(identity.authority())) {
         throw new WardenException(
             "%s belongs to another fleet; remove it from the nodes of fleet %s"
                 .formatted(node(name), fleet.fleet()));
       }
-      return identity;
+      return identity.under(authorities);
     } catch (IOException e) {
       throw new WardenException("node %s has no usable identity: %s".formatted(name, e), e);
     }

@@ -66,8 +66,17 @@ public record PinnedPost(String authority, Egress egress) {
 
   /** Sends the value and waits for the response. */
   public Answer send(URI url, Object value) throws IOException {
+    return exchange("POST", url, Json.write(value));
+  }
+
+  /** Reads a route. */
+  public Answer get(URI url) throws IOException {
+    return exchange("GET", url, "");
+  }
+
+  private Answer exchange(String method, URI url, String json) throws IOException {
     try (SSLSocket socket = connect(url)) {
-      ResponseHead head = request(socket, "POST", url, Json.write(value));
+      ResponseHead head = request(socket, method, url, json);
       byte[] body = socket.getInputStream().readNBytes(MAX_ANSWER_BYTES);
       return new Answer(head.status(), new String(body, StandardCharsets.UTF_8));
     }

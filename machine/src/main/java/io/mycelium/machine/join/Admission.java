@@ -9,6 +9,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
+import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
@@ -19,7 +20,6 @@ import io.mycelium.persistence.SharedRecords;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
@@ -176,8 +176,7 @@ public final class Admission {
     X509Certificate certificate = certify(authority, key, worker, request.host());
     FleetSettings settings =
         worker ? FleetSettings.forWorker(fleet.root()) : FleetSettings.of(fleet.root());
-    byte[] endorsement =
-        Files.exists(fleet.endorsement()) ? Files.readAllBytes(fleet.endorsement()) : new byte[0];
+    byte[] endorsement = new AuthorityFiles(fleet).endorsement();
     Map<String, String> revoked = RevokedNodes.reasons(fleet.revoked());
     List<FleetMember> members =
         roster.recent().stream().filter(each -> !each.worker() && !each.removed()).toList();
@@ -261,7 +260,7 @@ public final class Admission {
   }
 
   /** The id of the worker that has signed a request; its certificate may have expired. */
-  public String signerOf(JoinMessages.Leaving leaving) throws IOException {
+  public String signerOf(JoinMessages.Leaving leaving) {
     JoinRules.requireClock(leaving.timeMs(), clock.instant());
     X509Certificate certificate = issued(leaving.certificate());
     if (!NodeCertificates.isOfWorker(fleet.fleet(), certificate)) {
@@ -279,12 +278,11 @@ public final class Admission {
   }
 
   /** A certificate of this fleet, whether or not it is valid now. */
-  private X509Certificate issued(byte[] encoded) throws IOException {
+  private X509Certificate issued(byte[] encoded) {
     try {
       X509Certificate certificate = NodeCertificates.decoded(encoded);
       var _ =
-          new NodeCertificates(
-                  fleet.fleet(), IdentityFiles.loadAuthorityCertificate(fleet.authority()))
+          new NodeCertificates(fleet.fleet(), new AuthorityFiles(fleet)::authorities)
               .keyOfMemberOrWorker(encoded, certificate.getNotBefore().toInstant());
       return certificate;
     } catch (CertificateException e) {

@@ -19,10 +19,14 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Gets a node a new certificate before the old one expires, and when its host has changed. */
+/**
+ * Gets a node a new certificate before the old one expires, and when its host or the authority has
+ * changed.
+ */
 public record CertificateRenewal(
     FleetDirectory fleet, String name, String host, InstantSource clock) {
   /**
@@ -33,7 +37,9 @@ public record CertificateRenewal(
    */
   public Optional<X509Certificate> renewIfDue(List<FleetMember> members) {
     NodeIdentity identity = fleet.identity(name);
-    if (!identity.isDue(clock.instant()) && identity.host().equals(host)) {
+    if (!identity.isDue(clock.instant())
+        && !identity.isOfReplacedAuthority()
+        && identity.host().equals(host)) {
       return Optional.empty();
     }
     try {
@@ -45,7 +51,7 @@ public record CertificateRenewal(
                       host,
                       clock.instant(),
                       new SecureRandom())
-              : fromAny(Admission.authorities(members), identity);
+              : fromAny(issuers(members, identity), identity);
       AtomicFile.replace(
           IdentityFiles.nodeCertificate(fleet.node(name)),
           draft -> IdentityFiles.save(renewed, draft));
@@ -56,6 +62,17 @@ public record CertificateRenewal(
               .formatted(name, identity.end(), e.getMessage()),
           e);
     }
+  }
+
+  /** The roster may not say yet which machine has the key of a new authority. */
+  private static List<String> issuers(List<FleetMember> members, NodeIdentity identity) {
+    return identity.isOfReplacedAuthority() && !members.isEmpty()
+        ? members.stream()
+            .filter(each -> !each.removed() && !each.api().isEmpty())
+            .sorted(Comparator.comparing(each -> !each.authority()))
+            .map(FleetMember::api)
+            .toList()
+        : Admission.authorities(members);
   }
 
   private X509Certificate fromAny(List<String> authorities, NodeIdentity identity)
@@ -74,11 +91,12 @@ public record CertificateRenewal(
 
   private X509Certificate from(String authority, NodeIdentity identity)
       throws IOException, CertificateException {
+    X509Certificate current = identity.authorities().current();
     long now = clock.millis();
     byte[] signature =
         JoinMessages.sign(identity.key(), JoinMessages.renewalStatement(fleet.fleet(), host, now));
     PinnedPost.Answer answer =
-        new PinnedPost(AuthorityPin.digestOf(identity.authority()), LinkSettings.egressOf(fleet))
+        new PinnedPost(AuthorityPin.digestOf(current), LinkSettings.egressOf(fleet))
             .send(
                 URI.create(authority + JoinMessages.RENEW.name().path()),
                 new JoinMessages.Renewal(
@@ -87,7 +105,7 @@ public record CertificateRenewal(
       throw new IOException(answer.message());
     }
     byte[] renewed = answer.as(JoinMessages.Renewed.class).certificate();
-    NodeCertificates certificates = new NodeCertificates(fleet.fleet(), identity.authority());
+    NodeCertificates certificates = new NodeCertificates(fleet.fleet(), current);
     PublicKey key =
         identity.isWorker()
             ? certificates.keyOfMemberOrWorker(renewed, clock.instant())

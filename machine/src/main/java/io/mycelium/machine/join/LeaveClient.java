@@ -11,6 +11,7 @@ import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.DrainWork;
 import io.mycelium.machine.egress.Egress;
+import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.PinnedPost;
@@ -90,7 +91,7 @@ public record LeaveClient(
   private DrainWork sendOnce(String id, Duration timeout, boolean remove) {
     NodeIdentity identity = fleet.identity(name);
     Egress egress = LinkSettings.egressOf(fleet);
-    PinnedPost post = new PinnedPost(AuthorityPin.digestOf(identity.authority()), egress);
+    PinnedPost post = new PinnedPost(new AuthorityFiles(fleet).pin(), egress);
     List<String> failures = new ArrayList<>();
     for (FleetMember member : FleetMember.readCopy(fleet.node(name))) {
       if (member.removed() || member.api().isEmpty()) {
@@ -122,6 +123,10 @@ public record LeaveClient(
                     member.api(),
                     isTooOld(answer) ? "its version is older than 0.3.0" : answer.message()));
       } catch (IOException e) {
+        if (e.getCause() instanceof AuthorityPin.OtherAuthorityException
+            && new AuthorityNews(fleet).askAt(URI.create(member.api()))) {
+          return sendOnce(id, timeout, remove);
+        }
         failures.add(unreached(member.api(), e, egress.hasProxy(URI.create(member.api()))));
       }
     }

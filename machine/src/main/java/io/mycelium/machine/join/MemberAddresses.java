@@ -1,14 +1,13 @@
 package io.mycelium.machine.join;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
-import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.egress.Egress;
 import io.mycelium.machine.egress.RouteRace;
+import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,27 +28,18 @@ import java.util.stream.Stream;
 public final class MemberAddresses {
   private final FleetDirectory fleet;
   private final Path node;
-  private final X509Certificate authority;
-  private final PinnedPost post;
 
   /** The addresses known to the worker in this directory. */
   public MemberAddresses(FleetDirectory fleet) {
     this.fleet = fleet;
     this.node = fleet.node(fleet.nodeNames().getFirst());
-    try {
-      this.authority = IdentityFiles.loadAuthorityCertificate(fleet.authority());
-    } catch (IOException e) {
-      throw new WardenException(
-          "the authority's certificate can't be read: " + OperatorWords.reason(e), e);
-    }
-    this.post = new PinnedPost(AuthorityPin.digestOf(authority), LinkSettings.egressOf(fleet));
   }
 
   /** The first HOST:PORT at which the worker can open its link; refuses if there is none. */
   public String requireGateway() {
     List<FleetMember> members = members().toList();
     return requireGateway(
-        post,
+        post(),
         members.stream().map(FleetMember::gateway).toList(),
         members.stream().map(member -> URI.create(member.api())).toList());
   }
@@ -85,6 +74,10 @@ public final class MemberAddresses {
             .formatted(String.join(", ", failures)));
   }
 
+  private PinnedPost post() {
+    return new PinnedPost(new AuthorityFiles(fleet).pin(), LinkSettings.egressOf(fleet));
+  }
+
   private Stream<FleetMember> members() {
     return FleetMember.readCopy(node).stream().filter(FleetMember::takesWorkers);
   }
@@ -103,6 +96,7 @@ public final class MemberAddresses {
    * @throws IOException if no member of the worker's fleet answers at the URL
    */
   public Optional<FleetMember> follow(URI url) throws IOException {
+    new AuthorityNews(fleet).askAt(url);
     NodeId id = memberAt(url);
     if (isRemoved(id)) {
       throw new IOException("node %s was removed from the fleet".formatted(id.shortForm()));
@@ -151,11 +145,11 @@ public final class MemberAddresses {
   }
 
   private NodeId memberAt(URI url) throws IOException {
-    byte[] certificate = NodeCertificates.encoded(post.greet(url).certificate());
+    byte[] certificate = NodeCertificates.encoded(post().greet(url).certificate());
     try {
       return new NodeId(
           NodeIdentity.nodeIdOf(
-              new NodeCertificates(fleet.fleet(), authority)
+              new NodeCertificates(fleet.fleet(), new AuthorityFiles(fleet)::authorities)
                   .keyOf(certificate, InstantSource.system().instant())));
     } catch (CertificateException e) {
       throw new IOException(e.getMessage(), e);

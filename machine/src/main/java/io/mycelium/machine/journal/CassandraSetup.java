@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +59,29 @@ public final class CassandraSetup {
                 "%s.tls.authorities names %s, which does not exist"
                     .formatted(CassandraSettings.PATH, settings.authorities()));
           }
-          return settings;
+          return withCurrentPassword(root, settings);
         });
+  }
+
+  /** The environment and the password's file know nothing of a replacement. */
+  private static CassandraSettings withCurrentPassword(Path root, CassandraSettings settings) {
+    Optional<JournalPassword> password =
+        current(root)
+            .filter(last -> last.user().equals(settings.user()))
+            .filter(
+                last ->
+                    !Collections.disjoint(
+                        last.address().contactPoints(), settings.address().contactPoints()))
+            .flatMap(_ -> FleetDirectory.open(root))
+            .flatMap(JournalPassword::of);
+    try {
+      password.ifPresent(JournalPassword::settle);
+    } catch (JournalUnavailableException e) {
+      // A machine may start before its store, and its node then settles the password.
+    }
+    return password
+        .map(own -> settings.withPassword(own.inPlaceOf(settings.password())))
+        .orElse(settings);
   }
 
   /**

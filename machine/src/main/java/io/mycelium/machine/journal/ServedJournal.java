@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.file.Path;
@@ -50,6 +51,18 @@ public final class ServedJournal implements AutoCloseable {
                   });
             },
             () -> JournalServer.backup(fleet.journal(), file));
+  }
+
+  /** Replaces the passwords of the embedded journal. */
+  public void replacePasswords(Consumer<String> progress) {
+    if (server.isEmpty()) {
+      throw new WardenException("this machine serves no embedded journal");
+    }
+    try {
+      server.get().replacePasswords(progress);
+    } catch (IllegalStateException e) {
+      throw new WardenException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Frees the memory of an embedded journal's cache. */

@@ -80,7 +80,7 @@ public final class Warden implements AutoCloseable {
             this::mayBeDead,
             dead -> lines.values().forEach(line -> line.order(dead)));
     plan.names().forEach(name -> nodes.put(name, NodeStatus.waiting(name)));
-    control = new ControlServer(plan.secret(), key, new WardenDesk(this, loop));
+    control = new ControlServer(plan.secret(), key, new WardenDesk(this, loop, plan));
     before.stream().filter(each -> nodes.containsKey(each.name())).forEach(this::resume);
     control.start();
     loop.later(this::publish);

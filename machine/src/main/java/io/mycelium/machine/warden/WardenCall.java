@@ -20,7 +20,7 @@ sealed interface WardenCall {
    *
    * @param secret the secret of the state file
    * @param verb {@code stop}, {@code hold}, {@code release}, {@code kill}, {@code end}, {@code
-   *     replace} or {@code backup}
+   *     replace}, {@code passwords} or {@code backup}
    * @param argument the name of a node, the file of a backup, empty for {@code stop}
    */
   record Order(String secret, String verb, String argument) implements WardenCall {}

@@ -7,8 +7,10 @@ import java.util.function.Consumer;
 final class WardenDesk implements ControlServer.Desk {
   private final Warden warden;
   private final WardenLoop loop;
+  private final WardenPlan plan;
 
-  WardenDesk(Warden warden, WardenLoop loop) {
+  WardenDesk(Warden warden, WardenLoop loop, WardenPlan plan) {
+    this.plan = plan;
     this.warden = warden;
     this.loop = loop;
   }
@@ -40,6 +42,10 @@ final class WardenDesk implements ControlServer.Desk {
       case "replace" -> {
         loop.now(() -> warden.replaceAfterEnd(argument));
         yield argument + " is stopping and will be replaced by a new node";
+      }
+      case "passwords" -> {
+        plan.passwords().accept(progress);
+        yield "the journal has new passwords";
       }
       case "backup" -> warden.backup(argument, progress);
       case "copy-journal" -> warden.copyJournal(progress);

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  * @param journalCopy copies the journal for a scheduled backup, and reports its progress
  * @param renewal renews a node's certificate before its start, if needed
  * @param replacement replaces a stopped node by a new one of the same name
+ * @param passwords replaces those of the embedded journal, and reports its progress
  * @param launcher starts the processes of nodes
  */
 record WardenPlan(
@@ -29,6 +30,7 @@ record WardenPlan(
     Consumer<Consumer<String>> journalCopy,
     Consumer<String> renewal,
     Consumer<String> replacement,
+    Consumer<Consumer<String>> passwords,
     NodeLauncher launcher) {
 
   /** Writes a backup of the fleet into a file, and returns a description of its contents. */

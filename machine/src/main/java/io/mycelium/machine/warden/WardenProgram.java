@@ -146,6 +146,7 @@ public final class WardenProgram {
                   ScheduledBackup.copyJournal(fleet, copy -> journal.backup(copy, progress)),
               name -> fleet.renew(name, CLOCK, random),
               name -> fleet.replace(name, CLOCK, random),
+              journal::replacePasswords,
               launcher);
       WardenKey key = WardenKey.open(fleet.root());
       Warden warden =

@@ -9,6 +9,7 @@ import io.mycelium.fleet.api.Resource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The ports beyond {@link FleetApi} for a client without a fleet directory.
@@ -17,7 +18,7 @@ import java.util.function.Function;
  * @param lastCopies lists the data that only one node has
  */
 public record RemoteApi(
-    Resource identity,
+    Supplier<Resource> identity,
     TokenControl tokens,
     BundleControl bundles,
     Function<NodeId, Resource> lastCopies) {

@@ -7,26 +7,33 @@ import io.mycelium.api.NodeId;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.release.RevokedNode;
+import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.join.Admission;
-import io.mycelium.machine.join.CertificateRenewal;
+import io.mycelium.machine.join.AuthorityNews;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.lease.LeaseKeeper;
+import io.mycelium.machine.rotation.OwnCertificate;
+import io.mycelium.machine.rotation.SuccessionRecord;
 import io.mycelium.machine.settings.MemberSettings;
+import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.DeathNotice;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.node.rotation.KeyWiring;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.plugin.SystemStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -38,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,11 +67,13 @@ final class MachineWiring {
   private final SharedRecords store;
   private final Roster roster;
   private final KnownRoster known;
+  private final OwnCertificate certificate;
   private final ScheduledExecutorService timers =
       Executors.newScheduledThreadPool(4, Thread.ofVirtual().name("machine-", 1).factory());
 
   private Set<Long> incarnations = Set.of();
   private String latestDeparture = "";
+  private @Nullable X509Certificate registered;
   private long ticks;
 
   MachineWiring(
@@ -75,6 +85,8 @@ final class MachineWiring {
     this.member = member;
     this.networking = networking;
     this.revoked = revoked;
+    this.certificate =
+        new OwnCertificate(fleet, member.name(), member.address().host(), networking.tls());
     this.store = SystemStore.of(networking.system()).records();
     this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
     this.known =
@@ -96,7 +108,8 @@ final class MachineWiring {
     ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId());
     repeat("keep the cluster record", ClusterKeeper.TICK, keeper::tick);
     repeat("read the roster", RETRY, () -> followRoster(ended));
-    repeat("renew the certificate", RENEWAL_EVERY, this::renew);
+    repeat("renew the certificate", RENEWAL_EVERY, () -> certificate.renew(known.members()));
+    repeat("check the journal's password", RENEWAL_EVERY, this::checkLogin);
     repeat("check the address", ROSTER_EVERY, () -> requireSameAddress(ended));
   }
 
@@ -140,6 +153,9 @@ final class MachineWiring {
           lasting.accept(REPLACED);
           throw new WardenException(REPLACED);
         }
+        new SuccessionRecord(new AuthorityFiles(fleet), store)
+            .sync(RootOfTrust.first(fleet.rootPublicKey()));
+        certificate.trust();
         readRoster();
         return;
       } catch (JournalUnavailableException e) {
@@ -147,6 +163,7 @@ final class MachineWiring {
           said = String.valueOf(e.getMessage());
           LOG.warn("waiting for the journal: {}", said);
         }
+        catchUp();
         Deadline.pauseUnlessInterrupted(RETRY);
       }
     }
@@ -164,6 +181,8 @@ final class MachineWiring {
             : latestDeparture;
     boolean outdated =
         !now.equals(incarnations)
+            // A new authority moves the key that the roster names.
+            || !networking.tls().certificate().equals(registered)
             || !departure.equals(latestDeparture)
             || known.lacksAWorker()
             || known.members().stream()
@@ -199,6 +218,7 @@ final class MachineWiring {
   }
 
   private void readRoster() {
+    X509Certificate own = networking.tls().certificate();
     roster.register(
         new FleetMember(
             member.name(),
@@ -209,6 +229,7 @@ final class MachineWiring {
             false,
             false,
             member.address().gateway()));
+    registered = own;
     List<FleetMember> read = roster.all();
     if (!read.equals(known.members())) {
       FleetMember.writeCopy(fleet.node(member.name()), read);
@@ -225,16 +246,25 @@ final class MachineWiring {
     }
   }
 
-  private void renew() {
-    new CertificateRenewal(fleet, member.name(), member.address().host(), InstantSource.system())
-        .renewIfDue(known.members())
-        .ifPresent(
-            certificate -> {
-              networking.tls().renewed(certificate);
-              LOG.info(
-                  "renewed the certificate; it expires at {}",
-                  certificate.getNotAfter().toInstant());
+  /** The journal's password may have been replaced while this member was off or cut off. */
+  private void catchUp() {
+    List<FleetMember> members = FleetMember.readCopy(fleet.node(member.name()));
+    KeyWiring.passwords(
+            fleet, networking.tls(), NodeSettings.from(networking.system().settings().config()))
+        .catchUp(
+            members,
+            () -> {
+              new AuthorityNews(fleet).ask(members);
+              certificate.trust();
             });
+  }
+
+  private void checkLogin() {
+    try {
+      SystemStore.of(networking.system()).reader().check();
+    } catch (JournalUnavailableException e) {
+      catchUp();
+    }
   }
 
   /** Repeats a task whatever it throws, and logs a lasting failure once. */

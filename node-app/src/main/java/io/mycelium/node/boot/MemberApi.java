@@ -40,6 +40,9 @@ import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.notify.NotifyWiring;
 import io.mycelium.node.proof.FleetSboms;
 import io.mycelium.node.proof.ProofWiring;
+import io.mycelium.node.rotation.KeyWiring;
+import io.mycelium.node.rotation.NodeAuthority;
+import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.security.SecurityWiring;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.SettingRoutes;
@@ -68,6 +71,8 @@ final class MemberApi implements AutoCloseable {
   private final ProblemWiring checks;
   private final LiveFleet fleet;
   private final RemoteWiring remote;
+  private final NotifyWiring notices;
+  private final KeyWiring keys;
 
   /** Starts nothing yet; {@code started} tells whether the node has started and is not stopping. */
   MemberApi(
@@ -111,6 +116,14 @@ final class MemberApi implements AutoCloseable {
                 features.kubernetes::evictOn,
                 component -> features.ports.secrets().port(component).names()));
     this.remote = new RemoteWiring(context, features, fleet.gate(), started);
+    FleetSecrets secrets = features.ports.secrets();
+    this.notices = new NotifyWiring(context, secrets, fleet.gate(), checks.board());
+    this.keys =
+        new KeyWiring(
+            context,
+            () -> roster.map(KnownRoster::members).orElse(List.of()),
+            fleet.gate(),
+            secrets.replacement(notices.webhooks()::encrypted));
   }
 
   VersionGate gate() {
@@ -139,6 +152,7 @@ final class MemberApi implements AutoCloseable {
             new RemovalWiring(context, roster, fleet, settings, security)
                 .start(remote::lastCopies)));
     routes.addAll(remote.logins());
+    routes.addAll(keys.start(checks.board()));
     routes.addAll(relayed(settings));
     routes.add(security.componentRoute());
     List<Route> all =
@@ -156,8 +170,6 @@ final class MemberApi implements AutoCloseable {
 
   /** Starts the kinds of resource that users add, the notices of their ends and the fleet file. */
   private List<Route> kinds(Regions regions, FleetSettingStore settings) {
-    NotifyWiring notices =
-        new NotifyWiring(context, features.ports.secrets(), gate(), checks.board());
     PolicyGate policy = features.security.policy();
     LiveJobs jobs =
         new LiveJobs(
@@ -211,6 +223,8 @@ final class MemberApi implements AutoCloseable {
         _ -> checks.serve(),
         LocalErasure.ROUTE,
         features.agent.erasure()::serve,
+        NodeAuthority.ROUTE,
+        keys::serve,
         KubernetesWiring.EVICT,
         _ -> features.kubernetes.evict());
   }

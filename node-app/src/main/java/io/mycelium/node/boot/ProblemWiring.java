@@ -188,10 +188,10 @@ final class ProblemWiring {
         .ifPresent(found::add);
     Expiries.of(
             "certificate-authority",
-            context.self().identity().authority().getNotAfter().toInstant(),
+            context.self().tls().authorities().current().getNotAfter().toInstant(),
             now,
             Optional::empty,
-            "nodes go on, but other TLS clients may refuse it, and only a new fleet has a new one; to stay, add expires:certificate-authority to the setting problems.ignore")
+            "nodes go on, but other TLS clients may refuse it; run 'mycelium keys replace authority'")
         .ifPresent(found::add);
     return found;
   }

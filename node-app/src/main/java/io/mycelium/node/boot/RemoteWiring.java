@@ -68,7 +68,7 @@ final class RemoteWiring {
 
     this.api =
         new RemoteApi(
-            identity(self),
+            () -> identity(self),
             tokens,
             new BundleOrders(context, features.agent.bundles().disk(), features.dataPlane.access()),
             new LastCopies(
@@ -89,7 +89,7 @@ final class RemoteWiring {
         new IdentityFacts(
             self.rootKey().id().hex(),
             self.rootKey().encoded(),
-            AuthorityPin.digestOf(self.identity().authority())));
+            AuthorityPin.digestOf(self.tls().authorities().current())));
   }
 
   /** This machine's tokens. An unknown one may have been created on another machine just now. */

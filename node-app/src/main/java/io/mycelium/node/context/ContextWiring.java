@@ -12,6 +12,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.FleetQueries;
+import io.mycelium.node.secret.ActiveKey;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.security.PastTasks;
 import io.mycelium.node.wiring.NodeContext;
@@ -56,6 +57,7 @@ public final class ContextWiring {
     this.secrets =
         new FleetSecrets(
             who -> context.store("secrets", who),
+            new ActiveKey(who -> context.store(ActiveKey.STORE, who)),
             channels.keys(),
             new SecureRandom(),
             journal::check);

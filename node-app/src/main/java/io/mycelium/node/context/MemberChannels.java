@@ -6,6 +6,8 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.peer.NodeChannels;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.peer.Wire;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.rotation.PasswordChannel;
 import io.mycelium.node.bundle.DataPlane;
 import io.mycelium.node.link.Purposes;
 import io.mycelium.node.secret.SecretKeys;
@@ -112,6 +114,18 @@ public final class MemberChannels implements AutoCloseable {
               link.read().filter(bytes -> bytes.length == Digest.BYTES).map(Digest::ofRaw);
           link.write(asked.flatMap(keys::held).orElse(new byte[0]));
         }
+      }
+      case Purposes.JOURNAL_PASSWORD -> {
+        // A stolen authority can certify any key, so the certificate is not enough.
+        if (FleetMember.readCopy(context.folders().root()).stream()
+            .noneMatch(
+                each ->
+                    each.id().equals(from.value())
+                        && !each.removed()
+                        && !each.hasOnlyAWorkersKey())) {
+          throw new IOException("node %s is not in the roster".formatted(from.shortForm()));
+        }
+        PasswordChannel.serve(context.self().directory(), wire);
       }
       default -> throw new IOException("a channel has the unknown purpose " + purpose);
     }

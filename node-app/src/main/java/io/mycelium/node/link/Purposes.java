@@ -1,5 +1,7 @@
 package io.mycelium.node.link;
 
+import io.mycelium.machine.rotation.PasswordChannel;
+
 /** The purposes of channels on the data plane. The numbers are sent, so they must never change. */
 public final class Purposes {
   /** A stream between two slots of a component. */
@@ -22,6 +24,9 @@ public final class Purposes {
 
   /** A worker's {@link Upload}s, one after the other. */
   public static final int UPLOADS = 7;
+
+  /** A member asks another for the journal's password. */
+  public static final int JOURNAL_PASSWORD = PasswordChannel.PURPOSE;
 
   private Purposes() {}
 }

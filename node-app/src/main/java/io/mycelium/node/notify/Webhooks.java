@@ -12,6 +12,7 @@ import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
+import io.mycelium.node.secret.Encrypted;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -240,6 +242,36 @@ public final class Webhooks {
   /** The signing key, likewise. A node that lacks the fleet's key fetches and keeps it. */
   Optional<byte[]> key(Webhook hook) {
     return open(hook.name() + "/key", hook.key());
+  }
+
+  /** The URLs and the signing keys, for a replacement of the key for secrets. */
+  public List<Encrypted> encrypted() {
+    List<Encrypted> values = new ArrayList<>();
+    for (Webhook hook : all()) {
+      Consumer<Principal> again =
+          who -> change(hook.name(), who.name(), known -> known.map(this::sealedAgain));
+      for (String sealed : List.of(hook.url(), hook.key())) {
+        values.add(
+            Encrypted.of("webhook " + hook.name(), Base64.getDecoder().decode(sealed), again));
+      }
+    }
+    return values;
+  }
+
+  private Webhook sealedAgain(Webhook hook) {
+    return new Webhook(
+        hook.name(),
+        hook.format(),
+        hook.problems(),
+        sealAgain(hook.name() + "/url", hook.url()),
+        sealAgain(hook.name() + "/key", hook.key()),
+        hook.feed(),
+        hook.progress());
+  }
+
+  private String sealAgain(String path, String sealed) {
+    return Base64.getEncoder()
+        .encodeToString(secrets.sealAgain(CORE + "/" + path, Base64.getDecoder().decode(sealed)));
   }
 
   boolean hasUrl(Webhook hook, String url) {

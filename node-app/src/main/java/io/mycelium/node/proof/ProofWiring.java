@@ -104,7 +104,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
             archives,
             new SealLog(journal),
             sealed,
-            Endorsement.trustOf(self.directory(), self.identity()),
+            () -> Endorsement.trustOf(self.directory()),
             key,
             this,
             clock,

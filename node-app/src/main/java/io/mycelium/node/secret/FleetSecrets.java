@@ -13,6 +13,7 @@ import io.mycelium.node.api.SecretControl;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.port.SecretVersions;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class FleetSecrets implements SecretControl {
   private static final int MAX_WRITES = 8;
 
   private final Function<String, KeyValueStore> store;
+  private final ActiveKey active;
   private final SecretKeys keys;
   private final SecureRandom random;
   private final Runnable checkJournal;
@@ -53,11 +55,13 @@ public final class FleetSecrets implements SecretControl {
    */
   public FleetSecrets(
       Function<String, KeyValueStore> store,
+      ActiveKey active,
       SecretKeys keys,
       SecureRandom random,
       Runnable checkJournal) {
     this.checkJournal = checkJournal;
     this.store = store;
+    this.active = active;
     this.keys = keys;
     this.random = random;
   }
@@ -151,7 +155,13 @@ public final class FleetSecrets implements SecretControl {
     return available(
         () -> {
           byte[] sealed = SecretCipher.seal(currentKey(), path, value, random);
-          return write(path, version -> store.apply(who.name()).put(path, sealed, version));
+          Outcome written =
+              write(path, version -> store.apply(who.name()).put(path, sealed, version));
+          // A replacement of the key may have passed this secret meanwhile.
+          if (active.get().filter(key -> !key.equals(SecretCipher.keyOf(sealed))).isPresent()) {
+            live(path).ifPresent(entry -> encryptAgain(entry, who));
+          }
+          return written;
         });
   }
 
@@ -165,8 +175,54 @@ public final class FleetSecrets implements SecretControl {
     return keys.obtain(SecretCipher.keyOf(sealed)).map(key -> SecretCipher.open(key, path, sealed));
   }
 
-  /** The key of the other secrets if it can be had, so that a fleet keeps one key. */
+  /** The result of {@link #seal} under the current key; unchanged if its own can't be had. */
+  public byte[] sealAgain(String path, byte[] sealed) {
+    return open(path, sealed).map(value -> seal(path, value)).orElse(sealed);
+  }
+
+  /** The secrets of components, for a replacement of the key. */
+  public List<Encrypted> encrypted() {
+    return available(() -> store.apply(CORE).list("")).stream()
+        .map(
+            entry ->
+                Encrypted.of(
+                    "secret " + entry.key(), entry.value(), who -> encryptAgain(entry, who)))
+        .toList();
+  }
+
+  /** The keys that the secrets need, as far as the watch has told. */
+  Set<Digest> neededKeys() {
+    return Set.copyOf(needed.values());
+  }
+
+  /** A conflict means a newer value, which must stay. */
+  private void encryptAgain(KeyValueStore.Entry entry, Principal who) {
+    byte[] sealed = sealAgain(entry.key(), entry.value());
+    var _ = available(() -> store.apply(who.name()).put(entry.key(), sealed, entry.version()));
+  }
+
+  /** The replacement of the key; {@code others} lists what else it encrypts. */
+  public SecretsKeyReplacement replacement(Supplier<List<Encrypted>> others) {
+    return new SecretsKeyReplacement(this, others, active, keys, random);
+  }
+
+  /** INVARIANT: after a replacement, no earlier key encrypts anything. */
   private byte[] currentKey() {
+    return active
+        .get()
+        .map(
+            digest ->
+                keys.obtain(digest)
+                    .orElseThrow(
+                        () ->
+                            new UncheckedIOException(
+                                "no reachable member has the key for secrets: start one that had it, or run 'mycelium keys replace secrets'",
+                                new IOException())))
+        .orElseGet(this::firstKey);
+  }
+
+  /** The key of the other secrets if it can be had, so that a fleet keeps one key. */
+  private byte[] firstKey() {
     return store.apply(CORE).list("").stream()
         .map(entry -> SecretCipher.keyOf(entry.value()))
         .distinct()
@@ -203,7 +259,7 @@ public final class FleetSecrets implements SecretControl {
         Outcome.Reason.CONFLICT, "others keep changing secret %s; try again".formatted(path));
   }
 
-  private <T> T available(Supplier<T> call) {
+  <T> T available(Supplier<T> call) {
     try {
       checkJournal.run();
       return call.get();

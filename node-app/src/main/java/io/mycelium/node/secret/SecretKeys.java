@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The fleet keys that this node holds, in one file. There is usually one; two nodes that store the
- * first secrets at the same moment make one each.
+ * The fleet keys that this node holds, in one file. There is usually one, and one more for each
+ * replacement; two nodes that store the first secrets at the same moment make one each.
  */
 public final class SecretKeys {
   private final Path file;
@@ -67,6 +67,11 @@ public final class SecretKeys {
     if (!keys.isEmpty()) {
       return keys.values().iterator().next();
     }
+    return create(random);
+  }
+
+  /** A new key. The earlier ones stay, for a journal that is restored. */
+  byte[] create(SecureRandom random) {
     byte[] key = new byte[SecretCipher.KEY_BYTES];
     random.nextBytes(key);
     return keep(key);

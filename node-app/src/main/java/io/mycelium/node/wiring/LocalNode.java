@@ -50,7 +50,7 @@ public record LocalNode(
 
   /** Verifies the certificates of the fleet's nodes. */
   public NodeCertificates certificates() {
-    return new NodeCertificates(identity.fleet(), identity.authority());
+    return new NodeCertificates(identity.fleet(), tls::authorities);
   }
 
   /** The end of the node's current certificate. */

@@ -15,6 +15,7 @@ import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.gateway.EnlistWiring;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.offline.StandingOrders;
+import io.mycelium.node.rotation.NodeAuthority;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ record RelayedRequests(
     AgentAssembly agent,
     RelayedLogs logs,
     StandingOrders offline,
+    NodeAuthority authority,
     Runnable stop) {
   private static final Logger LOG = LoggerFactory.getLogger(RelayedRequests.class);
   private static final int DONE = 200;
@@ -47,6 +49,7 @@ record RelayedRequests(
         int count = new UncopiedLogs(context.folders()).finished().size();
         reply.accept(new RelayEndpoint.Answer(DONE, Integer.toString(count)));
       }
+      case NodeAuthority.ROUTE -> reply.accept(authority.serve(request));
       case EnlistWiring.ROUTE -> enlist(request, reply);
       default -> reply.accept(new RelayRoutes(routes()).serve(request));
     }

@@ -21,6 +21,7 @@ import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.node.rotation.NodeAuthority;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -86,7 +87,8 @@ final class WorkerFeatures implements AutoCloseable {
         EXPIRE_EVERY,
         () -> files.expire(context.folders().settledClock().ago(local.limits().retention())));
     RelayedLogs logs = new RelayedLogs(agent.logs(), files, RelayedLogs.Relay.NONE, clock);
-    this.requests = new RelayedRequests(context, agent, logs, offline.orders(), stop);
+    NodeAuthority authority = NodeAuthority.ofWorker(context, link.members()::roster);
+    this.requests = new RelayedRequests(context, agent, logs, offline.orders(), authority, stop);
     this.orders =
         new LinkOrders(link.calls(), context.agent()::tell, offline.orders(), context::isStopping);
     this.card =
@@ -225,5 +227,9 @@ final class WorkerFeatures implements AutoCloseable {
   @Override
   public void close() {
     agent.close(streams::close);
+  }
+
+  NodeAuthority authority() {
+    return requests.authority();
   }
 }

@@ -12,7 +12,6 @@ import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cluster.ClusterProfile;
-import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.peer.NodeChannels;
@@ -23,7 +22,6 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.Expulsion;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.RevokedNodes;
-import io.mycelium.machine.join.CertificateRenewal;
 import io.mycelium.machine.lease.LeaseFile;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.settings.LinkSettings;
@@ -263,13 +261,9 @@ public final class WorkerNode implements RunningNode, Uplink.Listener {
     }
   }
 
-  private synchronized void renew() {
-    LocalNode self = context.self();
+  private void renew() {
     try {
-      new CertificateRenewal(
-              self.directory(), self.name(), FleetAuthority.WORKER_HOST, InstantSource.system())
-          .renewIfDue(members.roster())
-          .ifPresent(self.tls()::renewed);
+      features.authority().renew();
     } catch (WardenException e) {
       LOG.warn("{}", e.getMessage());
     }

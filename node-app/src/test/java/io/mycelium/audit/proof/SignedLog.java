@@ -166,7 +166,7 @@ final class SignedLog {
         folder.resolve("archive"),
         new SealLog(store.reader()),
         sealed(),
-        TRUST,
+        () -> TRUST,
         KEY,
         node,
         this::now,

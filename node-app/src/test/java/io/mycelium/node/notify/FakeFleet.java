@@ -9,6 +9,7 @@ import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
 import io.mycelium.node.context.MemoryStore;
+import io.mycelium.node.secret.ActiveKey;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.secret.SecretKeys;
 import java.net.URI;
@@ -33,6 +34,7 @@ final class FakeFleet {
   final List<Notice> ends = new ArrayList<>();
   final List<JsonNode> taken = new CopyOnWriteArrayList<>();
   final List<String> attempts = new CopyOnWriteArrayList<>();
+  final FleetSecrets secrets;
   final Webhooks webhooks;
   boolean complete = true;
   boolean receiverIsUp = true;
@@ -45,17 +47,21 @@ final class FakeFleet {
 
   FakeFleet(Path folder) {
     MemoryStore none = new MemoryStore();
+    MemoryStore active = new MemoryStore();
     SecureRandom random = new SecureRandom();
     batches.onPut(
         entry -> written.add(new KeyValueEvent.Put(entry.key(), entry.value(), entry.version())));
+    secrets =
+        new FleetSecrets(
+            _ -> none,
+            new ActiveKey(_ -> active),
+            new SecretKeys(folder.resolve("keys"), _ -> Stream.empty()),
+            random,
+            () -> {});
     webhooks =
         new Webhooks(
             _ -> hooks,
-            new FleetSecrets(
-                _ -> none,
-                new SecretKeys(folder.resolve("keys"), _ -> Stream.empty()),
-                random,
-                () -> {}),
+            secrets,
             random,
             new Webhooks.Fleet(() -> {}, () -> {}, log::last, ends::size));
   }

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.FleetFile.WebhookEntry;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
 import io.mycelium.node.apply.ApplyPlan;
+import io.mycelium.node.secret.Encrypted;
+import io.mycelium.node.secret.SecretsKeyReplacement;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -108,5 +111,21 @@ final class WebhooksTest {
     assertThat(headers)
         .containsEntry("webhook-timestamp", "1800000000")
         .containsEntry("webhook-signature", "v1,P6GT+m/qt6JxBdvT5z6fIikynMO+pDTokhHv7w9/j3A=");
+  }
+
+  @Test
+  void replacedKey_encryptsUrlAndSigningKeyAgain_andBothStayTheSame(@TempDir Path keys) {
+    FakeFleet own = new FakeFleet(keys);
+    Webhook before = own.add("chat", "text");
+    SecretsKeyReplacement replacement = own.secrets.replacement(own.webhooks::encrypted);
+    Digest key = replacement.begin(FakeFleet.ADMIN, _ -> {});
+    assertThat(replacement.isUnfinished()).isTrue();
+
+    assertThat(replacement.round(FakeFleet.ADMIN).left()).isZero();
+
+    Webhook after = own.webhooks.require("chat");
+    assertThat(own.webhooks.encrypted()).extracting(Encrypted::key).containsExactly(key, key);
+    assertThat(own.webhooks.hasUrl(after, FakeFleet.URL)).isTrue();
+    assertThat(own.webhooks.key(after)).hasValue(own.webhooks.key(before).orElseThrow());
   }
 }

@@ -3,8 +3,10 @@ package io.mycelium.node.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.node.context.MemoryStore;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +26,7 @@ final class FleetSecretsTest {
   private static final byte[] VALUE = "correct horse".getBytes(UTF_8);
 
   private final MemoryStore store = new MemoryStore();
+  private final MemoryStore active = new MemoryStore();
   private final List<SecretKeys> reachable = new ArrayList<>();
 
   @TempDir private Path folder;
@@ -34,7 +38,8 @@ final class FleetSecretsTest {
             folder.resolve(name),
             digest -> reachable.stream().flatMap(peer -> peer.held(digest).stream()));
     reachable.add(keys);
-    return new FleetSecrets(_ -> store, keys, new SecureRandom(), () -> {});
+    return new FleetSecrets(
+        _ -> store, new ActiveKey(_ -> active), keys, new SecureRandom(), () -> {});
   }
 
   @Test
@@ -61,6 +66,55 @@ final class FleetSecretsTest {
     node("three").set(APP, "token", VALUE, OLGA);
     assertThat(Files.readAllBytes(folder.resolve("three")))
         .isEqualTo(Files.readAllBytes(folder.resolve("one")));
+  }
+
+  private Digest keyOf(String path) {
+    return SecretCipher.keyOf(store.get(path).orElseThrow().value());
+  }
+
+  @Test
+  void replacement_stoppedAfterAnyStep_keepsAllReadable_andARepetitionLeavesNoOldKey() {
+    FleetSecrets node = node("one");
+    List<String> names =
+        IntStream.rangeClosed(0, SecretsKeyReplacement.ROUND).mapToObj(i -> "s" + i).toList();
+    names.forEach(name -> node.set(APP, name, VALUE, OLGA));
+    Digest first = keyOf("app/s0");
+    SecretsKeyReplacement replacement = node.replacement(List::of);
+    Runnable readAll =
+        () -> names.forEach(name -> assertThat(node("one").port(APP).read(name)).hasValue(VALUE));
+
+    assertThatThrownBy(() -> replacement.begin(OLGA, _ -> fail("a member lacks the key")));
+    node.set(APP, "s0", VALUE, OLGA);
+    assertThat(keyOf("app/s0")).isEqualTo(first);
+    var _ = replacement.begin(OLGA, _ -> {});
+    readAll.run();
+    assertThat(replacement.round(OLGA).left()).isOne();
+    readAll.run();
+    node.watch(Runnable::run);
+    assertThat(replacement.isUnfinished()).isTrue();
+
+    Digest last = replacement.begin(OLGA, _ -> {});
+    node.set(APP, "new", VALUE, OLGA);
+    assertThat(List.of(replacement.round(OLGA).left(), replacement.round(OLGA).left()))
+        .containsExactly(1, 0);
+    readAll.run();
+    assertThat(node.encrypted()).extracting(Encrypted::key).containsOnly(last);
+    node.watch(Runnable::run);
+    assertThat(replacement.isUnfinished()).isFalse();
+  }
+
+  @Test
+  void replacement_namesWhatItCannotRead_andNeverFallsBackToAnEarlierKey() {
+    node("one").set(APP, "password", VALUE, OLGA);
+    reachable.clear();
+    SecretsKeyReplacement replacement = node("two").replacement(List::of);
+
+    var _ = replacement.begin(OLGA, _ -> {});
+
+    assertThat(replacement.round(OLGA).unreadable()).containsExactly("secret app/password");
+    reachable.clear();
+    assertThatThrownBy(() -> node("one").set(APP, "token", VALUE, OLGA))
+        .hasMessageContaining("keys replace secrets");
   }
 
   @Test

@@ -110,6 +110,11 @@ public record CassandraSettings(
                     stored.getProperty("authorities", "")));
   }
 
+  /** The same with another password. */
+  public CassandraSettings withPassword(String other) {
+    return new CassandraSettings(address, datacenter, replication, user, other, tls, authorities);
+  }
+
   /** Replaces the connection file, readable by its owner only. */
   public void write(Path connectionFile) {
     Properties stored = new Properties();

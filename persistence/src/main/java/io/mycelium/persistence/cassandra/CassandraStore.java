@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** The client of a journal in Cassandra. It connects on first use. */
@@ -31,7 +32,14 @@ public final class CassandraStore implements JournalStore, EventStore {
 
   /** A client with these limits. */
   public CassandraStore(CassandraSettings where, JournalSettings limits) {
-    this.cql = new Cql(where, limits.timeout());
+    this(where, limits, where::password);
+  }
+
+  /** The same; {@code password} gives the current password for each new connection. */
+  public CassandraStore(
+      CassandraSettings where, JournalSettings limits, Supplier<String> password) {
+    this.cql =
+        new Cql(where, limits.timeout(), () -> Sessions.contactPoints(where.address()), password);
     this.reader = new CassandraReader(cql);
     this.appender = new Appender(cql, limits);
     this.events = new EventTable(cql);

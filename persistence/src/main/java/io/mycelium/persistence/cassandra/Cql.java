@@ -62,7 +62,17 @@ public final class Cql implements AutoCloseable {
 
   /** The same; {@code resolver} gives the current addresses of the contact points. */
   Cql(CassandraSettings settings, Duration timeout, Supplier<List<InetSocketAddress>> resolver) {
-    this.connection = new Connection(() -> Sessions.open(settings, timeout, resolver.get()));
+    this(settings, timeout, resolver, settings::password);
+  }
+
+  /** The same; {@code password} gives the current password. */
+  Cql(
+      CassandraSettings settings,
+      Duration timeout,
+      Supplier<List<InetSocketAddress>> resolver,
+      Supplier<String> password) {
+    this.connection =
+        new Connection(() -> Sessions.open(settings, timeout, resolver.get(), password));
     this.settings = settings;
     this.timeout = timeout;
   }

@@ -30,8 +30,11 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
+import com.datastax.oss.driver.api.core.auth.PlainTextAuthProviderBase;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.metadata.EndPoint;
 import com.datastax.oss.driver.api.core.ssl.ProgrammaticSslEngineFactory;
+import io.mycelium.distribution.source.access.Credentials;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -47,6 +50,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
@@ -66,8 +70,12 @@ final class Sessions {
 
   private Sessions() {}
 
+  /** Each new connection of the session asks for the password, which may have been replaced. */
   static CqlSession open(
-      CassandraSettings settings, Duration timeout, List<InetSocketAddress> contactPoints) {
+      CassandraSettings settings,
+      Duration timeout,
+      List<InetSocketAddress> contactPoints,
+      Supplier<String> password) {
     CqlSessionBuilder builder =
         CqlSession.builder()
             .withConfigLoader(options(settings, timeout))
@@ -81,7 +89,13 @@ final class Sessions {
             "Cassandra user '%s' has no password; set %s or %s.password-file"
                 .formatted(settings.user(), CassandraSettings.PASSWORD_VARIABLE, PATH));
       }
-      builder.withAuthCredentials(settings.user(), settings.password());
+      builder.withAuthProvider(
+          new PlainTextAuthProviderBase("") {
+            @Override
+            protected Credentials getCredentials(EndPoint server, String authenticator) {
+              return new Credentials(settings.user().toCharArray(), password.get().toCharArray());
+            }
+          });
     }
     if (settings.tls()) {
       builder.withSslEngineFactory(new ProgrammaticSslEngineFactory(tls(settings), null, true));
@@ -173,7 +187,7 @@ final class Sessions {
   private static String explain(CassandraSettings settings, RuntimeException failure) {
     List<Throwable> causes = new ArrayList<>();
     collect(failure, causes);
-    if (causes.stream().anyMatch(AuthenticationException.class::isInstance)) {
+    if (isRefusedLogin(failure)) {
       return "%s %s; check %s.user, and %s or %s.password-file"
           .formatted(
               settings,
@@ -199,6 +213,12 @@ final class Sessions {
                 .map(_ -> "connection refused")
                 .orElse(causes.getLast().getMessage()),
             PATH);
+  }
+
+  static boolean isRefusedLogin(RuntimeException failure) {
+    List<Throwable> causes = new ArrayList<>();
+    collect(failure, causes);
+    return causes.stream().anyMatch(AuthenticationException.class::isInstance);
   }
 
   private static void collect(@Nullable Throwable failure, List<Throwable> into) {

@@ -4,6 +4,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -80,6 +81,19 @@ final class JournalSessions implements AutoCloseable {
       next.session().closeQuietly();
     }
     JournalEndpoint endpoint = login.apply(connectionFile);
+    try {
+      return connect(endpoint);
+    } catch (SQLInvalidAuthorizationSpecException refused) {
+      // H2 refuses slowly, so a password that is being replaced is in its file by now.
+      JournalEndpoint now = login.apply(connectionFile);
+      if (now.equals(endpoint)) {
+        throw refused;
+      }
+      return connect(now);
+    }
+  }
+
+  private static JournalSession connect(JournalEndpoint endpoint) throws SQLException {
     return new JournalSession(
         H2Driver.connect(endpoint.url(), endpoint.user(), endpoint.password()));
   }

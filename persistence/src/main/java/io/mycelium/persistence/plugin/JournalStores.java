@@ -19,7 +19,13 @@ public final class JournalStores {
   public static JournalStore open(JournalSettings settings) {
     Optional<CassandraSettings> cassandra = cassandra(settings.connectionFile());
     return cassandra.isPresent()
-        ? new CassandraStore(cassandra.get(), settings)
+        ? new CassandraStore(
+            cassandra.get(),
+            settings,
+            () ->
+                CassandraSettings.read(settings.connectionFile())
+                    .orElse(cassandra.get())
+                    .password())
         : new H2Store(settings);
   }
 

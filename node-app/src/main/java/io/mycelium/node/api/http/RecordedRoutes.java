@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.routes.KeyReplacementApi;
 import io.mycelium.fleet.routes.MachinesApi;
 import io.mycelium.fleet.routes.Operation;
 import io.mycelium.machine.join.JoinMessages;
 import io.mycelium.machine.join.JoinTokens;
+import io.mycelium.machine.rotation.Spread;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Records the requests that admit a machine or log a person in, since no entity does. */
+/**
+ * Records the requests that admit a machine, log a person in or replace a key, since no entity
+ * does.
+ */
 public final class RecordedRoutes {
   private RecordedRoutes() {}
 
@@ -53,7 +58,9 @@ public final class RecordedRoutes {
                     MachinesApi.REVOKE_JOIN_TOKEN,
                     "join-token.revoked",
                     JoinMessages.JOIN,
-                    "join-token.used")
+                    "join-token.used",
+                    KeyReplacementApi.SPREAD,
+                    "key.replacing")
                 ::get);
   }
 
@@ -70,6 +77,11 @@ public final class RecordedRoutes {
       return Optional.of(fields).filter(_ -> asked.path("commit").asBoolean());
     }
     fields.put("principal", request.who().name());
+    if (type.equals("key.replacing")) {
+      String step = Json.readObject(request.body(), "the body").path("step").asText();
+      fields.put("step", step);
+      return Optional.of(fields).filter(_ -> !step.equals(Spread.Step.CHECK.text()));
+    }
     Stream.of(
             "id",
             "expires",

@@ -37,7 +37,7 @@ public final class RemoteRoutes {
 
   private List<Route> all() {
     return List.of(
-        Route.of(SecurityApi.GET_IDENTITY, _ -> api.identity()),
+        Route.of(SecurityApi.GET_IDENTITY, _ -> api.identity().get()),
         Route.of(
             SecurityApi.LIST_TOKENS,
             _ -> ListPage.of(api.tokens().list().stream().map(SecurityApi::shown).toList())),

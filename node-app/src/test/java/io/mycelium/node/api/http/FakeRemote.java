@@ -32,7 +32,7 @@ public final class FakeRemote {
   public static List<Route> routes(FleetApi fleet, Resource identity) {
     RemoteApi api =
         new RemoteApi(
-            identity,
+            () -> identity,
             port(RemoteApi.TokenControl.class, fleet),
             port(RemoteApi.BundleControl.class, fleet),
             node ->

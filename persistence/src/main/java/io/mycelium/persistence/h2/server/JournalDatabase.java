@@ -4,6 +4,7 @@ import io.mycelium.persistence.h2.H2Driver;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLInvalidAuthorizationSpecException;
 import java.sql.Statement;
 
 /** The database file of the journal. */
@@ -34,8 +35,22 @@ final class JournalDatabase {
   }
 
   static Connection open(Path directory, Secrets secrets) throws SQLException {
-    return H2Driver.connect(
-        url(directory) + SETTINGS, Secrets.ADMINISTRATOR_USER, secrets.administrator());
+    try {
+      return open(directory, secrets.administrator());
+    } catch (SQLInvalidAuthorizationSpecException refused) {
+      // The last server ended in the middle of a change of the password.
+      Connection opened = open(directory, secrets.next().orElseThrow(() -> refused));
+      // A process that was killed may have written the change without forcing it.
+      try (Statement statement = opened.createStatement()) {
+        statement.execute("CHECKPOINT SYNC");
+      }
+      secrets.promoteNext();
+      return opened;
+    }
+  }
+
+  private static Connection open(Path directory, String password) throws SQLException {
+    return H2Driver.connect(url(directory) + SETTINGS, Secrets.ADMINISTRATOR_USER, password);
   }
 
   static void shutdown(Connection administrator) {

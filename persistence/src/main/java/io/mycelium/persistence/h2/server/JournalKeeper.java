@@ -1,6 +1,7 @@
 package io.mycelium.persistence.h2.server;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,45 @@ final class JournalKeeper implements AutoCloseable {
 
   void dropCache() {
     journal.dropCache();
+  }
+
+  /**
+   * Replaces both passwords; open sessions go on.
+   *
+   * @param publish gives the nodes their password
+   * @param done is told each step that has ended
+   */
+  void replacePasswords(Consumer<String> publish, Consumer<String> done) throws SQLException {
+    // A backup must hold the database together with the password that opens it.
+    maintenance.lock();
+    try {
+      Optional<String> failure = outage();
+      if (failure.isPresent()) {
+        throw new SQLException(failure.get());
+      }
+      String next = secrets.prepareNext();
+      done.accept("made the administrator's new password");
+      journal.setPassword(Secrets.ADMINISTRATOR_USER, next);
+      done.accept("changed it in the database");
+      secrets.promoteNext();
+      done.accept("stored it");
+      replaceNodePassword(publish);
+      done.accept("changed the password of the nodes");
+    } finally {
+      maintenance.unlock();
+    }
+  }
+
+  private void replaceNodePassword(Consumer<String> publish) throws SQLException {
+    String next = Secrets.generate();
+    journal.setPassword(JournalSchema.NODE_USER, next);
+    try {
+      publish.accept(next);
+    } catch (UncheckedIOException e) {
+      journal.setPassword(JournalSchema.NODE_USER, secrets.node());
+      throw e;
+    }
+    secrets.useForNodes(next);
   }
 
   /** While this is held, the file is neither compacted nor reopened. */

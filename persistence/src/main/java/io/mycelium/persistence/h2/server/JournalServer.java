@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.h2.tools.Server;
 
 /**
@@ -24,7 +25,7 @@ public final class JournalServer implements AutoCloseable {
   private final DirectoryLock lock;
   private final JournalKeeper keeper;
   private final Server server;
-  private final JournalEndpoint endpoint;
+  private volatile JournalEndpoint endpoint;
 
   /**
    * How many writers asked to be forced to disk, and how many forces that took.
@@ -118,6 +119,24 @@ public final class JournalServer implements AutoCloseable {
 
   JournalKeeper keeper() {
     return keeper;
+  }
+
+  /** Replaces the passwords while nodes go on writing; {@code done} is told each step. */
+  public void replacePasswords(Consumer<String> done) {
+    try {
+      keeper.replacePasswords(
+          password -> {
+            var next = new JournalEndpoint(endpoint.port(), endpoint.user(), password);
+            next.write(connectionFile());
+            endpoint = next;
+          },
+          done);
+    } catch (SQLException | UncheckedIOException e) {
+      throw new IllegalStateException(
+          "the passwords of the journal in %s are not replaced yet: %s; repeat the command"
+              .formatted(directory, e.getMessage()),
+          e);
+    }
   }
 
   /** Frees the memory of the page cache, which fills again with use. */

@@ -3,6 +3,7 @@ package io.mycelium.persistence.h2.server;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Optional;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
@@ -60,6 +61,17 @@ final class OpenJournal implements AutoCloseable {
 
   Compaction compaction() {
     return compaction;
+  }
+
+  /** Gives a user a password of base64 characters, and forces that to disk. */
+  void setPassword(String user, String password) throws SQLException {
+    try (Statement statement = administrator.createStatement()) {
+      statement.execute("ALTER USER %s SET PASSWORD '%s'".formatted(user, password));
+    } catch (SQLException e) {
+      // H2's message quotes the statement.
+      throw new SQLException("H2 refused the change with error " + e.getErrorCode());
+    }
+    force.force();
   }
 
   /** H2 empties its cache whenever the size is set. */

@@ -1,0 +1,41 @@
+package io.mycelium.cli.keys;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code keys replace}, each of which is for one key. */
+final class ReplaceOptions {
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description =
+          "For authority: a private key of the root; may be repeated (default: root.key).")
+  List<Path> signers = new ArrayList<>();
+
+  @Option(
+      names = "--draft",
+      paramLabel = "FILE",
+      description =
+          "For authority: writes the root's statement to FILE for 'keys sign', or goes on with the signed FILE.")
+  @Nullable Path draft;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description =
+          "For a journal in Cassandra: has the new password, which may be set there already (default: a random one).")
+  @Nullable Path passwordFile;
+
+  /** Why the options do not fit this key; empty if they do. */
+  String notFor(String key) {
+    if (!key.equals("authority") && (draft != null || !signers.isEmpty())) {
+      return "--key and --draft are only for 'keys replace authority'";
+    }
+    return !key.equals("journal") && passwordFile != null
+        ? "--password-file is only for 'keys replace journal'"
+        : "";
+  }
+}

@@ -1,0 +1,75 @@
+package io.mycelium.machine.rotation;
+
+import io.mycelium.audit.proof.Succession;
+import io.mycelium.distribution.trust.RootOfTrust;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.AuthorityFiles;
+import io.mycelium.persistence.SharedRecords;
+import java.util.Base64;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last succession among the journal's shared records. Members read it there, and its
+ * conditional write lets only one of two replacements go on.
+ */
+public record SuccessionRecord(AuthorityFiles files, SharedRecords store) {
+  private static final Logger LOG = LoggerFactory.getLogger(SuccessionRecord.class);
+  private static final String KIND = "authority";
+  private static final String NAME = "succession";
+
+  /**
+   * Gives the machine a newer succession of the store, or the store the machine's, which it lacks
+   * after a restore or a migration. Blocks.
+   *
+   * @param root the latest root that the caller knows
+   */
+  public void sync(RootOfTrust root) {
+    String text = store.get(KIND, NAME);
+    Optional<Succession> stored = adopt(text, root);
+    files
+        .succession()
+        .filter(own -> stored.map(is -> own.authorities().follow(is.authorities())).orElse(true))
+        .ifPresent(own -> store.swap(KIND, NAME, text, textOf(own)));
+  }
+
+  /** Makes a succession the fleet's; refuses one that the nodes would not take. */
+  void publish(Succession next, RootOfTrust root) {
+    String text = store.get(KIND, NAME);
+    var _ = adopt(text, root);
+    if (next.encoded().length > Succession.MAX_BYTES) {
+      throw new WardenException(
+          "the root's statement has %d bytes, the limit is %d; remove workers that are gone"
+              .formatted(next.encoded().length, Succession.MAX_BYTES));
+    }
+    Optional<String> refusal = files.refusal(next, root);
+    if (refusal.isPresent() || !store.swap(KIND, NAME, text, textOf(next))) {
+      throw new WardenException(
+          "the new authority is refused, and nothing has changed: %s; repeat the command, with a new --draft if you gave one"
+              .formatted(refusal.orElse("another machine is replacing it too")));
+    }
+  }
+
+  private Optional<Succession> adopt(String text, RootOfTrust root) {
+    Optional<Succession> stored = decoded(text);
+    stored
+        .filter(next -> !files.authorities().all().contains(next.authorities().current()))
+        .flatMap(next -> files.install(next, root))
+        .ifPresent(why -> LOG.warn("refused the authority that the journal names: {}", why));
+    files.settle();
+    return stored;
+  }
+
+  private static Optional<Succession> decoded(String text) {
+    try {
+      return Succession.in(Base64.getDecoder().decode(text));
+    } catch (IllegalArgumentException notBase64) {
+      return Optional.empty();
+    }
+  }
+
+  private static String textOf(Succession succession) {
+    return Base64.getEncoder().encodeToString(succession.encoded());
+  }
+}
