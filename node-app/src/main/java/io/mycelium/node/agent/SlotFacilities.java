@@ -5,7 +5,6 @@ import io.mycelium.actors.keyvalue.KeyValueWriter;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
-import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.reputation.Reputation;
@@ -19,7 +18,6 @@ import io.mycelium.runtime.port.StreamPort;
 import io.mycelium.runtime.program.Programs;
 import io.mycelium.runtime.stream.StreamExchange;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -68,22 +66,24 @@ record SlotFacilities(
     Map<Facility, Object> ports = fleetPorts.apply(manifest);
     ports.put(Facility.MESSAGING, port);
     ports.put(Facility.HTTP, port);
-    ports.put(
-        Facility.IDENTITY, new ComponentIdentity(identity(context.self()), manifest.component()));
+    ports.put(Facility.IDENTITY, new ComponentIdentity(identity(), manifest.component()));
     return new SlotPorts(ports);
   }
 
-  private static ComponentIdentity.Node identity(LocalNode self) {
-    NodeCertificates fleet = self.certificates();
+  private ComponentIdentity.Node identity() {
+    LocalNode self = context.self();
     InstantSource clock = InstantSource.system();
     return new ComponentIdentity.Node(
-        List.of(self.tls().certificate(), self.identity().authority()),
+        self.tls().chain(),
         self.signer()::sign,
         key -> new NodeId(Digest.of(key).hex()),
-        certificate -> {
-          var _ = fleet.keyOfMemberOrWorker(certificate.getEncoded(), clock.instant());
-          return new NodeId(self.tls().admittedOf(certificate));
-        },
+        new AttestingNodes(
+            self.certificates(),
+            self.tls(),
+            node ->
+                context.reach().get().reachable().contains(node)
+                    || context.workers().connected(node).isPresent(),
+            clock),
         clock);
   }
 }
