@@ -6,12 +6,13 @@ import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
-/** The event-sourced list of API tokens. It has few events, so it takes no snapshots. */
+/** The event-sourced list of API tokens. */
 public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, TokenState> {
   /** The entity type; its only entity id is {@link #ID}. */
   public static final EntityTypeKey<TokenCommand> KEY =
@@ -22,6 +23,8 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
 
   /** The codec of the stored events. */
   public static final EventCodec<TokenEvent> EVENTS = EventCodec.of(TokenEvent.class);
+
+  static final EventCodec<TokenState> STATES = EventCodec.of(TokenState.class);
 
   /** The cause of changes that were made in a machine's directory. */
   public static final Cause FROM_DIRECTORY = Cause.of("core:tokens", "merge");
@@ -55,6 +58,11 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
   }
 
   @Override
+  protected Optional<EventCodec<TokenState>> states() {
+    return Optional.of(STATES);
+  }
+
+  @Override
   protected Cause causeOf(TokenCommand command, TokenEvent event) {
     return event instanceof TokenEvent.Expired
         ? FROM_DIRECTORY.withCommand("expire")
@@ -72,7 +80,7 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
       case TokenCommand.Merge(var tokens, var revoked, long revision, _, var replyTo) -> {
         Instant now = clock.instant();
         // The settled clock reads a file, and matters only for an expired token.
-        boolean anyExpired = state.valid().stream().anyMatch(token -> token.hasExpired(now));
+        boolean anyExpired = state.expiredAt(now).findAny().isPresent();
         Instant settledNow = anyExpired ? settled.instant() : now;
         yield Decision.<TokenEvent, TokenState>persistAll(
                 TokenDecisions.merge(state, tokens, revoked, now, settledNow))

@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 
 /** Merges a machine's tokens into the fleet's. */
 final class TokenDecisions {
+  /** The most expiries of one merge: all valid tokens, and revoked ones as far as they fit. */
+  private static final int MAX_EXPIRIES = TokenState.MAX_TOKENS + TokenState.MAX_LOGINS;
+
   private TokenDecisions() {}
 
   /**
@@ -25,10 +28,9 @@ final class TokenDecisions {
       Instant settled) {
     List<TokenEvent> events = new ArrayList<>();
     TokenState state = before;
-    for (TokenHash token : before.valid()) {
-      if (token.hasExpired(now) && token.hasExpired(settled)) {
-        state = add(events, state, new TokenEvent.Expired(token.name(), token.sha256()));
-      }
+    for (TokenHash token :
+        before.expiredAt(now).filter(is -> is.hasExpired(settled)).limit(MAX_EXPIRIES).toList()) {
+      state = add(events, state, new TokenEvent.Expired(token.name(), token.sha256()));
     }
     for (String hash : revoked) {
       if (!state.revoked().contains(hash)) {

@@ -35,7 +35,10 @@ public sealed interface TokenEvent {
     }
   }
 
-  /** A token has reached its end. Its time keeps it from coming back, so its hash is not kept. */
+  /**
+   * A valid or revoked token has reached its end. Its time keeps it from coming back, so its hash
+   * is not kept.
+   */
   @EventType(name = "token.expired", version = 1)
   record Expired(String name, String sha256) implements TokenEvent {}
 

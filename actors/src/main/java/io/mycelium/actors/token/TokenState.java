@@ -1,19 +1,24 @@
 package io.mycelium.actors.token;
 
+import io.mycelium.actors.event.EventType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The state of {@link TokenActor}.
  *
  * @param valid the tokens that no event has ended, in the order of their creation
- * @param revoked the hashes of all revoked tokens
- * @param expired the number of tokens that have expired
+ * @param revoked the hashes of the revoked tokens, which a machine's old copy must not bring back
+ * @param expiring the revoked tokens that have an end; from then on, their time keeps them out
+ * @param ends the number of revocations and expiries
  */
-public record TokenState(List<TokenHash> valid, Set<String> revoked, long expired) {
+@EventType(name = "token.state")
+public record TokenState(
+    List<TokenHash> valid, Set<String> revoked, List<TokenHash> expiring, long ends) {
   /** The most valid tokens, without the logins of people. */
   public static final int MAX_TOKENS = 64;
 
@@ -23,28 +28,46 @@ public record TokenState(List<TokenHash> valid, Set<String> revoked, long expire
   /** The most valid logins of one person; a new one replaces the oldest. */
   static final int MAX_LOGINS_OF_PERSON = 16;
 
-  static final TokenState EMPTY = new TokenState(List.of(), Set.of(), 0);
+  static final TokenState EMPTY = new TokenState(List.of(), Set.of(), List.of(), 0);
 
   /** Copies the collections. */
   public TokenState {
     valid = List.copyOf(valid);
     revoked = Set.copyOf(revoked);
+    expiring = List.copyOf(expiring);
   }
 
   TokenState after(TokenEvent event) {
-    List<TokenHash> tokens = new ArrayList<>(valid);
-    Set<String> hashes = new HashSet<>(revoked);
-    switch (event) {
-      case TokenEvent.Created(var name, var role, var sha256, var components, var expires) ->
-          tokens.add(new TokenHash(name, role, sha256, components, expires));
-      case TokenEvent.Expired(_, String sha256) ->
-          tokens.removeIf(token -> token.sha256().equals(sha256));
-      case TokenEvent.Revoked(_, String sha256) -> {
-        tokens.removeIf(token -> token.sha256().equals(sha256));
-        hashes.add(sha256);
+    return switch (event) {
+      case TokenEvent.Created(var name, var role, var sha256, var components, var expires) -> {
+        List<TokenHash> more = new ArrayList<>(valid);
+        more.add(new TokenHash(name, role, sha256, components, expires));
+        yield new TokenState(more, revoked, expiring, ends);
       }
-    }
-    return new TokenState(tokens, hashes, expired + (event instanceof TokenEvent.Expired ? 1 : 0));
+      case TokenEvent.Expired(_, String sha256) -> {
+        Set<String> fewer = new HashSet<>(revoked);
+        fewer.remove(sha256);
+        yield new TokenState(without(valid, sha256), fewer, without(expiring, sha256), ends + 1);
+      }
+      case TokenEvent.Revoked(_, String sha256) -> {
+        Set<String> more = new HashSet<>(revoked);
+        more.add(sha256);
+        List<TokenHash> ending = new ArrayList<>(expiring);
+        valid.stream()
+            .filter(token -> token.sha256().equals(sha256) && token.expires() != null)
+            .forEach(ending::add);
+        yield new TokenState(without(valid, sha256), more, ending, ends + 1);
+      }
+    };
+  }
+
+  private static List<TokenHash> without(List<TokenHash> tokens, String sha256) {
+    return tokens.stream().filter(token -> !token.sha256().equals(sha256)).toList();
+  }
+
+  /** The valid and the revoked tokens whose time has run out. */
+  Stream<TokenHash> expiredAt(Instant now) {
+    return Stream.concat(valid.stream(), expiring.stream()).filter(token -> token.hasExpired(now));
   }
 
   /** The tokens that count at a time. Their revision also changes when one expires or returns. */
@@ -56,6 +79,6 @@ public record TokenState(List<TokenHash> valid, Set<String> revoked, long expire
 
   /** A number that grows with every event. */
   long revision() {
-    return valid.size() + 2 * (revoked.size() + expired);
+    return valid.size() + 2 * ends;
   }
 }

@@ -62,6 +62,17 @@ class TokenActorTest {
   }
 
   @Test
+  void snapshot_keepsTokensRevocationsAndTheRevision() {
+    TokenHash login = new TokenHash("oidc:ada", "VIEWER", "c3", List.of("acme.*"), AHEAD);
+    merge(List.of(OPERATOR, login));
+    merge(List.of(), login.sha256());
+    TokenState state = entity.getState().state();
+
+    Golden.verify(TokenActor.STATES, state);
+    assertThat(TokenActor.STATES.decode(TokenActor.STATES.encode(state))).isEqualTo(state);
+  }
+
+  @Test
   void merge_ofATakenName_countsOnlyWithTheRevocationOfItsToken() {
     TokenHash again = new TokenHash("ci", "ADMIN", "c3");
     merge(List.of(CI));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -123,7 +124,9 @@ final class TokenDecisionsTest {
 
   @Test
   void logins_atTheirLimit_leaveRoomOnlyForTokens() {
-    state = new TokenState(List.of(tokens("oidc:", TokenState.MAX_LOGINS)), state.revoked(), 0);
+    state =
+        new TokenState(
+            List.of(tokens("oidc:", TokenState.MAX_LOGINS)), state.revoked(), List.of(), 0);
     add(token("oidc:ada"), CI);
 
     assertThat(accepted()).hasSize(TokenState.MAX_LOGINS + 1).endsWith(CI);
@@ -138,6 +141,22 @@ final class TokenDecisionsTest {
 
     assertThat(state.revoked()).containsExactly("login 0");
     assertThat(accepted()).hasSize(1 + TokenState.MAX_LOGINS_OF_PERSON);
+  }
+
+  @Test
+  void revokedToken_thatHasExpired_leavesNothingInTheState_andStaysOut() {
+    TokenHash login = expiring("oidc:ada");
+    add(login, CI);
+    revoke(login);
+    revoke(CI);
+    now = END;
+    assertThat(add(login, CI)).isEmpty();
+    assertThat(state.revoked()).as("the clock may be ahead").hasSize(2);
+
+    settled = END;
+    add(login, CI);
+
+    assertThat(state).isEqualTo(new TokenState(List.of(), Set.of(CI.sha256()), List.of(), 3));
   }
 
   @Test

@@ -22,6 +22,9 @@ final class JobOwners {
   /** A token that was created in a machine's directory reaches the fleet within this time. */
   private static final Duration MERGE_LIMIT = Duration.ofSeconds(3);
 
+  /** The most owners that are remembered, since tokens come and go. */
+  private static final int MAX_OWNERS = 4_096;
+
   private final EntityClient asking;
   private final Map<Principal, RecentPass> passes = new ConcurrentHashMap<>();
   private final Set<Principal> awaited = ConcurrentHashMap.newKeySet();
@@ -33,6 +36,10 @@ final class JobOwners {
   /** Throws this error unless a token has the owner's name and at least its role. Blocks. */
   void require(Submitter by, ApiError error, String remedy) {
     Principal owner = new Principal(by.name(), Role.valueOf(by.role()));
+    if (passes.size() > MAX_OWNERS) {
+      passes.clear();
+      awaited.clear();
+    }
     // Principals like machine:node-1 are no named tokens.
     if (!by.name().contains(":")
         && passes
