@@ -12,8 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +77,11 @@ public final class JoinTokens {
       return sha256.endsWith(FOR_WORKERS);
     }
 
+    /** Whether it admits no further machine, so that it makes room for a new token. */
+    public boolean isSpent(Instant now) {
+      return hasExpired(now) || (!enlists && usedBy.size() >= uses);
+    }
+
     boolean hasExpired(Instant now) {
       return !now.isBefore(Instant.parse(expires));
     }
@@ -105,7 +113,7 @@ public final class JoinTokens {
     return ApiToken.hash(secret).substring(0, ID_LENGTH);
   }
 
-  /** Stores a new token. At the limit, expired ones make room. */
+  /** Stores a new token. At the limit, expired ones make room, or else the oldest used-up one. */
   public Entry create(String secret, JoinTokenOrder order, String creator) {
     Duration ttl = Duration.ofSeconds(order.ttlSeconds());
     if (!ttl.isPositive() || ttl.compareTo(MAX_TTL) > 0) {
@@ -196,6 +204,19 @@ public final class JoinTokens {
               each ->
                   each.value().hasExpired(clock.instant())
                       && records.delete(each.value().id(), each));
+    }
+    // A machine whose join was interrupted may still repeat its use of a recent one.
+    Iterator<Records.Read<Entry>> spent =
+        all.values().stream()
+            .filter(each -> each.value().isSpent(clock.instant()))
+            .sorted(Comparator.comparing(each -> Objects.toString(each.value().created(), "")))
+            .toList()
+            .iterator();
+    while (all.size() >= MAX_TOKENS && spent.hasNext()) {
+      Records.Read<Entry> oldest = spent.next();
+      if (records.delete(oldest.value().id(), oldest)) {
+        all.remove(oldest.value().id());
+      }
     }
     if (all.size() >= MAX_TOKENS) {
       throw new ApiException(
