@@ -174,6 +174,14 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
     }
   }
 
+  /** A lost node may never return, and its next start recovers the drain. */
+  @Override
+  protected void stopped(NodeState state) {
+    if (state.lost()) {
+      drains.set(node, false);
+    }
+  }
+
   private void tellOfStart(NodeState state) {
     state.instances().forEach(component -> instances.started(component, state.incarnation()));
   }

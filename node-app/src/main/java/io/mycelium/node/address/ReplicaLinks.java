@@ -106,6 +106,15 @@ final class ReplicaLinks {
   }
 
   private Pool pool(NodeId node) {
+    if (!pools.containsKey(node)) {
+      // Nodes come and go. A link that is put into a dropped pool still ends after its time.
+      pools
+          .values()
+          .removeIf(
+              pool ->
+                  pool.kept().isEmpty()
+                      && pool.handshakes().availablePermits() == MAX_HANDSHAKES_PER_NODE);
+    }
     return pools.computeIfAbsent(
         node,
         _ -> new Pool(new ConcurrentLinkedDeque<>(), new Semaphore(MAX_HANDSHAKES_PER_NODE, true)));

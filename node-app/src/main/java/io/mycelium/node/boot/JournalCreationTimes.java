@@ -8,8 +8,10 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,8 +20,13 @@ import org.slf4j.LoggerFactory;
 final class JournalCreationTimes implements NamedNodeRoutes.CreationTimes {
   private static final Logger LOG = LoggerFactory.getLogger(JournalCreationTimes.class);
 
+  /** The most times that are kept beyond those of one list, since nodes come and go. */
+  private static final int MAX_UNLISTED = 4_096;
+
   private final JournalReader journal;
-  private final Map<String, Instant> known = new ConcurrentHashMap<>();
+
+  /** The times that were read for each kind. */
+  private final Map<ResourceKind, Map<String, Instant>> read = new ConcurrentHashMap<>();
 
   JournalCreationTimes(JournalReader journal) {
     this.journal = journal;
@@ -28,6 +35,10 @@ final class JournalCreationTimes implements NamedNodeRoutes.CreationTimes {
   @Override
   public Map<String, Instant> of(ResourceKind kind, List<String> names) {
     String type = kind == ResourceKind.NODES ? NodeActor.KEY.name() : ComponentActor.KEY.name();
+    Map<String, Instant> known = new HashMap<>(read.getOrDefault(kind, Map.of()));
+    if (known.size() > names.size() + MAX_UNLISTED) {
+      known.keySet().retainAll(Set.copyOf(names));
+    }
     try {
       for (String name : names) {
         if (!known.containsKey(name)) {
@@ -39,6 +50,7 @@ final class JournalCreationTimes implements NamedNodeRoutes.CreationTimes {
     } catch (JournalUnavailableException e) {
       LOG.debug("listed {} without creation times", kind, e);
     }
+    read.put(kind, known);
     return known;
   }
 }

@@ -146,7 +146,12 @@ final class MemberApi implements AutoCloseable {
     routes.addAll(kinds(regions, settings));
     routes.add(
         ErasureWiring.start(
-            context, agent.erasure(), agent.files().fleet(), features.files, proof.journal()));
+            context,
+            agent.erasure(),
+            agent.files().fleet(),
+            features.files,
+            proof.journal(),
+            node -> roster.filter(known -> known.isRefused(node)).isPresent()));
     routes.addAll(
         named(
             new RemovalWiring(context, roster, fleet, settings, security)

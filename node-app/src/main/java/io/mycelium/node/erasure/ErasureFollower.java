@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -26,6 +27,7 @@ public final class ErasureFollower implements Runnable {
   private final BiConsumer<Erasure, List<Digest>> further;
   private final RelayedLogs.Relay relay;
   private final Supplier<Set<NodeId>> members;
+  private final Predicate<NodeId> removed;
   private final Map<NodeId, Queue<Erasure>> ofWorkers = new HashMap<>();
   private long next = 1;
 
@@ -33,18 +35,21 @@ public final class ErasureFollower implements Runnable {
    * A follower that has read nothing yet.
    *
    * @param further erases the files that a node names in answer to an entry
+   * @param removed whether a node has left for good, so that no entry can reach it; may block
    */
   public ErasureFollower(
       JournalReader journal,
       Function<Erasure, List<Digest>> local,
       BiConsumer<Erasure, List<Digest>> further,
       RelayedLogs.Relay relay,
-      Supplier<Set<NodeId>> members) {
+      Supplier<Set<NodeId>> members,
+      Predicate<NodeId> removed) {
     this.journal = journal;
     this.local = local;
     this.further = further;
     this.relay = relay;
     this.members = members;
+    this.removed = removed;
   }
 
   @Override
@@ -58,6 +63,7 @@ public final class ErasureFollower implements Runnable {
         });
     // Members follow the log by themselves.
     ofWorkers.keySet().removeAll(members.get());
+    ofWorkers.keySet().removeIf(removed);
     ofWorkers.forEach(
         (worker, waiting) -> {
           while (!waiting.isEmpty() && applyOn(worker, waiting.element())) {

@@ -1,6 +1,7 @@
 package io.mycelium.node.erasure;
 
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.file.FileWiring;
@@ -8,6 +9,7 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Wires the erasure of tasks on a member. */
@@ -23,7 +25,8 @@ public final class ErasureWiring {
       LocalErasure local,
       FleetFiles store,
       FileWiring files,
-      JournalReader archived) {
+      JournalReader archived,
+      Predicate<NodeId> departed) {
     NodeRelay relay = NodeRelay.of(context);
     TaskEraser eraser =
         new TaskEraser(
@@ -47,7 +50,8 @@ public final class ErasureWiring {
             local::apply,
             eraser::eraseFurther,
             relay,
-            () -> context.reach().get().members()));
+            () -> context.reach().get().members(),
+            departed.or(context.self().expulsion().revoked()::has)));
     return eraser.route();
   }
 }

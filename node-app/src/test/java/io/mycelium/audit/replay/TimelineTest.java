@@ -9,12 +9,15 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.node.api.actors.Timeline;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -120,6 +123,24 @@ final class TimelineTest {
     for (int second = 0; second <= 47; second++) {
       assertThat(at(restarted, second, ListQuery.ALL)).isEqualTo(at(whole, second, ListQuery.ALL));
     }
+  }
+
+  @Test
+  void index_pastTheHorizon_keepsNothingOfAForgottenNodesInstances() throws IOException {
+    log.node(new NodeEvent.Lost(1));
+    timeline(50).save();
+    Path saved = directory.resolve("timeline.cache");
+    assertThat(Files.readString(saved, StandardCharsets.ISO_8859_1)).contains(NODE + "/counter");
+
+    log.fleet(new FleetEvent.WorkerForgotten(NODE));
+    for (int n = 1; n <= 100; n++) {
+      log.at(45L + n);
+      log.submit("later" + n, "counter");
+    }
+    timeline(50).save();
+
+    assertThat(Files.readString(saved, StandardCharsets.ISO_8859_1))
+        .doesNotContain(NODE + "/counter");
   }
 
   private static ListQuery search(String cursor) {

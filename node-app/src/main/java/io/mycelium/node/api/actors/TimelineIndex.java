@@ -31,10 +31,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -205,6 +207,28 @@ final class TimelineIndex implements Fold {
       tracks.removeIf(task -> task.last().hasEnded() && task.last().changedMs() < horizonMs);
     }
     tracks().forEach(track -> track.dropBefore(horizonMs));
+    dropForgottenNodes();
+  }
+
+  /** Drops the nodes that the fleet had forgotten by the horizon, with their instances. */
+  private void dropForgottenNodes() {
+    Set<String> gone = new HashSet<>();
+    nodes.forEach(
+        (id, node) -> {
+          if (node.last().lost() && node.lastChangeMs() < horizonMs) {
+            gone.add(id);
+          }
+        });
+    members(horizonMs).keySet().forEach(listed -> gone.remove(listed.value()));
+    fleet.last().nodes().keySet().forEach(listed -> gone.remove(listed.value()));
+    nodes.keySet().removeAll(gone);
+    instanceStates
+        .entrySet()
+        .removeIf(
+            is ->
+                gone.contains(InstanceId.parse(is.getKey()).node().value())
+                    && !is.getValue().busy());
+    instances.keySet().retainAll(instanceStates.keySet());
   }
 
   private Stream<Track<?>> tracks() {

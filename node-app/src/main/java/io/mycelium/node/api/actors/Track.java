@@ -36,6 +36,10 @@ final class Track<V> {
     return values.getLast();
   }
 
+  long lastChangeMs() {
+    return timesMs[values.size() - 1];
+  }
+
   /** The value at a time; null before the first. */
   @Nullable V at(long timeMs) {
     int index = indexAt(timeMs);
