@@ -31,6 +31,9 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
   public static final EntityTypeKey<ReleaseCommand> KEY =
       EntityTypeKey.create(ReleaseCommand.class, "Release");
 
+  /** The most nodes on which one component is pinned. */
+  public static final int MAX_NODE_PINS = ReleaseDecisions.MAX_NODE_PINS;
+
   /** The codec of the stored events. */
   public static final EventCodec<ReleaseEvent> EVENTS =
       EventCodec.of(ReleaseEvent.class)

@@ -1,6 +1,9 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetReply;
+import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseReply;
@@ -20,13 +23,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the orders that choose a component's versions. */
 final class ReleaseOrders {
+  private static final int MAX_UNPINNED = 16;
+
   private final EntityClient asking;
 
   ReleaseOrders(EntityClient asking) {
@@ -75,8 +83,37 @@ final class ReleaseOrders {
     } catch (IllegalArgumentException e) {
       return invalid(e);
     }
-    return tell(
-        order.component(), replyTo -> new ReleaseCommand.Pin(version, node, cause, replyTo));
+    Supplier<Outcome> pin =
+        () ->
+            tell(
+                order.component(),
+                replyTo -> new ReleaseCommand.Pin(version, node, cause, replyTo));
+    Outcome outcome = pin.get();
+    return node != null
+            && outcome instanceof Outcome.Refused refused
+            && refused.reason() == Outcome.Reason.CONFLICT
+            && unpinUnlisted(order.component(), cause)
+        ? pin.get()
+        : outcome;
+  }
+
+  /** At the limit of pins, removes those on nodes that are gone; returns whether there were any. */
+  private boolean unpinUnlisted(ComponentId component, Cause cause) {
+    ReleaseReply release =
+        asking.untilAnswered(ReleaseActor.KEY, component.value(), ReleaseCommand.Describe::new);
+    if (!(release instanceof ReleaseReply.Description(_, var state))
+        || state.rules().nodePins().size() < ReleaseActor.MAX_NODE_PINS) {
+      return false;
+    }
+    Set<NodeId> gone = new TreeSet<>(state.rules().nodePins().keySet());
+    FleetReply fleet =
+        asking.untilAnswered(FleetSupervisor.KEY, FleetSupervisor.ID, FleetCommand.Describe::new);
+    ((FleetReply.Description) fleet).nodes().forEach(line -> gone.remove(line.node()));
+    // A few at a time keep the request short.
+    for (NodeId node : gone.stream().limit(MAX_UNPINNED).toList()) {
+      var _ = tell(component, replyTo -> new ReleaseCommand.Unpin(node, cause, replyTo));
+    }
+    return !gone.isEmpty();
   }
 
   /**

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.fleet.FleetReply;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.Slot;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseReply;
@@ -36,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +106,11 @@ class VersionOrdersTest {
     @SuppressWarnings("unchecked")
     public <M, R> CompletionStage<R> ask(
         EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
+      if (key.equals(FleetSupervisor.KEY)) {
+        var line =
+            new FleetReply.NodeLine(ONE, 1, NodeKind.RHIZOMORPH, 0, FleetState.Standing.MOURNED);
+        return CompletableFuture.completedFuture((R) new FleetReply.Description(1, List.of(line)));
+      }
       assertThat(id).isEqualTo(COUNTER.value());
       ActorRef<R> nobody = (ActorRef<R>) kit.createTestProbe().ref();
       told.add((ReleaseCommand) message.apply(nobody));
@@ -143,6 +153,30 @@ class VersionOrdersTest {
     assertThat(set.windows()).hasSize(1);
     assertThat(set.current()).isEqualTo(Version.parse("1.2.0"));
     assertThat(set.cause()).isEqualTo(CAUSE);
+  }
+
+  @Test
+  void pin_atTheLimit_takesThePlaceOfPinsOnNodesThatAreGone() {
+    Map<NodeId, Version> pins = new HashMap<>(Map.of(ONE, Version.parse("1.0.0")));
+    while (pins.size() < ReleaseActor.MAX_NODE_PINS) {
+      pins.put(new NodeId("f%063x".formatted(pins.size())), Version.parse("1.0.0"));
+    }
+    UpdateRules rules = new UpdateRules(UpdatePolicy.ALWAYS, List.of(), null, null, pins, null);
+    ReleaseReply full =
+        new ReleaseReply.Description(COUNTER, new ReleaseState(rules, null, List.of(), List.of()));
+    whenTold = () -> answer = told.size() == 1 ? new ReleaseReply.Refused(COUNTER, "full") : full;
+
+    assertThat(
+            new ReleaseOrders(asking())
+                .pin(new PinOrder(COUNTER, "1.0.0", Optional.of(TWO)), CAUSE))
+        .isInstanceOf(Outcome.Done.class);
+
+    assertThat(told)
+        .filteredOn(ReleaseCommand.Unpin.class::isInstance)
+        .extracting(unpin -> ((ReleaseCommand.Unpin) unpin).node())
+        .isNotEmpty()
+        .doesNotContain(ONE);
+    assertThat(told.getLast()).isInstanceOf(ReleaseCommand.Pin.class);
   }
 
   @Test
