@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,20 +26,29 @@ import scala.concurrent.Future$;
 
 /**
  * The shard allocation of a fleet. A shard never goes to a member that is unreachable or leaving,
- * and goes home when its node returns.
+ * and goes home when its node returns. The shard of a node that is no longer listed is dropped.
  */
 public final class FleetShards extends ShardCoordinator.AbstractShardAllocationStrategy {
   /** The role that carries a member's node id. */
   public static final String NODE_ROLE_PREFIX = "node-";
 
+  /** The most shards that one rebalance drops. */
+  private static final int MAX_DROPS_PER_ROUND = 100;
+
   private final Cluster cluster;
   private final ShardPlan.Rule rule;
   private final Supplier<Set<String>> sclerotia;
+  private final Optional<UnlistedShards> unlisted;
 
-  private FleetShards(ActorSystem<?> system, ShardPlan.Rule rule, Supplier<Set<String>> sclerotia) {
+  private FleetShards(
+      ActorSystem<?> system,
+      ShardPlan.Rule rule,
+      Supplier<Set<String>> sclerotia,
+      Optional<UnlistedShards> unlisted) {
     this.cluster = Cluster.get(Adapter.toClassic(system));
     this.rule = rule;
     this.sclerotia = sclerotia;
+    this.unlisted = unlisted;
   }
 
   /**
@@ -45,9 +56,18 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
    *
    * @param sclerotia the node ids that are sclerotia now; called from the coordinator, must not
    *     block
+   * @param listed asks for the ids of all nodes of the fleet
    */
-  public static FleetShards home(ActorSystem<?> system, Supplier<Set<String>> sclerotia) {
-    return new FleetShards(system, ShardPlan.Rule.HOME, sclerotia);
+  public static FleetShards home(
+      ActorSystem<?> system,
+      Supplier<Set<String>> sclerotia,
+      Supplier<CompletionStage<Set<String>>> listed) {
+    return home(system, sclerotia, new UnlistedShards(listed, System::nanoTime));
+  }
+
+  static FleetShards home(
+      ActorSystem<?> system, Supplier<Set<String>> sclerotia, UnlistedShards unlisted) {
+    return new FleetShards(system, ShardPlan.Rule.HOME, sclerotia, Optional.of(unlisted));
   }
 
   /**
@@ -57,7 +77,7 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
    *     block
    */
   public static FleetShards rendezvous(ActorSystem<?> system, Supplier<Set<String>> sclerotia) {
-    return new FleetShards(system, ShardPlan.Rule.RENDEZVOUS, sclerotia);
+    return new FleetShards(system, ShardPlan.Rule.RENDEZVOUS, sclerotia, Optional.empty());
   }
 
   /** The node id that a member's roles carry. */
@@ -71,6 +91,10 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
   @Override
   public Future<ActorRef> allocateShard(
       ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> current) {
+    if (!current.containsKey(requester) && unlisted.filter(all -> all.has(shardId)).isPresent()) {
+      // The coordinator itself asks after a rebalance, and allocates nothing to what is no region.
+      return Future$.MODULE$.successful(requester);
+    }
     Map<String, ActorRef> regions = regionsByNode(current.keySet());
     ActorRef chosen =
         ShardPlan.place(rule, shardId, hosts(regions.keySet())).map(regions::get).orElse(requester);
@@ -80,7 +104,7 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
   @Override
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
-    if (current.size() < 2) {
+    if (current.size() < 2 && unlisted.isEmpty()) {
       return Future$.MODULE$.successful(Set.of());
     }
     Map<String, ActorRef> regions = regionsByNode(current.keySet());
@@ -91,8 +115,23 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
     Map<String, List<String>> shards = new HashMap<>();
     regions.forEach(
         (node, region) -> shards.put(node, listOf(Objects.requireNonNull(current.get(region)))));
-    return Future$.MODULE$.successful(
-        ShardPlan.misplaced(rule, shards, inProgress, hosts(regions.keySet())));
+    List<ShardPlan.Host> hosts = hosts(regions.keySet());
+    Set<String> misplaced = ShardPlan.misplaced(rule, shards, inProgress, hosts);
+    boolean isIdle = misplaced.isEmpty() && ShardPlan.mayMove(shards.keySet(), inProgress, hosts);
+    return Future$.MODULE$.successful(isIdle ? toDrop(shards) : misplaced);
+  }
+
+  /** A drop only stops the shard's entities; a later message starts them again. */
+  private Set<String> toDrop(Map<String, List<String>> shards) {
+    Set<String> away =
+        shards.values().stream()
+            .flatMap(List::stream)
+            .filter(shard -> !shards.containsKey(shard))
+            .collect(Collectors.toSet());
+    return unlisted.stream()
+        .flatMap(all -> all.among(away).stream())
+        .limit(MAX_DROPS_PER_ROUND)
+        .collect(Collectors.toSet());
   }
 
   private static List<String> listOf(IndexedSeq<String> shards) {

@@ -59,8 +59,7 @@ final class ShardPlan {
       Set<String> moving,
       Collection<Host> hosts) {
     Set<String> misplaced = new TreeSet<>();
-    Set<String> answering = hosts.stream().map(Host::node).collect(Collectors.toSet());
-    if (!moving.isEmpty() || !answering.containsAll(current.keySet())) {
+    if (!mayMove(current.keySet(), moving, hosts)) {
       return misplaced;
     }
     current.forEach(
@@ -75,5 +74,11 @@ final class ShardPlan {
           }
         });
     return misplaced;
+  }
+
+  /** Whether no shard is moving, and all nodes with a region can answer. */
+  static boolean mayMove(Set<String> withRegion, Set<String> moving, Collection<Host> hosts) {
+    return moving.isEmpty()
+        && hosts.stream().map(Host::node).collect(Collectors.toSet()).containsAll(withRegion);
   }
 }

@@ -11,8 +11,12 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -20,9 +24,18 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.cluster.sharding.typed.ClusterShardingQuery;
+import org.apache.pekko.cluster.sharding.typed.GetClusterShardingStats;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
+import org.apache.pekko.cluster.sharding.typed.ShardingMessageExtractor;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
@@ -170,6 +183,89 @@ class ClusterTest {
     ActorSystem<Void> second = start(fleet.newNode());
     join(second, first);
     awaitUp(first, 2);
+  }
+
+  @Test
+  @Tag("years")
+  void homeShard_ofAnUnlistedNode_isDropped_andStartsAgainForAMessage() {
+    ActorSystem<Void> first = start(fleet.newNode());
+    ActorSystem<Void> second = start(fleet.newNode());
+    List.of(first, second).forEach(system -> join(system, first));
+    awaitUp(first, 2);
+    awaitUp(second, 2);
+    Set<String> listed = ConcurrentHashMap.newKeySet();
+    listed.addAll(List.of("stays", "leaves"));
+    Queue<String> starts = new ConcurrentLinkedQueue<>();
+    ActorRef<String> region = homeRegion(first, listed, starts);
+    var _ = homeRegion(second, listed, starts);
+    listed.forEach(region::tell);
+    await().atMost(LIMIT).until(() -> starts.size() == 2);
+
+    listed.remove("leaves");
+    // A shard that only moves is back within a round of the rebalance.
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(shards(first)).containsExactly("stays"));
+    listed.add("leaves");
+    region.tell("leaves");
+
+    await().atMost(LIMIT).until(() -> starts.size() == 3);
+    assertThat(starts).containsExactlyInAnyOrder("stays", "leaves", "leaves");
+  }
+
+  private static final EntityTypeKey<String> HOMES = EntityTypeKey.create(String.class, "Home");
+
+  /** A message is the id of its entity and its shard. A check of the list is always due. */
+  private static ActorRef<String> homeRegion(
+      ActorSystem<Void> system, Set<String> listed, Queue<String> starts) {
+    AtomicLong nanos = new AtomicLong();
+    UnlistedShards unlisted =
+        new UnlistedShards(
+            () -> CompletableFuture.completedFuture(Set.copyOf(listed)),
+            () -> nanos.addAndGet(UnlistedShards.CHECK_EVERY.toNanos()));
+    Entity<String, ShardingEnvelope<String>> entity =
+        Entity.of(
+            HOMES,
+            context -> {
+              starts.add(context.getEntityId());
+              return Behaviors.ignore();
+            });
+    return ClusterSharding.get(system)
+        .init(
+            entity
+                .withMessageExtractor(
+                    new ShardingMessageExtractor<String, String>() {
+                      @Override
+                      public String entityId(String message) {
+                        return message;
+                      }
+
+                      @Override
+                      public String shardId(String entityId) {
+                        return entityId;
+                      }
+
+                      @Override
+                      public String unwrapMessage(String message) {
+                        return message;
+                      }
+                    })
+                .withAllocationStrategy(FleetShards.home(system, Set::of, unlisted)));
+  }
+
+  private static List<String> shards(ActorSystem<Void> system) {
+    ShardRegion.ClusterShardingStats stats =
+        AskPattern.<ClusterShardingQuery, ShardRegion.ClusterShardingStats>ask(
+                ClusterSharding.get(system).shardState(),
+                replyTo -> new GetClusterShardingStats(HOMES, LIMIT, replyTo),
+                LIMIT,
+                system.scheduler())
+            .toCompletableFuture()
+            .join();
+    return stats.getRegions().values().stream()
+        .flatMap(region -> region.getStats().keySet().stream())
+        .toList();
   }
 
   private ActorSystem<Void> start(NodeIdentity identity) {

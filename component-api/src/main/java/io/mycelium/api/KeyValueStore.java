@@ -11,6 +11,10 @@ import java.util.function.Consumer;
  * that times out throws {@link java.io.UncheckedIOException}; a write may still have happened, so
  * check with {@link #get}. {@link IllegalStateException} is thrown by any call after the unload,
  * and by a write from a node process that a restart of the node has superseded.
+ *
+ * <p>A deleted key keeps its version until a full store needs its place. It then counts as never
+ * written: {@link #get} is empty, and the next write must expect version 0. So take the version
+ * from a {@link WriteResult.Conflict} or a new read, and not from a deletion that you remember.
  */
 public interface KeyValueStore {
   /** The longest key in characters. */
@@ -19,7 +23,7 @@ public interface KeyValueStore {
   /** The largest value in bytes. */
   int MAX_VALUE_BYTES = 32 * 1024;
 
-  /** The most keys of one component. */
+  /** The most keys of one component, without deleted ones. */
   int MAX_KEYS = 4096;
 
   /**
@@ -27,7 +31,8 @@ public interface KeyValueStore {
    *
    * @param key the key
    * @param value a copy of the bytes; empty when deleted
-   * @param version from 1, up by one with each change of this key; never reused
+   * @param version up by one with each change of this key, and never reused; a new key starts at 1,
+   *     or above all forgotten keys
    * @param deleted whether the last change removed the key
    */
   record Entry(String key, byte[] value, long version, boolean deleted) {}

@@ -207,7 +207,7 @@ final class EntityTypes {
     add(
         KeyValueActor.KEY,
         new KeyValueCommand.Stop(),
-        (id, _) -> KeyValueActor.create(id, clock, process::nanos));
+        (id, _) -> KeyValueActor.create(id, clock, process::nanos, () -> true));
     add(TokenActor.KEY, new TokenCommand.Stop(), (_, _) -> TokenActor.create(clock, clock));
     add(
         ComponentAuditActor.KEY,

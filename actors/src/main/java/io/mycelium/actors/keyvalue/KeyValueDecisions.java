@@ -37,8 +37,10 @@ final class KeyValueDecisions {
   /**
    * Decides a write. The first write of a node's new incarnation records that incarnation. A write
    * of an older incarnation than a recorded one is refused, and the refusal is recorded once.
+   *
+   * @param mayForget whether every node reads {@link KeyValueEvent.Forgotten}
    */
-  static Outcome write(KeyValueState state, KeyValueCommand.Write write) {
+  static Outcome write(KeyValueState state, KeyValueCommand.Write write, boolean mayForget) {
     long known = state.incarnation(write.by().node());
     if (write.by().incarnation() < known) {
       KeyValueReply reply = new KeyValueReply.Stale(known);
@@ -49,7 +51,8 @@ final class KeyValueDecisions {
     }
     Outcome outcome =
         switch (write) {
-          case KeyValueCommand.Put put -> put(state, put.key(), put.value(), put.expectedVersion());
+          case KeyValueCommand.Put put ->
+              put(state, put.key(), put.value(), put.expectedVersion(), mayForget);
           case KeyValueCommand.Delete delete ->
               delete(state, delete.key(), delete.expectedVersion());
         };
@@ -58,19 +61,41 @@ final class KeyValueDecisions {
         : outcome;
   }
 
-  static Outcome put(KeyValueState state, String key, byte[] value, long expectedVersion) {
+  /** A new key in a full store takes the place of the key that has been deleted for longest. */
+  static Outcome put(
+      KeyValueState state, String key, byte[] value, long expectedVersion, boolean mayForget) {
     Optional<KeyValueEntry> entry = state.entry(key);
+    boolean needsRoom = entry.isEmpty() && state.entries().size() >= KeyValueStore.MAX_KEYS;
+    Optional<KeyValueEntry> replaced =
+        needsRoom && mayForget ? state.oldestDeleted() : Optional.empty();
     Optional<String> refusal =
-        refusal(key).or(() -> tooLarge(value)).or(() -> full(state, entry, value));
+        refusal(key)
+            .or(() -> tooLarge(value))
+            .or(
+                () ->
+                    needsRoom && replaced.isEmpty() ? Optional.of(noRoom(state)) : Optional.empty())
+            .or(() -> full(state, entry, value));
     if (refusal.isPresent()) {
       return Outcome.unchanged(new KeyValueReply.Refused(refusal.get()));
     }
     long version = entry.map(KeyValueEntry::version).orElse(0L);
-    return version == expectedVersion
-        ? new Outcome(
-            List.of(new KeyValueEvent.Put(key, value.clone(), version + 1)),
-            new KeyValueReply.Written(version + 1))
-        : Outcome.unchanged(new KeyValueReply.Conflict(version));
+    if (version != expectedVersion) {
+      return Outcome.unchanged(new KeyValueReply.Conflict(version));
+    }
+    // INVARIANT: versions are never reused, and a new key may be one that was forgotten.
+    ForgottenKeys forgotten = state.forgottenOrNone();
+    long next =
+        1
+            + (entry.isPresent()
+                ? version
+                : replaced.map(forgotten::plus).orElse(forgotten).version());
+    Outcome written =
+        new Outcome(
+            List.of(new KeyValueEvent.Put(key, value.clone(), next)),
+            new KeyValueReply.Written(next));
+    return replaced
+        .map(old -> written.after(new KeyValueEvent.Forgotten(old.key())))
+        .orElse(written);
   }
 
   /** Deleting an absent key changes nothing, not even its version. */
@@ -104,9 +129,7 @@ final class KeyValueDecisions {
     return new KeyValueReply.Entries(
         page,
         false,
-        page.isEmpty()
-            ? new KeyValueReply.Usage(state.entries().size(), state.valueBytes())
-            : null);
+        page.isEmpty() ? new KeyValueReply.Usage(state.liveKeys(), state.valueBytes()) : null);
   }
 
   /**
@@ -118,10 +141,12 @@ final class KeyValueDecisions {
     List<KeyValueEntry> batch = new ArrayList<>();
     long from = since;
     long bytes = 0;
+    KeptKeys kept = since < state.forgottenOrNone().revision() ? KeptKeys.of(state, prefix) : null;
     for (KeyValueEntry entry : state.changedSince(prefix, since)) {
       if (!batch.isEmpty() && bytes + entry.sizeBytes() > MAX_MESSAGE_BYTES) {
         long upTo = batch.getLast().revision();
-        messages.add(new KeyValuePush.Changes(prefix, batch, from, upTo));
+        messages.add(new KeyValuePush.Changes(prefix, batch, from, upTo, kept));
+        kept = null;
         batch.clear();
         from = upTo;
         bytes = 0;
@@ -129,7 +154,7 @@ final class KeyValueDecisions {
       batch.add(entry);
       bytes += entry.sizeBytes();
     }
-    messages.add(new KeyValuePush.Changes(prefix, batch, from, state.revision()));
+    messages.add(new KeyValuePush.Changes(prefix, batch, from, state.revision(), kept));
     return messages;
   }
 
@@ -149,13 +174,16 @@ final class KeyValueDecisions {
         : Optional.empty();
   }
 
+  private static String noRoom(KeyValueState state) {
+    return state.oldestDeleted().isEmpty()
+        ? "there are %d keys, allowed are %d: delete some first"
+            .formatted(state.entries().size(), KeyValueStore.MAX_KEYS)
+        : "there are %d keys, allowed are %d; deleted ones count until every node has run version 0.3.0 for a minute: upgrade the nodes, or reuse a deleted key"
+            .formatted(state.entries().size(), KeyValueStore.MAX_KEYS);
+  }
+
   private static Optional<String> full(
       KeyValueState state, Optional<KeyValueEntry> entry, byte[] value) {
-    if (entry.isEmpty() && state.entries().size() >= KeyValueStore.MAX_KEYS) {
-      return Optional.of(
-          "there are %d keys including deleted ones, allowed are %d: reuse a deleted key"
-              .formatted(state.entries().size(), KeyValueStore.MAX_KEYS));
-    }
     long total = state.valueBytes() + value.length - entry.map(is -> is.value().length).orElse(0);
     return total > MAX_TOTAL_BYTES
         ? Optional.of(

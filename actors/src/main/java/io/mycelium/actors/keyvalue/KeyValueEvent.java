@@ -26,6 +26,10 @@ public sealed interface KeyValueEvent {
   @EventType(name = "key-value.deleted")
   record Deleted(String key, long version) implements KeyValueEvent {}
 
+  /** A deleted key has made room for a new one, and now counts as never written. */
+  @EventType(name = "key-value.forgotten")
+  record Forgotten(String key) implements KeyValueEvent {}
+
   /** A node has written under a new incarnation; its older ones are refused from now on. */
   @EventType(name = "key-value.writer-seen")
   record WriterSeen(KeyValueWriter writer) implements KeyValueEvent {}

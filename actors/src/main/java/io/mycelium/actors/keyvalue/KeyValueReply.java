@@ -14,7 +14,7 @@ public sealed interface KeyValueReply extends WireMessage {
     }
   }
 
-  /** The size of a whole store; its keys include the deleted ones. */
+  /** The size of a whole store; deleted keys do not count. */
   record Usage(int keys, long valueBytes) {}
 
   /**

@@ -1,32 +1,39 @@
 package io.mycelium.actors.keyvalue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of {@link KeyValueActor}.
  *
  * @param revision the number of changes so far
- * @param entries in the order of their keys, deleted ones included: versions are never reused
+ * @param entries in the order of their keys, with the deleted ones that are not forgotten
  * @param writers the newest incarnation of each node that has written, in the order first seen
  * @param refused the outdated incarnations that were refused, each once, oldest first
+ * @param forgotten null until a key is forgotten
  */
-@EventType(name = "key-value.state", version = 2)
+@EventType(name = "key-value.state", version = 3, baseVersion = 2)
 public record KeyValueState(
     long revision,
     List<KeyValueEntry> entries,
     List<KeyValueWriter> writers,
-    List<KeyValueWriter> refused)
-    implements Folding<KeyValueEvent, KeyValueState> {
+    List<KeyValueWriter> refused,
+    @Added @Nullable ForgottenKeys forgotten)
+    implements Folding<KeyValueEvent, KeyValueState>, Extensible {
   /** Before the first change. */
-  public static final KeyValueState EMPTY = new KeyValueState(0, List.of(), List.of(), List.of());
+  public static final KeyValueState EMPTY =
+      new KeyValueState(0, List.of(), List.of(), List.of(), null);
 
   /** The most known writers, and the most refused ones; beyond that the oldest is dropped. */
   static final int MAX_WRITERS = 1024;
@@ -46,22 +53,28 @@ public record KeyValueState(
   }
 
   @Override
+  public boolean usesAddedFields() {
+    return forgotten != null;
+  }
+
+  @Override
   public KeyValueState after(KeyValueEvent event) {
     return switch (event) {
       case KeyValueEvent.Put(var key, var value, long version) ->
           with(new KeyValueEntry(key, value, version, revision + 1, false));
       case KeyValueEvent.Deleted(var key, long version) ->
           with(new KeyValueEntry(key, NOTHING, version, revision + 1, true));
+      case KeyValueEvent.Forgotten(var key) -> without(key);
       case KeyValueEvent.WriterSeen(var writer) -> with(writer);
       case KeyValueEvent.StaleRefused(var key, var writer, long known) ->
-          new KeyValueState(revision, entries, writers, added(refused, writer));
+          new KeyValueState(revision, entries, writers, added(refused, writer), forgotten);
     };
   }
 
   private KeyValueState with(KeyValueWriter writer) {
     List<KeyValueWriter> others =
         writers.stream().filter(other -> !other.node().equals(writer.node())).toList();
-    return new KeyValueState(revision, entries, added(others, writer), refused);
+    return new KeyValueState(revision, entries, added(others, writer), refused, forgotten);
   }
 
   private static List<KeyValueWriter> added(List<KeyValueWriter> before, KeyValueWriter writer) {
@@ -84,7 +97,29 @@ public record KeyValueState(
     } else {
       changed.add(-at - 1, entry);
     }
-    return new KeyValueState(entry.revision(), changed, writers, refused);
+    return new KeyValueState(entry.revision(), changed, writers, refused, forgotten);
+  }
+
+  private KeyValueState without(String key) {
+    List<KeyValueEntry> fewer = new ArrayList<>(entries);
+    KeyValueEntry deleted = fewer.remove(indexOf(key));
+    return new KeyValueState(revision, fewer, writers, refused, forgottenOrNone().plus(deleted));
+  }
+
+  ForgottenKeys forgottenOrNone() {
+    return Objects.requireNonNullElse(forgotten, ForgottenKeys.NONE);
+  }
+
+  /** The key that has been deleted for longest. */
+  Optional<KeyValueEntry> oldestDeleted() {
+    return entries.stream()
+        .filter(KeyValueEntry::deleted)
+        .min(Comparator.comparingLong(KeyValueEntry::revision));
+  }
+
+  /** The number of keys that are not deleted. */
+  int liveKeys() {
+    return (int) entries.stream().filter(entry -> !entry.deleted()).count();
   }
 
   /** The index of the key, or {@code -insertionPoint - 1} if it is absent. */

@@ -1,6 +1,8 @@
 package io.mycelium.actors.keyvalue;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -29,6 +31,10 @@ public final class KeyValueWatch {
   private final Consumer<KeyValueCommand> store;
   private final String prefix;
   private final Consumer<KeyValueEntry> listener;
+
+  /** The revision of each key that the listener takes to exist. */
+  private final Map<String, Long> live = new LinkedHashMap<>();
+
   private long revision;
 
   private KeyValueWatch(
@@ -83,13 +89,27 @@ public final class KeyValueWatch {
         if (changes.since() > revision) {
           watch();
         } else {
-          changes.entries().stream().filter(entry -> entry.revision() > revision).forEach(listener);
+          if (changes.kept() != null) {
+            changes.kept().missedBy(live).forEach(this::deliver);
+          }
+          changes.entries().stream()
+              .filter(entry -> entry.revision() > revision)
+              .forEach(this::deliver);
           revision = Math.max(revision, changes.revision());
         }
       }
       case KeyValuePush.NotWatched(var of, var reason) ->
           context.getLog().warn("keys under '{}' are not watched yet: {}", of, reason);
     }
+  }
+
+  private void deliver(KeyValueEntry entry) {
+    if (entry.deleted()) {
+      live.remove(entry.key());
+    } else {
+      live.put(entry.key(), entry.revision());
+    }
+    listener.accept(entry);
   }
 
   private void watch() {

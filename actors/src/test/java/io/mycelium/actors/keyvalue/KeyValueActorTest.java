@@ -129,6 +129,7 @@ class KeyValueActorTest {
         List.of(
             new KeyValueEvent.Put("a", VALUE, 3),
             new KeyValueEvent.Deleted("a", 4),
+            new KeyValueEvent.Forgotten("a"),
             new KeyValueEvent.WriterSeen(writer),
             new KeyValueEvent.StaleRefused("a", writer, 3)));
   }
@@ -165,7 +166,8 @@ class KeyValueActorTest {
         ACTORS.system(),
         KeyValuePush.class,
         List.of(
-            new KeyValuePush.Changes("a", List.of(entry), 1, 2),
+            new KeyValuePush.Changes(
+                "a", List.of(entry), 1, 2, new KeptKeys(new ForgottenKeys(2, 3), List.of(4L))),
             new KeyValuePush.NotWatched("a", "full")));
   }
 }

@@ -4,9 +4,11 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Registration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -31,9 +33,14 @@ public final class HarnessStore implements KeyValueStore {
   }
 
   private final Map<String, Entry> entries = new TreeMap<>();
+
+  /** The deleted keys that are not forgotten, the oldest deletion first. */
+  private final SequencedSet<String> deletedKeys = new LinkedHashSet<>();
+
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private Answering answering = Answering.AT_ONCE;
   private int lostAnswers;
+  private long highestForgotten;
 
   HarnessStore() {}
 
@@ -136,9 +143,24 @@ public final class HarnessStore implements KeyValueStore {
   }
 
   private Entry change(String key, byte[] value, long version, boolean deleted) {
-    Entry entry = new Entry(key, value.clone(), version + 1, deleted);
+    if (isFullFor(key) && !deletedKeys.isEmpty()) {
+      String oldest = deletedKeys.removeFirst();
+      highestForgotten = Math.max(highestForgotten, versionOf(oldest));
+      entries.remove(oldest);
+    }
+    long before = entries.containsKey(key) ? version : highestForgotten;
+    Entry entry = new Entry(key, value.clone(), before + 1, deleted);
+    if (deleted) {
+      deletedKeys.add(key);
+    } else {
+      deletedKeys.remove(key);
+    }
     entries.put(key, entry);
     return entry;
+  }
+
+  private boolean isFullFor(String key) {
+    return !entries.containsKey(key) && entries.size() >= MAX_KEYS;
   }
 
   private long versionOf(String key) {
@@ -163,9 +185,9 @@ public final class HarnessStore implements KeyValueStore {
       throw new IllegalArgumentException(
           "value has %d bytes, allowed are %d".formatted(value.length, MAX_VALUE_BYTES));
     }
-    if (!entries.containsKey(key) && entries.size() >= MAX_KEYS) {
+    if (isFullFor(key) && deletedKeys.isEmpty()) {
       throw new IllegalArgumentException(
-          "there are %d keys including deleted ones, allowed are %d: reuse a deleted key"
+          "there are %d keys, allowed are %d: delete some first"
               .formatted(entries.size(), MAX_KEYS));
     }
     long total = value.length;

@@ -97,4 +97,19 @@ class HarnessStoreTest {
     }
     assertThatThrownBy(() -> store.put("more", bytes(""), 0)).hasMessageContaining("4096 keys");
   }
+
+  @Test
+  void newKey_inAFullStore_forgetsTheOldestDeletion_andReusesNoVersion() {
+    for (int i = 0; i < KeyValueStore.MAX_KEYS; i++) {
+      store.set("k" + i, bytes(""));
+    }
+    store.delete("k7", 1);
+    store.delete("k3", 1);
+
+    assertThat(store.put("new", bytes(""), 0)).isEqualTo(new Written(3));
+    assertThat(store.get("k7")).isEmpty();
+    assertThat(store.get("k3")).isPresent();
+    assertThat(store.put("k7", bytes(""), 2)).isEqualTo(new Conflict(0));
+    assertThat(store.put("k7", bytes(""), 0)).isEqualTo(new Written(3));
+  }
 }

@@ -2,9 +2,12 @@ package io.mycelium.runtime.port;
 
 import io.mycelium.api.ComponentId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -14,12 +17,29 @@ public final class SecretVersions {
   /** A slot that has stopped listening leaves a waiting thread behind for at most this long. */
   private static final Duration WAIT = Duration.ofSeconds(30);
 
+  /** How many removals are remembered, so that waiting slots hear of them. */
+  static final int MAX_REMOVALS = 1_024;
+
+  private record Removal(ComponentId component, String name, long version) {}
+
   private final Map<ComponentId, Map<String, Long>> versions = new HashMap<>();
+  private final Queue<Removal> removals = new ArrayDeque<>();
 
   /** Records a version; an older one is ignored. */
   public synchronized void changed(ComponentId component, String name, long version) {
     versions.computeIfAbsent(component, _ -> new HashMap<>()).merge(name, version, Math::max);
     notifyAll();
+  }
+
+  /** Records the version under which a secret was removed, and forgets the oldest such one. */
+  public synchronized void removed(ComponentId component, String name, long version) {
+    changed(component, name, version);
+    removals.add(new Removal(component, name, version));
+    if (removals.size() > MAX_REMOVALS) {
+      Removal oldest = removals.remove();
+      Objects.requireNonNull(versions.get(oldest.component()))
+          .remove(oldest.name(), oldest.version());
+    }
   }
 
   /** The port of a component whose values {@code values} reads by name. */

@@ -61,7 +61,7 @@ final class EntityWiring {
     this.failureCodes = new FailureCodeGate(System::nanoTime, context.blocking());
   }
 
-  /** Lets tasks store the codes of failures once every node reads them. */
+  /** Lets tasks store the codes of failures, and stores forget keys, once every node reads that. */
   void admitBy(VersionGate gate) {
     failureCodes.connect(gate);
   }
@@ -106,7 +106,8 @@ final class EntityWiring {
             withoutPauses(System::nanoTime),
             withoutPauses(journal::nanos),
             context.workers(),
-            presentWorkers));
+            presentWorkers,
+            failureCodes));
   }
 
   private TaskQueue taskQueue(Supplier<SporeFleetViews.Reach> reach) {

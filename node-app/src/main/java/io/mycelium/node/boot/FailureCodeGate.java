@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells tasks whether every node reads the codes in their events. A failure can be neither refused
- * nor delayed, so this gives the last answer of the {@link VersionGate}, and renews it in the
- * background while it is asked. Thread-safe.
+ * Tells tasks whether every node reads the codes in their events, and stores whether they may
+ * forget keys. An entity can't wait for the check, so this gives the last answer of the {@link
+ * VersionGate}, and renews it in the background while it is asked. Thread-safe.
  */
 final class FailureCodeGate implements BooleanSupplier {
   /** A check asks every node's entity. */

@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
+import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.instance.AgentPort;
@@ -59,14 +60,18 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
+import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -82,6 +87,11 @@ import org.apache.pekko.japi.function.Function;
 final class FleetEntities implements Regions {
   /** The number of shards of each type that belongs to no node; it must never change. */
   static final int SPREAD_SHARDS = 64;
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  /** Each node has its own entities for audit events, and may be gone for good. */
+  private static final Duration AUDIT_IDLE = Duration.ofMinutes(5);
 
   /**
    * The parts of this node that entities use.
@@ -105,6 +115,7 @@ final class FleetEntities implements Regions {
    * @param writableNanos a monotonic clock that pauses while the event log can't be reached
    * @param workers the workers of the fleet
    * @param presentWorkers finds the lost ones among the supervisor's workers
+   * @param upgraded whether every node runs version 0.3.0
    */
   record Ports(
       AgentPort agent,
@@ -125,7 +136,8 @@ final class FleetEntities implements Regions {
       LongSupplier nanos,
       LongSupplier writableNanos,
       WorkerBoard workers,
-      Consumer<Map<NodeId, Long>> presentWorkers) {}
+      Consumer<Map<NodeId, Long>> presentWorkers,
+      BooleanSupplier upgraded) {}
 
   private final ActorSystem<?> system;
   private final ClusterSharding sharding;
@@ -248,15 +260,22 @@ final class FleetEntities implements Regions {
     spread(
         KeyValueActor.KEY,
         new KeyValueCommand.Stop(),
-        (id, _) -> KeyValueActor.create(id, ports.clock(), ports.nanos()));
+        (id, _) -> KeyValueActor.create(id, ports.clock(), ports.nanos(), ports.upgraded()));
     spread(
         TokenActor.KEY,
         new TokenCommand.Stop(),
         (_, _) -> TokenActor.create(ports.clock(), ports.settledClock()));
     spread(
-        ComponentAuditActor.KEY,
-        new ComponentAuditActor.Command.Stop(),
-        (id, _) -> ComponentAuditActor.create(id, ports.clock()));
+        Entity.of(
+                ComponentAuditActor.KEY,
+                context -> ComponentAuditActor.create(context.getEntityId(), ports.clock()))
+            .withSettings(
+                ClusterShardingSettings.create(system)
+                    .withPassivationStrategy(
+                        ClusterShardingSettings.PassivationStrategySettings$.MODULE$
+                            .defaults()
+                            .withIdleEntityPassivation(AUDIT_IDLE))),
+        new ComponentAuditActor.Command.Stop());
     FleetPorts fleet =
         new FleetPorts(
             entities,
@@ -288,8 +307,18 @@ final class FleetEntities implements Regions {
       EntityTypeKey<M> key, Function<EntityContext<M>, Behavior<M>> behavior, M stop) {
     init(
         Entity.of(key, behavior).withMessageExtractor(new NodeKeyedShards<>()),
-        FleetShards.home(system, ports.sclerotia()),
+        FleetShards.home(system, ports.sclerotia(), this::listedNodes),
         stop);
+  }
+
+  private CompletionStage<Set<String>> listedNodes() {
+    return entities
+        .<FleetCommand, FleetReply>ask(
+            FleetSupervisor.KEY, FleetSupervisor.ID, FleetCommand.Describe::new, ANSWER_LIMIT)
+        .thenApply(
+            reply ->
+                ((FleetReply.Description) reply)
+                    .nodes().stream().map(line -> line.node().value()).collect(Collectors.toSet()));
   }
 
   @Override
@@ -302,9 +331,14 @@ final class FleetEntities implements Regions {
       EntityTypeKey<C> key,
       C stop,
       BiFunction<String, ActorRef<ClusterSharding.ShardCommand>, Behavior<C>> entity) {
+    spread(
+        Entity.<C>of(key, context -> entity.apply(context.getEntityId(), context.getShard())),
+        stop);
+  }
+
+  private <C> void spread(Entity<C, ShardingEnvelope<C>> entity, C stop) {
     init(
-        Entity.<C>of(key, context -> entity.apply(context.getEntityId(), context.getShard()))
-            .withMessageExtractor(new HashCodeMessageExtractor<>(SPREAD_SHARDS)),
+        entity.withMessageExtractor(new HashCodeMessageExtractor<>(SPREAD_SHARDS)),
         FleetShards.rendezvous(system, ports.sclerotia()),
         stop);
   }

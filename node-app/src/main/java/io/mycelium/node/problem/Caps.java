@@ -8,8 +8,10 @@ import io.mycelium.distribution.release.LogQuota;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.machine.settings.EndpointSettings;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -43,24 +45,37 @@ public final class Caps {
   public static Optional<Finding> ofStore(String store, KeyValueReply.Usage usage) {
     String subject = "store/" + store;
     boolean core = store.startsWith(CORE);
+    String remove = "remove the %s that are no longer needed".formatted(store.replace(CORE, ""));
     return of(
             subject,
             usage.valueBytes(),
             KeyValueActor.MAX_TOTAL_BYTES,
             "bytes of values",
-            core
-                ? "remove the %s that are no longer needed".formatted(store.replace(CORE, ""))
-                : "have the component delete or shorten values")
+            core ? remove : "have the component delete or shorten values")
         .or(
             () ->
                 of(
                     subject,
                     usage.keys(),
                     KeyValueStore.MAX_KEYS,
-                    "keys, deleted ones included",
-                    "no key is ever freed, so reuse the names of deleted ones; then add %s:%s to the setting problems.ignore"
-                        .formatted(ProblemCode.CAP_NEAR.text(), subject)))
+                    "keys",
+                    core ? remove : "have the component delete keys"))
         .map(finding -> core ? finding : finding.of(new ComponentId(store)));
+  }
+
+  /** The problems of the addresses at which components have reserved so many ports. */
+  public static List<Finding> ofPorts(Map<String, Long> countByHost, EndpointSettings range) {
+    return countByHost.entrySet().stream()
+        .flatMap(
+            host ->
+                of(
+                    "ports/" + host.getKey(),
+                    host.getValue(),
+                    range.lastPort() - range.firstPort() + 1L,
+                    "reserved ports",
+                    "widen mycelium.endpoints on all members and restart them, or have components release ports")
+                    .stream())
+        .toList();
   }
 
   /** The problems of the release log; {@code times} gives the time of a statement. */

@@ -77,10 +77,11 @@ public final class FleetSecrets implements SecretControl {
             entry -> {
               if (entry.deleted()) {
                 needed.remove(entry.key());
+                versions.removed(component(entry), name(entry), entry.version());
               } else {
                 needed.put(entry.key(), SecretCipher.keyOf(entry.value()));
+                versions.changed(component(entry), name(entry), entry.version());
               }
-              versions.changed(component(entry), name(entry), entry.version());
               fetchMissingKeys(blocking);
             });
   }

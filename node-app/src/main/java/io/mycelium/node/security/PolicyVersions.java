@@ -54,7 +54,8 @@ public record PolicyVersions(JournalReader journal)
           Optional.of(new Version(put.version(), new String(put.value(), UTF_8), who, time));
       case KeyValueEvent.Deleted deleted ->
           Optional.of(new Version(deleted.version(), "", who, time));
-      case KeyValueEvent.WriterSeen _, KeyValueEvent.StaleRefused _ -> Optional.empty();
+      case KeyValueEvent.Forgotten _, KeyValueEvent.WriterSeen _, KeyValueEvent.StaleRefused _ ->
+          Optional.empty();
     };
   }
 }
