@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>vm-manager</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <name>Mycelium :: vm-manager</name>
   <description>QemuIntegration, VmLifecycleManager and KubeVirtController.</description>
 

@@ -35,6 +35,14 @@ final class MachineStore {
     }
   }
 
+  /** Drops an entry whose key the store has forgotten, unless a later one has arrived. */
+  private synchronized void forget(Entry entry) {
+    if (copy.remove(entry.key(), entry)) {
+      changes++;
+      notifyAll();
+    }
+  }
+
   /** The number of changes so far; read it before the values, and then wait with it. */
   synchronized long changes() {
     return changes;
@@ -59,7 +67,8 @@ final class MachineStore {
   Optional<byte[]> change(String key, UnaryOperator<Optional<byte[]>> change) {
     for (boolean isFresh = false; ; isFresh = true) {
       if (isFresh) {
-        store.get(key).ifPresent(this::learn);
+        Entry remembered = known(key);
+        store.get(key).ifPresentOrElse(this::learn, () -> forget(remembered));
       }
       Entry before = known(key);
       Optional<byte[]> old = Optional.of(before.value()).filter(_ -> !before.deleted());
