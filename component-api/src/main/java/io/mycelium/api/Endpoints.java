@@ -20,6 +20,15 @@ public interface Endpoints {
    */
   Address reserve(String name);
 
+  /**
+   * Gives up the port of a name on this node, if it has one; close its server first. Needs API
+   * 0.1.2.
+   */
+  default void release(String name) {
+    throw new NotAvailableException(
+        NotAvailableException.Facility.ENDPOINTS, "this context releases no ports");
+  }
+
   /** The address to connect to; empty until this component has reserved the name on that node. */
   Optional<Address> find(NodeId node, String name);
 }

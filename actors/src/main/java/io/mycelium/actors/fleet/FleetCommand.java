@@ -34,6 +34,9 @@ public sealed interface FleetCommand extends WireMessage {
   /** Drops a removed worker; ignored until its loss is acknowledged, and may be repeated. */
   record ForgetWorker(NodeId node) implements FleetCommand {}
 
+  /** Drops a revoked node; ignored until it has ended and has no role, and may be repeated. */
+  record ForgetMember(NodeId node) implements FleetCommand {}
+
   /** This process of a node has left the cluster. */
   record MemberGone(NodeId node, long memberUid) implements FleetCommand {}
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The membership rules of {@link FleetSupervisor}, as pure functions that return events. */
 public final class FleetDecisions {
@@ -32,7 +33,7 @@ public final class FleetDecisions {
       return state.nodes().size() < MAX_NODES
           ? Optional.empty()
           : Optional.of(
-              "the fleet has %d nodes, the limit is %d: take lost workers out with 'mycelium node remove', or use another fleet"
+              "the fleet has %d nodes, the limit is %d: take lost nodes out with 'mycelium node remove', or use another fleet"
                   .formatted(state.nodes().size(), MAX_NODES));
     }
     Node node = known.get();
@@ -108,6 +109,19 @@ public final class FleetDecisions {
         .filter(known -> state.isWorker(node) && known.term() == 0)
         .filter(known -> known.standing() == Standing.MOURNED)
         .<List<FleetEvent>>map(_ -> List.of(new FleetEvent.WorkerForgotten(node)))
+        .orElse(List.of());
+  }
+
+  /**
+   * Drops a revoked node once its {@code NodeActor} knows that it has ended, and it has no role.
+   */
+  static List<FleetEvent> forgetMember(FleetState state, NodeId node, Set<NodeId> revoked) {
+    // A promotion may name the node, and ends soon.
+    return state
+        .node(node)
+        .filter(known -> revoked.contains(node) && state.roles().promotion() == null)
+        .filter(known -> known.standing() == Standing.MOURNED && !known.kind().isSclerotium())
+        .<List<FleetEvent>>map(_ -> List.of(new FleetEvent.MemberForgotten(node)))
         .orElse(List.of());
   }
 

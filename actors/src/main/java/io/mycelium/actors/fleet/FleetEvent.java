@@ -42,9 +42,19 @@ public sealed interface FleetEvent {
   @EventType(name = "fleet.loss-acknowledged", version = 1)
   record LossAcknowledged(NodeId node, long incarnation) implements FleetEvent {}
 
+  /** A removed node is no longer listed. Its key stays refused, so its entities have ended. */
+  sealed interface Forgotten extends FleetEvent {
+    /** The removed node. */
+    NodeId node();
+  }
+
   /** The worker was removed from the fleet and has ended, so it is no longer listed. */
   @EventType(name = "fleet.worker-forgotten")
-  record WorkerForgotten(NodeId node) implements FleetEvent {}
+  record WorkerForgotten(NodeId node) implements Forgotten {}
+
+  /** The root has revoked this node, which is or was a member, and it has ended. */
+  @EventType(name = "fleet.member-forgotten")
+  record MemberForgotten(NodeId node) implements Forgotten {}
 
   /**
    * A superseded or lost incarnation tried to join and was refused.

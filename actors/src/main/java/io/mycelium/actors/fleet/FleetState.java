@@ -93,7 +93,7 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
           granted(node, NodeKind.DEDICATED_SCLEROTIUM, next).with(roles.designated(node));
       case FleetEvent.NodeLost(NodeId node, long incarnation) -> lost(node, incarnation);
       case FleetEvent.LossAcknowledged(NodeId node, long incarnation) -> mourned(node, incarnation);
-      case FleetEvent.WorkerForgotten(NodeId node) -> without(node);
+      case FleetEvent.Forgotten forgotten -> without(forgotten.node());
       case FleetEvent.StaleRefused refused -> this;
       case FleetEvent.SclerotiaConfigured(int count) -> with(roles.wanting(count));
       case FleetEvent.PromotionStarted started -> {
@@ -154,7 +154,7 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
   private FleetState without(NodeId id) {
     Map<NodeId, Node> fewer = new HashMap<>(nodes);
     check(fewer.remove(id) != null, id);
-    return new FleetState(fewer, term, roles);
+    return new FleetState(fewer, term, roles.without(id));
   }
 
   private FleetState with(NodeId id, Node node) {

@@ -9,6 +9,7 @@ import io.mycelium.actors.fleet.FleetState.Standing;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,6 +112,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       case FleetCommand.MemberRemoved ignored -> CAUSE.withCommand("member-removed");
       case FleetCommand.WorkerGone ignored -> CAUSE.withCommand("worker-gone");
       case FleetCommand.ForgetWorker ignored -> CAUSE.withCommand("forget-worker");
+      case FleetCommand.ForgetMember ignored -> CAUSE.withCommand("forget-member");
       case FleetCommand.MemberGone ignored -> CAUSE.withCommand("member-gone");
       case FleetCommand.FromNode(var node) -> Cause.of("node:" + node.node(), "describe");
       case FleetCommand.Sweep ignored -> CAUSE.withCommand("sweep");
@@ -129,7 +131,10 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
           lost(FleetDecisions.removed(state, node, incarnation));
       case FleetCommand.WorkerGone(NodeId node, long incarnation) ->
           workerLost(state, node, incarnation);
-      case FleetCommand.ForgetWorker(NodeId node) -> forget(state, node);
+      case FleetCommand.ForgetWorker(NodeId node) ->
+          forget(node, FleetDecisions.forgetWorker(state, node));
+      case FleetCommand.ForgetMember(NodeId node) ->
+          forget(node, FleetDecisions.forgetMember(state, node, revoked()));
       case FleetCommand.MemberGone(NodeId node, long memberUid) ->
           lost(FleetDecisions.memberGone(state, node, memberUid));
       case FleetCommand.FromNode(NodeDescription node) -> fromNode(state, node);
@@ -161,6 +166,10 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
 
   private Decision<FleetEvent, FleetState> joined(
       FleetState state, FleetCommand.NodeJoined joined) {
+    if (state.node(joined.node()).isEmpty() && revoked().contains(joined.node())) {
+      String reason = "node %s was removed from the fleet".formatted(joined.node().shortForm());
+      return Decision.reply(joined.replyTo()::tell, new FleetReply.Refused(reason));
+    }
     Optional<String> refusal = FleetDecisions.refusal(state, joined);
     if (refusal.isPresent()) {
       boolean isKnown = Objects.equals(refused.get(joined.node()), joined.incarnation());
@@ -182,6 +191,10 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
               Node node = after.node(joined.node()).orElseThrow();
               joined.replyTo().tell(new FleetReply.Joined(node.kind(), node.term()));
             });
+  }
+
+  private Set<NodeId> revoked() {
+    return WitnessSet.revokedIn(ports.roles().verified().get());
   }
 
   private Decision<FleetEvent, FleetState> lost(List<FleetEvent> events) {
@@ -207,8 +220,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
         .thenRun(after -> tellFirst(after, node));
   }
 
-  private Decision<FleetEvent, FleetState> forget(FleetState state, NodeId node) {
-    List<FleetEvent> events = FleetDecisions.forgetWorker(state, node);
+  private Decision<FleetEvent, FleetState> forget(NodeId node, List<FleetEvent> events) {
     if (events.isEmpty()) {
       return Decision.none();
     }

@@ -111,6 +111,12 @@ public record Roles(
             new Candidacy(was.preference(), was.restUntilMs(), event.retryAtMs(), event.reason()));
   }
 
+  Roles without(NodeId node) {
+    Map<NodeId, Candidacy> fewer = new HashMap<>(candidacies);
+    fewer.remove(node);
+    return new Roles(wanted, promotion, fewer, witnesses);
+  }
+
   private Roles with(NodeId node, Candidacy candidacy) {
     Map<NodeId, Candidacy> more = new HashMap<>(candidacies);
     more.put(node, candidacy);

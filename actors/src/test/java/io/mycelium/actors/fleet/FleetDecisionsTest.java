@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -181,6 +182,7 @@ class FleetDecisionsTest {
             new FleetEvent.NodeLost(node(1), 2),
             new FleetEvent.LossAcknowledged(node(1), 2),
             new FleetEvent.WorkerForgotten(node(1)),
+            new FleetEvent.MemberForgotten(node(1)),
             new FleetEvent.StaleRefused(node(1), 2, 3),
             new FleetEvent.SclerotiaConfigured(5),
             RoleFleet.STARTED,
@@ -193,6 +195,22 @@ class FleetDecisionsTest {
             new FleetEvent.WitnessesAdopted(new WitnessSet(2, 1, List.of(node(1)))),
             new FleetEvent.WitnessesProposed(List.of(node(2))),
             new FleetEvent.WitnessesGranted(RoleFleet.GRANT)));
+  }
+
+  @Test
+  void forgetMember_onlyOnceItIsRevokedHasEndedAndHasNoRole_leavesNothingOfIt() {
+    Set<NodeId> revoked = Set.of(node(1));
+    FleetState sclerotium = mourned(joined(4), node(1));
+    FleetEvent demotion = new FleetEvent.SclerotiumDemoted(node(1), 9, RoleReason.LOSS, "", 0);
+    FleetState ended = sclerotium.after(demotion);
+
+    assertThat(FleetDecisions.forgetMember(joined(4).after(demotion), node(1), revoked)).isEmpty();
+    assertThat(FleetDecisions.forgetMember(sclerotium, node(1), revoked)).isEmpty();
+    assertThat(FleetDecisions.forgetMember(ended, node(1), Set.of())).isEmpty();
+    FleetState after = fold(ended, FleetDecisions.forgetMember(ended, node(1), revoked));
+
+    assertThat(after.toString()).doesNotContain(node(1).value()).contains(node(2).value());
+    assertThat(FleetDecisions.forgetMember(after, node(1), revoked)).isEmpty();
   }
 
   @Test

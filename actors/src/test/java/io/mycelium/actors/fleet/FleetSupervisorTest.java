@@ -181,6 +181,7 @@ class FleetSupervisorTest {
             new FleetCommand.MemberRemoved(NODE, 1),
             new FleetCommand.WorkerGone(NODE, 1),
             new FleetCommand.ForgetWorker(NODE),
+            new FleetCommand.ForgetMember(NODE),
             new FleetCommand.MemberGone(NODE, 11),
             new FleetCommand.Describe(replyTo),
             new FleetCommand.AskWitnesses(WitnessSet.NONE, roles),

@@ -27,6 +27,8 @@ final class RoleSentences {
           "The fleet declared node %s (incarnation %d) lost.".formatted(e.node(), e.incarnation());
       case FleetEvent.WorkerForgotten e ->
           "The fleet forgot the removed worker %s.".formatted(e.node());
+      case FleetEvent.MemberForgotten e ->
+          "The fleet forgot the removed node %s.".formatted(e.node());
       case FleetEvent.SclerotiumDesignated e ->
           "Node %s became a dedicated sclerotium under term %d.".formatted(e.node(), e.term());
       case FleetEvent.SclerotiaConfigured e ->

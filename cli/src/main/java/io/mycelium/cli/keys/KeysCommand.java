@@ -186,12 +186,13 @@ public final class KeysCommand extends KeyStatementsCommand {
       if (now.isReady() && !now.node().equals(old)) {
         WitnessAppointments.handOver(verb.fleet, keys, old, now.node(), limit)
             .ifPresent(this::note);
+        ReplacedKeys.revoke(verb.fleet, keys, old).ifPresent(this::note);
         Path retired = FleetDirectory.retired(verb.fleet.data(), name);
         if (Files.exists(retired)) {
           err()
               .printf(
-                  "note: the data of replaced nodes is in the numbered folders of %s, the latest last; 'mycelium volume recover --from-file' takes a volume from there%n",
-                  retired)
+                  "note: the data of replaced nodes is in the numbered folders of %s, the latest last; 'mycelium volume recover --from-file' takes a volume from there, and 'mycelium node remove %s --force' has the components give up that node's copies%n",
+                  retired, old)
               .flush();
         }
         Resource renewed =

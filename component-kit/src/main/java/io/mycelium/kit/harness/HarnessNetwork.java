@@ -115,6 +115,11 @@ public final class HarnessNetwork {
       }
 
       @Override
+      public void release(String name) {
+        ports.remove(List.of(component, self, PortNames.checked("port name", name)));
+      }
+
+      @Override
       public Optional<Address> find(NodeId node, String name) {
         return Optional.ofNullable(
             ports.get(List.of(component, node, PortNames.checked("port name", name))));

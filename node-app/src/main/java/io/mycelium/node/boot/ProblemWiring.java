@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.api.NodeId;
@@ -16,8 +17,10 @@ import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.settings.CacheSettings;
+import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.api.actors.EntityChecks;
+import io.mycelium.node.context.ReservedPorts;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
@@ -104,6 +107,7 @@ final class ProblemWiring {
     board.add("nodes", ProblemBoard.FRESH, this::nodes);
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
+    board.add("ports", Duration.ofMinutes(1), this::ports);
     board.add("copies", EVERY.dividedBy(2), this::copies);
     roster
         .map(known -> known.admission().tokens())
@@ -215,12 +219,18 @@ final class ProblemWiring {
     Instant now = clock.instant();
     List<JoinTokens.Entry> valid =
         tokens.all().stream().filter(each -> now.isBefore(Instant.parse(each.expires()))).toList();
+    long usable = valid.stream().filter(each -> !each.isSpent(now)).count();
     String remedy = "delete some with 'mycelium join-token revoke'";
     return Stream.concat(
             valid.stream().flatMap(each -> Expiries.ofJoinToken(each, now).stream()),
-            Caps.of("join-tokens", valid.size(), JoinTokens.MAX_TOKENS, "join tokens", remedy)
-                .stream())
+            Caps.of("join-tokens", usable, JoinTokens.MAX_TOKENS, "join tokens", remedy).stream())
         .toList();
+  }
+
+  private List<Finding> ports() {
+    return Caps.ofPorts(
+        ReservedPorts.of(context).countByHost(node -> context.facts(node).map(CardFacts::host)),
+        EndpointSettings.from(context.config()));
   }
 
   private List<Finding> liveSettings() {

@@ -66,7 +66,7 @@ public final class ContextWiring {
             context.node(),
             host,
             EndpointSettings.from(context.config()),
-            () -> context.store("ports", "node:" + context.node()),
+            ReservedPorts.of(context).store(),
             node -> context.facts(node).map(CardFacts::host));
   }
 

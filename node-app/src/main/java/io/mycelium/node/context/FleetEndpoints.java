@@ -57,10 +57,16 @@ public final class FleetEndpoints {
       }
 
       @Override
+      public void release(String name) {
+        released(key(self, component, name));
+      }
+
+      @Override
       public Optional<Endpoints.Address> find(NodeId node, String name) {
         return store
             .get()
             .get(key(node, component, name))
+            .filter(entry -> !entry.deleted())
             .flatMap(entry -> host(node).map(host -> new Endpoints.Address(host, port(entry))));
       }
     };
@@ -73,7 +79,7 @@ public final class FleetEndpoints {
   /** Only this node writes its keys, so the lock keeps two names from getting one port. */
   private synchronized int reserved(String key) {
     Optional<KeyValueStore.Entry> known = store.get().get(key);
-    if (known.isPresent() && range.contains(port(known.get()))) {
+    if (known.isPresent() && !known.get().deleted() && range.contains(port(known.get()))) {
       return port(known.get());
     }
     long version = known.map(KeyValueStore.Entry::version).orElse(0L);
@@ -92,6 +98,14 @@ public final class FleetEndpoints {
     }
   }
 
+  private synchronized void released(String key) {
+    long version = 0;
+    while (store.get().delete(key, version)
+        instanceof KeyValueStore.WriteResult.Conflict(long actual)) {
+      version = actual;
+    }
+  }
+
   /** The ports of all other keys of the nodes at this address, bound or not. */
   private Set<Integer> takenByOthers(String key) {
     Optional<String> here = hosts.apply(self);
@@ -101,7 +115,7 @@ public final class FleetEndpoints {
         .collect(Collectors.toSet());
   }
 
-  private static NodeId node(KeyValueStore.Entry entry) {
+  static NodeId node(KeyValueStore.Entry entry) {
     return new NodeId(entry.key().substring(0, entry.key().indexOf('/')));
   }
 

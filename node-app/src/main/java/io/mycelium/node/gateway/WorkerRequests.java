@@ -53,6 +53,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -294,7 +295,8 @@ public final class WorkerRequests implements AutoCloseable {
 
   private byte[] call(ComponentId component, FacilityCall call) {
     ports.placed().require(worker, component, call.version());
-    if (call.facility() == Facility.ENDPOINTS && call.method().equals("reserve")) {
+    if (call.facility() == Facility.ENDPOINTS
+        && Set.of("reserve", "release").contains(call.method())) {
       throw new IllegalStateException("a worker opens no port; run the component on a member");
     }
     if (call.facility() == Facility.STEPS) {

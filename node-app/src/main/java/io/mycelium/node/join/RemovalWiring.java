@@ -16,6 +16,7 @@ import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListQuery;
@@ -32,6 +33,7 @@ import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.drain.NodeRemovals;
 import io.mycelium.node.api.drain.RemovalPorts;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.context.ReservedPorts;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.gateway.WorkerDepartures;
 import io.mycelium.node.security.SecurityWiring;
@@ -40,6 +42,7 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,10 +54,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** Wires the removal of nodes, {@code mycelium leave}, and the sweep for vanished workers. */
+/** Wires the removal of nodes, {@code mycelium leave}, and the sweeps for ended nodes. */
 public final class RemovalWiring implements WorkerDepartures.Supervisor {
   private static final Version SINCE = Version.parse("0.3.0");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+  private static final Duration MEMBERS_EVERY = Duration.ofSeconds(10);
 
   /** A check of the versions asks every node, so a wave of departures shares one. */
   private static final Duration VERSIONS_HOLD = Duration.ofSeconds(30);
@@ -104,6 +108,7 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
           context.repeatBlocking(
               "looking for vanished workers", EphemeralWorkers.PERIOD, () -> sweep(own));
         });
+    sweepMembers();
     NodeRemovals removals =
         new NodeRemovals(
             new RemovalPorts(
@@ -156,11 +161,45 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
                     : Stream.empty());
   }
 
+  private void sweepMembers() {
+    ReservedPorts ports = ReservedPorts.of(context);
+    RemovedMembers removed =
+        new RemovedMembers(
+            new RemovedMembers.Ports(
+                () ->
+                    context.registry().verified().revokedNodes().stream()
+                        .sorted(Comparator.comparingLong(RevokedNode::index))
+                        .map(RevokedNode::node)
+                        .toList(),
+                this::nodes,
+                () -> context.names().get().nameOfId().keySet(),
+                () -> olderMember().isEmpty(),
+                ports::releaseAll,
+                node ->
+                    context
+                        .entities()
+                        .tell(
+                            FleetSupervisor.KEY,
+                            FleetSupervisor.ID,
+                            new FleetCommand.ForgetMember(node))));
+    context.repeatBlocking(
+        "forgetting removed members",
+        MEMBERS_EVERY,
+        () -> {
+          if (isLeader()) {
+            removed.sweep();
+          }
+        });
+  }
+
+  private boolean isLeader() {
+    Cluster cluster = Cluster.get(context.system());
+    return cluster.selfMember().address().equals(cluster.state().getLeader());
+  }
+
   private void sweep(KnownRoster own) {
     List<FleetMember> nodes = own.members();
-    Cluster cluster = Cluster.get(context.system());
-    if (nodes.stream().anyMatch(FleetMember::worker)
-        && cluster.selfMember().address().equals(cluster.state().getLeader())) {
+    if (nodes.stream().anyMatch(FleetMember::worker) && isLeader()) {
       departures.sweep(nodes, context.self().expulsion().revoked()::has);
     }
   }

@@ -9,6 +9,7 @@ import io.mycelium.api.Endpoints;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.machine.settings.EndpointSettings;
+import io.mycelium.node.problem.Caps;
 import io.mycelium.runtime.port.FreePorts;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -56,5 +57,25 @@ final class FleetEndpointsTest {
 
     assertThat(new String(store.get(theirs).orElseThrow().value(), UTF_8))
         .isNotEqualTo(Integer.toString(port));
+  }
+
+  @Test
+  void port_thatIsReleased_orOfARemovedNode_isFreeAndCountsNoMore() {
+    int port = FreePorts.tryBind(HOST, 0);
+    EndpointSettings range = new EndpointSettings(port, port);
+    Endpoints one = on(ONE, range, () -> store);
+    ReservedPorts all = new ReservedPorts(() -> store);
+    one.reserve("raft");
+    assertThat(Caps.ofPorts(all.countByHost(_ -> Optional.of("near")), range))
+        .extracting(each -> each.problem().subject())
+        .containsExactly("ports/near");
+
+    one.release("raft");
+    assertThat(one.find(ONE, "raft")).isEmpty();
+    assertThat(on(NEIGHBOUR, range, () -> store).reserve("raft").port()).isEqualTo(port);
+    all.releaseAll(NEIGHBOUR);
+
+    assertThat(all.countByHost(_ -> Optional.of("near"))).isEmpty();
+    assertThat(one.reserve("raft").port()).isEqualTo(port);
   }
 }

@@ -25,7 +25,9 @@ public final class MemoryStore implements KeyValueStore {
 
   @Override
   public List<Entry> list(String prefix) {
-    return entries.values().stream().filter(entry -> entry.key().startsWith(prefix)).toList();
+    return entries.values().stream()
+        .filter(entry -> !entry.deleted() && entry.key().startsWith(prefix))
+        .toList();
   }
 
   @Override
@@ -42,7 +44,12 @@ public final class MemoryStore implements KeyValueStore {
 
   @Override
   public WriteResult delete(String key, long expectedVersion) {
-    throw new UnsupportedOperationException();
+    long version = get(key).map(Entry::version).orElse(0L);
+    if (version != expectedVersion) {
+      return new WriteResult.Conflict(version);
+    }
+    entries.put(key, new Entry(key, new byte[0], version + 1, true));
+    return new WriteResult.Written(version + 1);
   }
 
   @Override

@@ -175,7 +175,7 @@ public final class EntityChecks {
             fleet.nodes().size(),
             FleetDecisions.MAX_NODES,
             "recorded nodes",
-            "take lost workers out with 'mycelium node remove'")
+            "take lost nodes out with 'mycelium node remove'")
         .ifPresent(found::add);
     return found;
   }
