@@ -33,6 +33,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new VerifyBench())
         .addSubcommand(new SourceBench())
         .addSubcommand(new ReleaseLogBench())
+        .addSubcommand(new AgedBench())
         .addSubcommand(new TaskListBench(program))
         .addSubcommand(new DashboardBench(program))
         .addSubcommand(new TaskBench(program))

@@ -8,6 +8,7 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentEvent;
@@ -37,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Appends the events of nodes that never ran, and of their tasks, to the log of a stopped fleet.
@@ -64,16 +66,49 @@ final class GeneratedFleet {
   private final Map<String, Audited<String>> heads = new HashMap<>();
   private final Map<String, List<NewEvent>> unwritten = new LinkedHashMap<>();
 
-  private GeneratedFleet(FleetStore store) {
+  GeneratedFleet(FleetStore store) {
     this.store = store;
-    store.reader().forEach(FLEET, 1, row -> heads.put(FLEET, Audited.at(row.envelope(), "")));
+    resume(FLEET);
+  }
+
+  /** Lets the next event of an entity follow its stored ones. */
+  void resume(String entity) {
+    store.reader().last(entity).ifPresent(row -> heads.put(entity, Audited.at(row.envelope(), "")));
+  }
+
+  /** Tasks with these numbers, on an instance of a node that has the component loaded. */
+  void runOn(NodeId node, int from, int count, Consumer<String> progress) {
+    String instance = ComponentActor.KEY.name() + "|" + node.value() + "/" + COMPONENT;
+    resume(instance);
+    if (!heads.containsKey(instance)) {
+      load(node);
+    }
+    for (int task = 0; task < count; task++) {
+      run(new TaskId("job-" + (from + task)), node);
+      if (task % BATCH == 0) {
+        flush();
+      }
+      if (task % 100_000 == 0) {
+        progress.accept("%d of %d tasks".formatted(task, count));
+      }
+    }
+    flush();
+  }
+
+  /** A worker that joins, loads the component, is lost and is forgotten. */
+  void passThrough(NodeId worker) {
+    start(worker, "local", FleetState.WORKER_UID);
+    add(FLEET, FleetSupervisor.EVENTS, new FleetEvent.NodeLost(worker, 1));
+    add(NodeActor.KEY.name() + "|" + worker.value(), NodeActor.EVENTS, new NodeEvent.Lost(1));
+    add(FLEET, FleetSupervisor.EVENTS, new FleetEvent.LossAcknowledged(worker, 1));
+    add(FLEET, FleetSupervisor.EVENTS, new FleetEvent.WorkerForgotten(worker));
   }
 
   /** Each node has one component loaded, and each task leaves the six events of a success. */
   static void write(FleetStore store, int nodes, int tasks, PrintWriter progress) {
     GeneratedFleet fleet = new GeneratedFleet(store);
     for (int node = 0; node < nodes; node++) {
-      fleet.start(node(node), "zone-" + node % 4);
+      fleet.start(node(node), "zone-" + node % 4, 1);
     }
     for (int task = 0; task < tasks; task++) {
       if (task % BATCH == 0) {
@@ -87,11 +122,11 @@ final class GeneratedFleet {
     fleet.flush();
   }
 
-  private static NodeId node(int number) {
+  static NodeId node(int number) {
     return new NodeId(Digest.of(new byte[] {(byte) number, (byte) (number >> 8)}).hex());
   }
 
-  private void start(NodeId node, String zone) {
+  private void start(NodeId node, String zone, long memberUid) {
     String entity = NodeActor.KEY.name() + "|" + node.value();
     NodeKind kind = NodeKind.RHIZOMORPH;
     add(
@@ -99,7 +134,11 @@ final class GeneratedFleet {
         NodeActor.EVENTS,
         new NodeEvent.Started(1, "start", kind, zone, new Capacity(2, 1 << 28, 1 << 30)));
     add(entity, NodeActor.EVENTS, new NodeEvent.InstanceListed(COMPONENT));
-    add(FLEET, FleetSupervisor.EVENTS, new FleetEvent.NodeJoined(node, 1, kind, 1));
+    add(FLEET, FleetSupervisor.EVENTS, new FleetEvent.NodeJoined(node, 1, kind, memberUid));
+    load(node);
+  }
+
+  private void load(NodeId node) {
     instance(node, new ComponentEvent.Registered(1));
     instance(node, new ComponentEvent.BundleFound(VERSION, ROOT, 5_000));
     instance(node, new ComponentEvent.LoadStarted(VERSION, 1, ROOT, 1));
@@ -125,7 +164,7 @@ final class GeneratedFleet {
         event);
   }
 
-  private <E> void add(String entity, EventCodec<E> codec, E event) {
+  <E> void add(String entity, EventCodec<E> codec, E event) {
     Audited<String> head = heads.getOrDefault(entity, Audited.empty(entity, ""));
     HybridTime time = HybridTime.next(InstantSource.system().instant(), head.time());
     Envelope sealed = head.seal(codec.encode(event), time, Math.max(1, head.writer()), CAUSE);
@@ -135,7 +174,7 @@ final class GeneratedFleet {
         .add(NewEvent.sealed(sealed, new AuditSerializer().manifest(sealed)));
   }
 
-  private void flush() {
+  void flush() {
     List<CompletableFuture<?>> writes = new ArrayList<>();
     unwritten.forEach(
         (entity, events) ->
