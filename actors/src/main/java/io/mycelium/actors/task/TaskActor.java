@@ -140,7 +140,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Erase(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.Cancel cancel -> cancel(state, cancel);
       case TaskCommand.Withdraw order ->
-          carry(state, isArchived() ? List.of() : Withdrawal.events(task, state, order))
+          carry(state, isArchived() ? List.of() : content.withdraw(state, order))
               .thenReply(order.replyTo()::tell, this::described);
       case TaskCommand.Retry(_, var replyTo) when isArchived() ->
           Decision.reply(replyTo::tell, ArchivedTask.notRetried(task));

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.Lease;
@@ -35,9 +36,21 @@ public sealed interface TaskCommand extends WireMessage {
    * it does. Repeatable; returns a description.
    *
    * @param cause that of the submission or retry
+   * @param erasable as in that submission; null for false
    */
-  record Withdraw(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo)
-      implements TaskCommand {}
+  record Withdraw(
+      NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo, @Added @Nullable Boolean erasable)
+      implements TaskCommand {
+    /** The withdrawal of a task whose content is stored unencrypted. */
+    public Withdraw(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo) {
+      this(body, cause, replyTo, null);
+    }
+
+    /** The submission that is withdrawn. */
+    Submit submission() {
+      return new Submit(body, cause, replyTo, Boolean.TRUE.equals(erasable));
+    }
+  }
 
   /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
   record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}

@@ -62,7 +62,8 @@ final class TaskContent {
   boolean holdsBack(TaskState state, boolean archived, TaskCommand command) {
     boolean create =
         state instanceof TaskState.Absent
-            && command instanceof TaskCommand.Submit submit
+            && (command instanceof TaskCommand.Withdraw late ? late.submission() : command)
+                instanceof TaskCommand.Submit submit
             && submit.erasable();
     // The stub of an archived task does not say whether it has a key.
     boolean needed =
@@ -133,9 +134,22 @@ final class TaskContent {
     if (!encrypted) {
       return TaskDecisions.submit(state, task, order.body(), order.cause(), view);
     }
-    TaskCipher cipher = TaskCipher.of(Objects.requireNonNull(key), order.body().work());
-    return TaskDecisions.submit(
-        state, cipher.submitted(task, order.body(), order.cause().withTask(task)), view);
+    return TaskDecisions.submit(state, submitted(order), view);
+  }
+
+  List<TaskEvent> withdraw(TaskState state, TaskCommand.Withdraw order) {
+    boolean absent = state instanceof TaskState.Absent;
+    if (!(absent ? order.submission().erasable() : isErasable())) {
+      return Withdrawal.events(task, state, order);
+    }
+    return !absent && isErased()
+        ? List.of()
+        : Withdrawal.events(state, submitted(order.submission()));
+  }
+
+  private TaskEvent.Submitted submitted(TaskCommand.Submit order) {
+    return TaskCipher.of(Objects.requireNonNull(key), order.body().work())
+        .submitted(task, order.body(), order.cause().withTask(task));
   }
 
   /** A refused submission may have left a key for a task that was then submitted without one. */

@@ -34,19 +34,24 @@ public final class Withdrawal {
   /** The events of a cancellation of a task that is not open; usually none. */
   static List<TaskEvent> events(TaskId task, TaskState state, Cause cause) {
     return state instanceof TaskState.Absent && cause.command().equals(COMMAND)
-        ? cancelled(task, PLACEHOLDER, cause)
+        ? cancelled(submitted(task, PLACEHOLDER, cause))
         : List.of();
   }
 
   /** The events that make a late submission or retry a repetition. */
   static List<TaskEvent> events(TaskId task, TaskState state, TaskCommand.Withdraw order) {
-    Cause cause = order.cause().withTask(task);
+    return events(state, submitted(task, order.body(), order.cause()));
+  }
+
+  /** The same for a submission in its stored form. */
+  static List<TaskEvent> events(TaskState state, TaskEvent.Submitted late) {
+    Cause cause = late.cause();
     return switch (state) {
-      case TaskState.Absent _ -> cancelled(task, order.body(), cause);
+      case TaskState.Absent _ -> cancelled(late);
       case TaskState.Ended ended
           when ended.outcome() != TaskState.Outcome.SUCCEEDED
               && !ended.order().cause().equals(cause)
-              && ended.order().bodyDigest().equals(BodyDigest.of(order.body())) ->
+              && ended.order().bodyDigest().equals(late.bodyDigest()) ->
           List.of(
               new TaskEvent.Retried(ended.attempt(), cause),
               new TaskEvent.Cancelled(ended.attempt(), "withdrawn before its retry arrived"));
@@ -54,9 +59,11 @@ public final class Withdrawal {
     };
   }
 
-  private static List<TaskEvent> cancelled(TaskId task, NetworkTask body, Cause cause) {
-    return List.of(
-        new TaskEvent.Submitted(task, body, BodyDigest.of(body), cause.withTask(task)),
-        new TaskEvent.Cancelled(0, "withdrawn before its submission arrived"));
+  private static TaskEvent.Submitted submitted(TaskId task, NetworkTask body, Cause cause) {
+    return new TaskEvent.Submitted(task, body, BodyDigest.of(body), cause.withTask(task));
+  }
+
+  private static List<TaskEvent> cancelled(TaskEvent.Submitted late) {
+    return List.of(late, new TaskEvent.Cancelled(0, "withdrawn before its submission arrived"));
   }
 }
