@@ -29,13 +29,13 @@ final class OpenApiEndToEnd {
   private static final String NEWER = Bundled.newer(NETWORK, 1);
 
   /**
-   * They need signed bodies, a second machine, a role to change, the policy engine, a provider of
-   * logins, or an erasable task.
+   * They need signed bodies, a second machine, a role to change, the policy engine, or a provider
+   * of logins.
    */
   private static final String NOT_CALLED =
       "appendStatement join renewCertificate reportDeath listJoinTokens createJoinToken"
           + " revokeJoinToken promoteNode demoteNode setSecurityPolicy storeBundle removeBundle"
-          + " startLogin finishLogin eraseTask removeNode leave";
+          + " startLogin finishLogin removeNode leave";
 
   @RegisterExtension
   static final FleetExtension FLEET =
@@ -73,6 +73,7 @@ final class OpenApiEndToEnd {
     files();
     steps();
     jobs();
+    erasures();
     services();
     reads(node);
     settings();
@@ -155,6 +156,27 @@ final class OpenApiEndToEnd {
         .forEach(verb -> call(verb + "Schedule", "yearly"));
     call("listSchedules");
     call("removeSchedule", "yearly");
+  }
+
+  private void erasures() {
+    fleet.verbs().done("config", "set", "tasks.erasable", "true");
+    Waiting.awaitTrue(
+        "the setting",
+        Waiting.LIMIT,
+        () ->
+            fleet
+                .verbs()
+                .done("config", "get", "tasks.erasable", "--node", "node-1")
+                .contains("in force"));
+    Object task = work("operation", "monitor.sample");
+    send(
+        "submitJob",
+        Map.of("name", "private", "task", task, "items", List.of(Map.of("name", "a"))));
+    send("addSchedule", Map.of("name", "private", "cron", "@yearly", "task", task));
+    fleet.verbs().done("config", "unset", "tasks.erasable");
+    fleet.verbs().done("job", "status", "private", "--wait");
+    call("eraseTask", "job.private.1");
+    Stream.of("eraseJob", "getJob", "eraseSchedule").forEach(id -> call(id, "private"));
   }
 
   private void services() throws IOException {

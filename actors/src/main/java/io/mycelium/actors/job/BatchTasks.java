@@ -34,9 +34,14 @@ public final class BatchTasks {
 
   private BatchTasks() {}
 
-  /** The task for as many of these items as fit into one; empty if that is none. */
-  public static Optional<NetworkTask> of(JobState job, SortedMap<Integer, ItemPage.Item> items) {
-    Work work = job.plan().template().work();
+  /**
+   * The task for as many of these items as fit into one; empty if that is none.
+   *
+   * @param template that of the job, with its input decrypted
+   */
+  public static Optional<NetworkTask> of(
+      JobState job, NetworkTask template, SortedMap<Integer, ItemPage.Item> items) {
+    Work work = template.work();
     List<Batch.Member> members = new ArrayList<>();
     Batch batch =
         new Batch(job.submitter().trace(), work.timeLimit().toMillis(), work.input(), members);
@@ -70,11 +75,8 @@ public final class BatchTasks {
             List.of(
                 work.timeLimit().plus(TO_STOP).multipliedBy(members.size()), Work.MAX_TIME_LIMIT));
     return Optional.of(
-        job.plan()
-            .template()
-            .with(
-                changed(work, Batch.json(batch), limit, files)
-                    .with(work.options().withoutRetries())));
+        template.with(
+            changed(work, Batch.json(batch), limit, files).with(work.options().withoutRetries())));
   }
 
   /** Whether a batch with this many input or output files can also have those with these names. */
@@ -110,7 +112,9 @@ public final class BatchTasks {
   /** The items of a batch as tasks, without those that it has left to tasks of their own. */
   public static Map<Integer, TaskReply.Description> items(TaskReply.Description task) {
     Work work = task.body().work();
-    if (work.options().batch() == null || task.phase() == TaskReply.Phase.FAILED) {
+    if (work.options().batch() == null
+        || task.phase() == TaskReply.Phase.FAILED
+        || task.content() == TaskReply.Content.ERASED) {
       return Map.of();
     }
     JobName job = JobName.ofTask(task.task()).orElseThrow();
@@ -140,10 +144,13 @@ public final class BatchTasks {
     return items;
   }
 
-  /** An item of a batch whose events are archived; empty for any other batch. */
-  public static Optional<TaskReply.Description> archived(TaskReply.Description task, TaskId id) {
+  /** An item of a batch that is archived or erased; empty for any other batch. */
+  public static Optional<TaskReply.Description> gone(TaskReply.Description task, TaskId id) {
     return Optional.of(task)
-        .filter(_ -> TaskFailure.of(task.code(), task.detail()).is(FailureCode.ARCHIVED))
+        .filter(
+            _ ->
+                task.content() == TaskReply.Content.ERASED
+                    || TaskFailure.of(task.code(), task.detail()).is(FailureCode.ARCHIVED))
         .map(_ -> item(task, id, task.body().work(), List.of(), null));
   }
 
@@ -182,7 +189,7 @@ public final class BatchTasks {
         batch.version(),
         batch.past(),
         null,
-        null,
+        batch.content(),
         batch.code());
   }
 }

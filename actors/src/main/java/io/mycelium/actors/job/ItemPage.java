@@ -1,6 +1,8 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
@@ -8,12 +10,27 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Consecutive items of jobs; the only event of an {@link ItemPageActor}. */
-@EventType(name = "job.item-page")
-public record ItemPage(List<Item> items) {
+/**
+ * Consecutive items of jobs; the only event of an {@link ItemPageActor}.
+ *
+ * @param encryption null if the inputs are plain; else a random text, so that the page's digest
+ *     names one set of keys
+ */
+@EventType(name = "job.item-page", version = 2, baseVersion = 1)
+public record ItemPage(List<Item> items, @Added @Nullable String encryption) implements Extensible {
   /** Copies the list. */
   public ItemPage {
     items = List.copyOf(items);
+  }
+
+  /** A page with plain inputs. */
+  public ItemPage(List<Item> items) {
+    this(items, null);
+  }
+
+  @Override
+  public boolean usesAddedFields() {
+    return encryption != null;
   }
 
   /**

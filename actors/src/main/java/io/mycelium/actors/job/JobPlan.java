@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param uploadUntil until then, items wait for input files that the fleet lacks; null if it had
  *     all
  * @param recipe of a job with the option {@code reuse}, as at its submission; else null
+ * @param keys the name of its keys if the plan is erasable, and so its inputs encrypted; else null
  */
 public record JobPlan(
     NetworkTask template,
@@ -26,12 +27,22 @@ public record JobPlan(
     int parallel,
     @Added @Nullable String webhook,
     @Added @Nullable Instant uploadUntil,
-    @Added @Nullable Recipe recipe) {
+    @Added @Nullable Recipe recipe,
+    @Added @Nullable String keys) {
   /** The fewest open items of a job that follows the fleet, and the default of version 0.2.0. */
   public static final int MIN_WIDTH = 16;
 
-  /** A stored {@link ItemPage}, with its numbers of items and of input files. */
-  public record Page(Digest digest, int items, int files) {}
+  /**
+   * A stored {@link ItemPage}, with its numbers of items and of input files.
+   *
+   * @param encrypted true if its inputs are; else null
+   */
+  public record Page(Digest digest, int items, int files, @Added @Nullable Boolean encrypted) {
+    /** A page with plain inputs. */
+    public Page(Digest digest, int items, int files) {
+      this(digest, items, files, null);
+    }
+  }
 
   /** Copies the list. */
   public JobPlan {
@@ -40,7 +51,7 @@ public record JobPlan(
 
   /** A plan whose files the fleet has. */
   public JobPlan(NetworkTask template, List<Page> pages, int parallel, @Nullable String webhook) {
-    this(template, pages, parallel, webhook, null, null);
+    this(template, pages, parallel, webhook, null, null, null);
   }
 
   /** A plan whose end nobody is told of. */
@@ -50,12 +61,12 @@ public record JobPlan(
 
   /** The same plan with another template. */
   public JobPlan with(NetworkTask other) {
-    return new JobPlan(other, pages, parallel, webhook, uploadUntil, recipe);
+    return new JobPlan(other, pages, parallel, webhook, uploadUntil, recipe, keys);
   }
 
   /** The same plan with a fixed number of open items. */
   public JobPlan withParallel(int fixed) {
-    return new JobPlan(template, pages, fixed, webhook, uploadUntil, recipe);
+    return new JobPlan(template, pages, fixed, webhook, uploadUntil, recipe, keys);
   }
 
   /** Whether the number of open items follows the fleet's processors. */
@@ -68,6 +79,7 @@ public record JobPlan(
     Scheduling options = template.work().options();
     return webhook != null
         || followsFleet()
+        || isErasable()
         || uploadUntil != null
         || batch() > 1
         || options.afterJob() != null
@@ -81,22 +93,33 @@ public record JobPlan(
 
   /** The same plan with another end of its upload. */
   public JobPlan withUploadUntil(@Nullable Instant time) {
-    return new JobPlan(template, pages, parallel, webhook, time, recipe);
+    return new JobPlan(template, pages, parallel, webhook, time, recipe, keys);
   }
 
   /** The same plan with another recipe. */
   public JobPlan withRecipe(@Nullable Recipe other) {
-    return new JobPlan(template, pages, parallel, webhook, uploadUntil, other);
+    return new JobPlan(template, pages, parallel, webhook, uploadUntil, other, keys);
+  }
+
+  /** The same plan with its input and items in another form, and the keys of that form. */
+  public JobPlan withContent(byte[] input, List<Page> items, @Nullable String otherKeys) {
+    NetworkTask task = template.with(template.work().withInput(input));
+    return new JobPlan(task, items, parallel, webhook, uploadUntil, recipe, otherKeys);
+  }
+
+  /** Whether its inputs are encrypted, and its tasks get keys. */
+  public boolean isErasable() {
+    return keys != null;
   }
 
   /** The plan without the facts of the moment of its submission. */
   JobPlan asRequested() {
-    return new JobPlan(template, pages, parallel, webhook);
+    return new JobPlan(template, pages, parallel, webhook, null, null, keys);
   }
 
-  /** The key of an item of a job that has a recipe. */
-  public Digest keyOf(ItemPage.Item item) {
-    return Objects.requireNonNull(recipe).key(item.task(template).work(), "");
+  /** The key of an item's decrypted task, in a job that has a recipe. */
+  public Digest keyOf(NetworkTask task) {
+    return Objects.requireNonNull(recipe).key(task.work(), isErasable() ? Recipe.ERASABLE : "");
   }
 
   /** How many items share a task; 1 without batches. */

@@ -174,7 +174,7 @@ final class JobTasks {
       case TaskReply.Description task -> {
         delay =
             task.phase() == TaskReply.Phase.SUBMITTED
-                ? "task %s: %s".formatted(task.task(), task.detail())
+                ? "task %s: %s".formatted(task.task(), whyWaiting(task))
                 : "";
         Launch launch = Launch.of(task);
         if (StepId.isOne(task.task())) {
@@ -195,6 +195,13 @@ final class JobTasks {
           settle(task, Launch.delayed("task %s is submitted again".formatted(task)));
       case TaskReply.Accepted _, TaskReply.Refused _ -> {}
     }
+  }
+
+  /** The reason may quote a failure, and reaches the stored notices of problems. */
+  private static String whyWaiting(TaskReply.Description task) {
+    return task.content() != null && task.attempt() > 0
+        ? "it waits for another attempt"
+        : task.detail();
   }
 
   /** Asks again at an address of its own, since a reported failure may predate the retry. */

@@ -1,7 +1,9 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.FailureCode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,13 @@ public record Launch(Status status, String reason, @Nullable Shared shared) {
     return switch (task.phase()) {
       case SUBMITTED, PLACED, PREPARING, RUNNING, CANCELLING -> OPEN;
       case SUCCEEDED -> new Launch(Status.SUCCEEDED, "");
-      case FAILED -> failed(task.detail());
+      // The message of an erasable task must stay out of the events of its job or schedule.
+      case FAILED ->
+          failed(
+              task.content() == null
+                  ? task.detail()
+                  : FailureCode.marked(
+                      TaskFailure.of(task.code(), task.detail()).code(), "see its task"));
       case CANCELLED -> failed("its task was cancelled");
     };
   }

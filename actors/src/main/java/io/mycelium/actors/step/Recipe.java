@@ -35,6 +35,9 @@ public record Recipe(
     Digest settings,
     List<String> leftOut,
     boolean byNode) {
+  /** The salt of erasable work, which so shares no task with plain work. */
+  public static final String ERASABLE = "erasable";
+
   /** Copies the list. */
   public Recipe {
     leftOut = List.copyOf(leftOut);

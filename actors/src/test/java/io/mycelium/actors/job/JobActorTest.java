@@ -192,6 +192,7 @@ final class JobActorTest {
     Golden.verify(JobActor.EVENTS, new JobEvent.ItemsEnded(List.of(0, 1), List.of(), 1));
     Golden.verify(JobActor.STATES, state);
     Golden.verify(ItemPageActor.EVENTS, PAGE);
+    Golden.verify(ItemPageActor.EVENTS, new ItemPage(PAGE.items(), "random"));
     RoundTrips.verify(
         ACTORS.system(),
         JobCommand.class,

@@ -148,7 +148,10 @@ final class JobDecisionsTest {
         new ItemPage.Item(
             "a", new byte[] {1}, List.of(new TaskFile("in", 0, Digest.of(new byte[0]))));
 
-    Work work = BatchTasks.of(job, new TreeMap<>(Map.of(6, item))).orElseThrow().work();
+    Work work =
+        BatchTasks.of(job, job.plan().template(), new TreeMap<>(Map.of(6, item)))
+            .orElseThrow()
+            .work();
 
     assertThat(new JobName("j").batch(job.plan(), 6).value()).isEqualTo("job.j.6-9");
     assertThat(work.files()).extracting(TaskFile::name).containsExactly("#7/in");

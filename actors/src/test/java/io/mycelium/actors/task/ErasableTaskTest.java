@@ -12,6 +12,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.job.Launch;
 import io.mycelium.api.TaskId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -167,6 +168,36 @@ final class ErasableTaskTest {
             reply ->
                 reply instanceof TaskReply.Refused refused
                     && refused.text().contains("was erased"));
+  }
+
+  @Test
+  void withdrawal_beforeTheSubmission_storesNoPlainInput_andTheSubmissionRepeatsIt() {
+    var _ = ask(to -> new TaskCommand.Withdraw(BODY, Tasks.CAUSE, to, true));
+    task.restart();
+
+    assertThat(submit(BODY)).isInstanceOf(TaskReply.Accepted.class);
+    assertThat(described())
+        .returns(TaskReply.Phase.CANCELLED, TaskReply.Description::phase)
+        .returns(TaskReply.Content.ERASABLE, TaskReply.Description::content)
+        .returns(BODY, TaskReply.Description::body);
+  }
+
+  @Test
+  void withdrawal_beforeARetry_makesTheRetryARepetition() {
+    run(new RunnerReport.Failed(Tasks.TASK, 1, "[no-customer] Ada is unknown", null));
+    Cause retry = Cause.of("bob", "job");
+
+    var _ = ask(to -> new TaskCommand.Withdraw(BODY, retry, to, true));
+    var _ = ask(to -> new TaskCommand.Retry(retry, to));
+
+    assertThat(described().phase()).isEqualTo(TaskReply.Phase.CANCELLED);
+  }
+
+  @Test
+  void failure_reachesItsJobAsACode() {
+    run(new RunnerReport.Failed(Tasks.TASK, 1, "[no-customer] Ada is unknown", null));
+
+    assertThat(Launch.of(described()).reason()).isEqualTo("[no-customer] see its task");
   }
 
   @Test

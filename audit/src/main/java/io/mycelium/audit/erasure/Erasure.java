@@ -13,15 +13,19 @@ import io.mycelium.fleet.api.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One entry in the log of erasures: a request, or the order to delete a task's remaining data.
  *
+ * @param task the first task; in the request for a job or a schedule, its kind and name
  * @param done false for the request, which is recorded before the key is destroyed
  * @param attempts the number of the task's last attempt
  * @param nodes where its attempts were placed
- * @param files the files that nothing else needs; further entries follow if they are many
+ * @param files the files that nothing else needs; further entries follow if they are many. In a
+ *     request, those that only the key reveals, for the repetition after a crash
  * @param untilMs a copy that was stored or needed after this time belongs to later work
+ * @param others further tasks that the entry stands for; the other fields then cover all
  */
 public record Erasure(
     TaskId task,
@@ -29,7 +33,8 @@ public record Erasure(
     long attempts,
     List<NodeId> nodes,
     List<Digest> files,
-    long untilMs) {
+    long untilMs,
+    List<TaskId> others) {
   /** The name of the core's key-value store. */
   public static final String STORE = "erasures";
 
@@ -39,8 +44,14 @@ public record Erasure(
   /** The persistence id of that store. */
   public static final String ENTITY = KeyValueActor.KEY.name() + "|core:" + STORE;
 
-  /** The most files, and the most nodes, of an entry. */
-  public static final int MAX_NAMED = 200;
+  /** The most files of an entry. With the most tasks and nodes, it still fits into a value. */
+  public static final int MAX_FILES = 200;
+
+  /** The most tasks of an entry. */
+  public static final int MAX_TASKS = 100;
+
+  /** The most nodes of an entry. */
+  public static final int MAX_NODES = 50;
 
   private static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
 
@@ -48,6 +59,29 @@ public record Erasure(
   public Erasure {
     nodes = List.copyOf(nodes);
     files = List.copyOf(files);
+    others = List.copyOf(others);
+  }
+
+  /** An entry for one task. */
+  public Erasure(
+      TaskId task,
+      boolean done,
+      long attempts,
+      List<NodeId> nodes,
+      List<Digest> files,
+      long untilMs) {
+    this(task, done, attempts, nodes, files, untilMs, List.of());
+  }
+
+  /** The same entry for these tasks, of which there is at least one. */
+  public Erasure ofAll(List<TaskId> tasks) {
+    return new Erasure(
+        tasks.getFirst(), done, attempts, nodes, files, untilMs, tasks.subList(1, tasks.size()));
+  }
+
+  /** All its tasks. */
+  public List<TaskId> tasks() {
+    return Stream.concat(Stream.of(task), others.stream()).toList();
   }
 
   /** The entry in an event of the store; empty for its other events. */
@@ -66,7 +100,8 @@ public record Erasure(
         json.path("attempts").asLong(),
         json.path("nodes").valueStream().map(node -> new NodeId(node.asText())).toList(),
         json.path("files").valueStream().map(file -> new Digest(file.asText())).toList(),
-        json.path("until-ms").asLong());
+        json.path("until-ms").asLong(),
+        json.path("others").valueStream().map(task -> new TaskId(task.asText())).toList());
   }
 
   /** The stored form. */
@@ -80,6 +115,7 @@ public record Erasure(
             .put("until-ms", untilMs);
     nodes.forEach(node -> json.withArrayProperty("nodes").add(node.value()));
     files.forEach(file -> json.withArrayProperty("files").add(file.hex()));
+    others.forEach(other -> json.withArrayProperty("others").add(other.value()));
     return Json.write(json);
   }
 }

@@ -14,7 +14,6 @@ import io.mycelium.persistence.StoredRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +64,18 @@ public record TaskTraces(
         : Optional.empty();
   }
 
+  /** The traces of several erasable tasks that have ended, with the highest attempt. */
+  public static TaskTraces ofAll(List<TaskTraces> tasks) {
+    Set<NodeId> nodes = new TreeSet<>();
+    Set<Digest> files = new LinkedHashSet<>();
+    for (TaskTraces task : tasks) {
+      nodes.addAll(task.nodes());
+      files.addAll(task.files());
+    }
+    long attempts = tasks.stream().mapToLong(TaskTraces::attempts).max().orElse(0);
+    return new TaskTraces(true, true, attempts, nodes, files);
+  }
+
   /** A copy with further files. */
   public TaskTraces with(Collection<Digest> further) {
     Set<Digest> all = new LinkedHashSet<>(files);
@@ -90,55 +102,44 @@ public record TaskTraces(
   }
 
   /**
-   * The other tasks that have some of a task's files.
+   * The other tasks that have some of these files.
    *
    * @param users for each file that a task has which is not erased, one such task
    * @param nodes where the erased ones ran, which may still have copies
    */
   public record Shared(Map<Digest, TaskId> users, Set<NodeId> nodes) {}
 
-  /** The erased tasks, each with the nodes on which it ran. Blocks. */
-  public static Map<TaskId, Set<NodeId>> erased(JournalReader journal) {
-    Map<TaskId, Set<NodeId>> erased = new HashMap<>();
-    journal.forEach(
-        Erasure.ENTITY,
-        1,
-        row ->
-            Erasure.of(row.envelope())
-                .filter(Erasure::done)
-                .ifPresent(
-                    each ->
-                        erased
-                            .computeIfAbsent(each.task(), _ -> new HashSet<>())
-                            .addAll(each.nodes())));
-    return erased;
-  }
-
-  /** Searches the events of all other tasks for these files. Blocks. */
+  /**
+   * Searches the events of all other tasks for these files. Blocks.
+   *
+   * <p>A task counts as erased once its key is gone. So two erasures at the same time never both
+   * leave a file to the other.
+   */
   public Shared sharedWith(
       JournalReader journal,
-      TaskId own,
+      Set<TaskId> own,
+      Predicate<TaskId> hasKey,
       Function<StoredFile, byte[]> lists,
       LongConsumer progress) {
-    Map<TaskId, Set<NodeId>> erased = erased(journal);
-    erased.put(own, nodes);
-    Shared shared = new Shared(new HashMap<>(), new TreeSet<>(nodes));
+    Shared shared = new Shared(new HashMap<>(), new TreeSet<>());
     long read = 0;
     for (List<StoredRow> page = files.isEmpty() ? List.of() : journal.eventsAfter(0, PREFIX, PAGE);
         !page.isEmpty();
         page = journal.eventsAfter(page.getLast().ordering(), PREFIX, PAGE)) {
       for (StoredRow row : page) {
         TaskId task = new TaskId(row.persistenceId().substring(PREFIX.length()));
-        Set<NodeId> ranOn = erased.get(task);
-        for (Digest file :
-            files(TaskActor.EVENTS.decode(row.envelope().payload()), lists)
-                .filter(files::contains)
-                .toList()) {
-          if (ranOn == null) {
-            shared.users().put(file, task);
-          } else {
-            shared.nodes().addAll(ranOn);
-          }
+        List<Digest> common =
+            own.contains(task)
+                ? List.of()
+                : files(TaskActor.EVENTS.decode(row.envelope().payload()), lists)
+                    .filter(file -> files.contains(file) && !shared.users().containsKey(file))
+                    .toList();
+        if (!common.isEmpty()) {
+          of(journal, task, lists)
+              .filter(other -> other.erasable() && other.ended() && !hasKey.test(task))
+              .ifPresentOrElse(
+                  erased -> shared.nodes().addAll(erased.nodes()),
+                  () -> common.forEach(file -> shared.users().put(file, task)));
         }
       }
       read += page.size();

@@ -153,7 +153,7 @@ final class CauseChain {
         time,
         (index, envelope) ->
             Erasure.of(envelope)
-                .filter(erasure -> erasure.task().equals(task))
+                .filter(erasure -> erasure.tasks().contains(task))
                 .ifPresent(
                     erasure ->
                         steps
@@ -162,11 +162,14 @@ final class CauseChain {
                                 envelope.time(),
                                 envelope.cause(),
                                 (erasure.done()
-                                    ? "%s erased the input, the result and %d files of task %s."
+                                    ? "%s erased the input, the result and %d files of task %s%s."
                                         .formatted(
                                             Sentences.who(envelope.cause()),
                                             erasure.files().size(),
-                                            task)
+                                            task,
+                                            erasure.others().isEmpty()
+                                                ? ""
+                                                : " and %d more".formatted(erasure.others().size()))
                                     : "%s asked to erase task %s."
                                         .formatted(Sentences.who(envelope.cause()), task)))
                             .putAll(

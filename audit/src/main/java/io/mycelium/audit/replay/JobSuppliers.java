@@ -87,11 +87,14 @@ final class JobSuppliers {
   private void reach(Awaited job, JobPlan plan, int index, ItemPage.Item item) {
     JobName name = new JobName(job.name());
     if (plan.recipe() != null) {
-      lineage.reach(latest(plan.keyOf(item), job.index()), 0);
+      lineage.reach(latest(plan.keyOf(item.task(plan.template())), job.index()), 0);
       return;
     }
     TracedTask batch = plan.batch() > 1 ? lineage.task(name.batch(plan, index).value()) : null;
-    if (batch != null && batch.precedes(index + 1, job.index())) {
+    // An encrypted result does not show its items, but one without a task of its own is among them.
+    if (batch != null
+        && (batch.precedes(index + 1, job.index())
+            || (plan.isErasable() && lineage.task(name.task(index).value()).isAbsent()))) {
       lineage.reach(batch, index + 1);
     } else {
       lineage.reach(lineage.task(name.task(index).value()), 0);

@@ -219,7 +219,7 @@ final class PastFleet {
         Instant.MAX,
         (_, envelope) ->
             Erasure.of(envelope)
-                .filter(each -> each.done() && each.task().equals(task))
+                .filter(each -> each.done() && each.tasks().contains(task))
                 .ifPresent(done::add));
     return !done.isEmpty();
   }

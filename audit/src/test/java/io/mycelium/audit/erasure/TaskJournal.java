@@ -3,22 +3,19 @@ package io.mycelium.audit.erasure;
 import io.mycelium.actors.event.AuditSerializer;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Payload;
-import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.TaskId;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A journal in memory with the events of tasks and the log of erasures. */
+/** A journal in memory with the events of tasks. */
 final class TaskJournal implements JournalReader {
   static final Cause CAUSE = Cause.of("ada", "submit");
 
@@ -31,13 +28,6 @@ final class TaskJournal implements JournalReader {
     for (TaskEvent event : events) {
       append(TaskActor.KEY.name() + "|" + task, TaskActor.EVENTS.encode(event));
     }
-  }
-
-  void write(Erasure erasure) {
-    byte[] value = erasure.json().getBytes(StandardCharsets.UTF_8);
-    append(
-        Erasure.ENTITY,
-        EventCodec.of(KeyValueEvent.class).encode(new KeyValueEvent.Put(Erasure.KEY, value, 1)));
   }
 
   private void append(String entity, Payload payload) {

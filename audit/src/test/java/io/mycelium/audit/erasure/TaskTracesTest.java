@@ -12,6 +12,7 @@ import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -23,7 +24,9 @@ import io.mycelium.distribution.file.StoredFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +44,7 @@ final class TaskTracesTest {
 
   private final TaskJournal journal = new TaskJournal();
   private final Map<StoredFile, byte[]> lists = new HashMap<>();
+  private final Set<TaskId> keyed = new HashSet<>(Set.of(OWN));
 
   private static NodeId node(int number) {
     return new NodeId("%064x".formatted(number));
@@ -56,10 +60,10 @@ final class TaskTracesTest {
         .withFiles(List.of(files));
   }
 
-  /** Only the task {@link #OWN} is erasable. */
+  /** A task is erasable if it has a key. */
   private void submit(TaskId task, Work work) {
     NetworkTask body = new NetworkTask.RunComponent(COMPONENT, VersionRange.ANY, work);
-    byte[] header = task.equals(OWN) ? new byte[32] : null;
+    byte[] header = keyed.contains(task) ? new byte[32] : null;
     journal.write(
         task, new TaskEvent.Submitted(task, body, INPUT.digest(), TaskJournal.CAUSE, header));
   }
@@ -77,7 +81,7 @@ final class TaskTracesTest {
   }
 
   private TaskTraces.Shared shared() {
-    return traces(OWN).sharedWith(journal, OWN, this::list, _ -> {});
+    return traces(OWN).sharedWith(journal, Set.of(OWN), keyed::contains, this::list, _ -> {});
   }
 
   @Test
@@ -127,7 +131,8 @@ final class TaskTracesTest {
             traces(OWN)
                 .sharedWith(
                     journal,
-                    OWN,
+                    Set.of(OWN),
+                    keyed::contains,
                     _ -> {
                       throw new FileStoreException(reason, "start node-3");
                     },
@@ -158,20 +163,28 @@ final class TaskTracesTest {
     submit(OTHER, reading(INPUT, file("unrelated")));
     List<Long> progress = new ArrayList<>();
 
-    assertThat(traces(OWN).sharedWith(journal, OWN, this::list, progress::add))
-        .isEqualTo(new TaskTraces.Shared(Map.of(INPUT.digest(), OTHER), Set.of(node(1))));
+    assertThat(
+            traces(OWN)
+                .sharedWith(journal, Set.of(OWN), keyed::contains, this::list, progress::add))
+        .isEqualTo(new TaskTraces.Shared(Map.of(INPUT.digest(), OTHER), Set.of()));
     assertThat(progress).containsExactly(2L, 4L);
   }
 
   @Test
   void file_ofATaskThatIsErased_isNotKept_andGoesFromThatTasksNodesToo() {
     submit(OWN, reading(INPUT));
+    keyed.add(OTHER);
     submit(OTHER, reading(INPUT));
-    journal.write(new Erasure(OTHER, false, 0, List.of(), List.of(), 0));
-    assertThat(shared().users()).as("after only the request").containsOnlyKeys(INPUT.digest());
+    journal.write(
+        OTHER,
+        new TaskEvent.Placed(1, node(3), 1, List.of()),
+        new TaskEvent.AttemptLost(1, "lost", false),
+        new TaskEvent.Placed(2, node(4), 1, List.of()),
+        new TaskEvent.Cancelled(2, "by ada"));
+    assertThat(shared().users()).as("while it has its key").containsOnlyKeys(INPUT.digest());
 
-    journal.write(new Erasure(OTHER, true, 2, List.of(node(3)), List.of(), 0));
-    journal.write(new Erasure(OTHER, true, 2, List.of(node(4)), List.of(), 0));
+    keyed.remove(OTHER);
+
     assertThat(shared()).isEqualTo(new TaskTraces.Shared(Map.of(), Set.of(node(3), node(4))));
   }
 
@@ -180,6 +193,24 @@ final class TaskTracesTest {
     Erasure erasure = new Erasure(OWN, true, 2, List.of(node(1)), List.of(INPUT.digest()), 99);
 
     assertThat(Erasure.parse(erasure.json())).isEqualTo(erasure);
+  }
+
+  @Test
+  void erasure_atAllItsLimits_fitsIntoAValue() {
+    List<TaskId> tasks =
+        Collections.nCopies(Erasure.MAX_TASKS, new TaskId("t".repeat(TaskId.MAX_LENGTH)));
+    Erasure erasure =
+        new Erasure(
+                OWN,
+                true,
+                Long.MAX_VALUE,
+                Collections.nCopies(Erasure.MAX_NODES, node(1)),
+                Collections.nCopies(Erasure.MAX_FILES, INPUT.digest()),
+                Long.MAX_VALUE)
+            .ofAll(tasks);
+
+    assertThat(erasure.json().length()).isLessThan(KeyValueStore.MAX_VALUE_BYTES);
+    assertThat(Erasure.parse(erasure.json()).tasks()).isEqualTo(tasks);
   }
 
   private byte[] list(StoredFile file) {

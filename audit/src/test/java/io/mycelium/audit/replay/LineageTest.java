@@ -186,7 +186,10 @@ final class LineageTest {
             false);
     JobPlan plan = log.job("j", Scheduling.NONE, recipe, ITEMS);
     log.job("j", new JobEvent.ItemsEnded(List.of(0), List.of(new JobEvent.Failure(1, "no"))));
-    List<String> ids = ITEMS.stream().map(item -> StepId.of(plan.keyOf(item), 1).value()).toList();
+    List<String> ids =
+        ITEMS.stream()
+            .map(item -> StepId.of(plan.keyOf(item.task(plan.template())), 1).value())
+            .toList();
     for (int i = 0; i < ids.size(); i++) {
       log.submit(
           ids.get(i),

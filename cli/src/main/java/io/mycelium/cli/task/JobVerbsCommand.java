@@ -7,6 +7,8 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** The verbs of jobs. */
 @Command(
     name = "job",
-    description = "Follows, cancels and retries jobs, and gets their outputs.",
+    description = "Follows, cancels, retries and erases jobs, and gets their outputs.",
     footer = "%n'mycelium run --each' starts a job, and 'mycelium get jobs' lists them.")
 public final class JobVerbsCommand extends CommandGroup {
   private static final String NAME = "The job's whole name.";
@@ -25,7 +27,7 @@ public final class JobVerbsCommand extends CommandGroup {
       "Waits for the job's end, and fails unless every item succeeded.";
 
   public JobVerbsCommand() {
-    super("status, items, output, cancel or retry");
+    super("status, items, output, cancel, retry or erase");
   }
 
   @Command(
@@ -81,6 +83,9 @@ public final class JobVerbsCommand extends CommandGroup {
     JobReport report = new JobReport(verb);
     OutputFolder into = new OutputFolder(folder, overwrite);
     JobFacts now = report.jobs().status(name);
+    if ("erased".equals(now.content())) {
+      throw new RefusedException("job %s was erased, and with it its outputs".formatted(name));
+    }
     into.create();
     JobOutputs outputs = new JobOutputs(new FleetClient(verb.fleet.client()), verb.fleet, into);
     JobFacts job = wait ? report.ended(now, JobReport.NO_LIMIT, outputs) : now;
@@ -104,5 +109,14 @@ public final class JobVerbsCommand extends CommandGroup {
     JobReport report = new JobReport(verb);
     JobFacts job = report.jobs().retry(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.started(job);
+  }
+
+  @Command(
+      name = "erase",
+      description =
+          "Destroys the inputs, results, files and logs of an ended job for good. It must have been submitted with tasks.erasable on.")
+  int erase(
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return Erasing.run(verb, JobsApi.ERASE_JOB.at(name), "job " + name);
   }
 }

@@ -9,6 +9,7 @@ import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ScheduleClient;
+import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
@@ -29,7 +30,7 @@ public final class ScheduleVerbsCommand extends CommandGroup {
   private static final String NAME = "The schedule's whole name.";
 
   public ScheduleVerbsCommand() {
-    super("add, pause, resume, trigger or remove");
+    super("add, pause, resume, trigger, remove or erase");
   }
 
   @Command(name = "pause", description = "Lets no further run become due.")
@@ -69,6 +70,15 @@ public final class ScheduleVerbsCommand extends CommandGroup {
         "Schedule %s is removed.".formatted(removed.schedule()));
     schedule.ifPresent(known -> sayWhatGoesOn(known, known.runs(), verb));
     return ExitCodes.DONE;
+  }
+
+  @Command(
+      name = "erase",
+      description =
+          "Removes a schedule, and destroys its input and the content of all its runs for good. It must have been added with tasks.erasable on.")
+  int erase(
+      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return Erasing.run(verb, SchedulesApi.ERASE_SCHEDULE.at(name), "schedule " + name);
   }
 
   private static Optional<ScheduleFacts> describe(FleetOptions fleet, String name) {

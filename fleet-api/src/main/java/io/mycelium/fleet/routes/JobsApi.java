@@ -1,6 +1,7 @@
 package io.mycelium.fleet.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
@@ -81,6 +82,15 @@ public final class JobsApi {
               JobFacts.class,
               "Runs the items of an ended job that have not succeeded")
           .with(REQUEST_ID);
+
+  public static final Operation<Void, Resource> ERASE_JOB =
+      API.order(
+              "/v1/jobs/{job}/erase",
+              "eraseJob",
+              TasksApi.ErasureFacts.class,
+              "Destroys the inputs, results, files and logs of an erasable job; repeat it until it is done")
+          .needs(Access.ADMIN)
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, ListPage> LIST_ITEMS =
       API.get(
@@ -244,7 +254,11 @@ public final class JobsApi {
               "With the option reuse, after the job's end: the items that did not run; absent in lists")
           @Nullable Integer reused,
       @Field("With the option reuse: the inputs of the component that the key does not cover")
-          @Nullable List<String> leftOut)
+          @Nullable List<String> leftOut,
+      @Field(
+              oneOf = "erasable erased",
+              value = "Only if it was submitted with tasks.erasable on; absent in lists")
+          @Nullable String content)
       implements ApiRecord {
     /** A job without reuse. */
     public JobFacts(
@@ -264,7 +278,7 @@ public final class JobsApi {
         @Nullable List<JobItemFacts> failures) {
       this(
           job, component, operation, state, items, succeeded, failed, running, waiting, parallel,
-          submitted, principal, reason, failures, null, null);
+          submitted, principal, reason, failures, null, null, null);
     }
 
     /** Whether no item is open. */

@@ -1,5 +1,6 @@
 package io.mycelium.fleet.routes;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.Resource;
@@ -52,6 +53,15 @@ public final class SchedulesApi {
           "removeSchedule",
           RemovedScheduleFacts.class,
           "Removes a schedule; runs that have started go on");
+
+  public static final Operation<Void, Resource> ERASE_SCHEDULE =
+      API.order(
+              "/v1/schedules/{schedule}/erase",
+              "eraseSchedule",
+              TasksApi.ErasureFacts.class,
+              "Removes an erasable schedule, and erases its input and all its runs; repeat it until it is done")
+          .needs(Access.ADMIN)
+          .with(Detail.IDEMPOTENT);
 
   private SchedulesApi() {}
 

@@ -96,7 +96,7 @@ public final class TasksApi {
               "/v1/tasks/{task}/erase",
               "eraseTask",
               ErasureFacts.class,
-              "Destroys the input, result, files and logs of an erasable task; repeat it until it is done")
+              "Destroys the input, result, files and logs of an erasable task, item or run with its steps; repeat it until it is done")
           .needs(Access.ADMIN)
           .with(Detail.IDEMPOTENT);
 
@@ -393,10 +393,23 @@ public final class TasksApi {
       boolean done,
       @Field("The events that were searched for other uses of the files") long eventsRead,
       int deletedFiles,
-      @Field("The files that stay, each with what needs it") Map<String, String> keptFiles,
+      @Field("The files that stay, each with what needs it; at most 1,000")
+          Map<String, String> keptFiles,
       @Field("The nodes that have not answered; they delete their copies when they are back")
-          List<String> pendingNodes)
-      implements ApiRecord {}
+          List<String> pendingNodes,
+      @Field("The tasks that are erased so far, with items and steps") int erasedTasks,
+      @Field("Sentences on other content that stays") List<String> notes)
+      implements ApiRecord {
+    /** The facts that version 0.2.0 has. */
+    public ErasureFacts(
+        boolean done,
+        long eventsRead,
+        int deletedFiles,
+        Map<String, String> keptFiles,
+        List<String> pendingNodes) {
+      this(done, eventsRead, deletedFiles, keptFiles, pendingNodes, 0, List.of());
+    }
+  }
 
   private TasksApi() {}
 }

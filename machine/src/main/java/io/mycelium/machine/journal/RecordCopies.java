@@ -5,9 +5,11 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.persistence.SharedRecords;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Copies the shared records that move with a journal: the join tokens, the keys of erasable tasks,
@@ -31,11 +33,24 @@ public final class RecordCopies {
 
   private static final String TASK_KEYS = "task-key-";
 
+  /** The kinds of the records of encrypted pages of items that no job has taken yet. */
+  public static final List<String> UPLOADS =
+      IntStream.range(0, 16).mapToObj(kind -> "page-upload-" + kind).toList();
+
+  /** The kinds of the records with the keys of tasks, jobs and schedules. */
+  public static final List<String> KEYS =
+      IntStream.range(0, TASK_KEY_KINDS).mapToObj(kind -> TASK_KEYS + kind).toList();
+
   private RecordCopies() {}
 
   /** The kind of the record with a task's key. */
   public static String kindOfKey(TaskId task) {
-    return TASK_KEYS + Math.floorMod(task.value().hashCode(), TASK_KEY_KINDS);
+    return kindOf(task.value(), KEYS);
+  }
+
+  /** The one of these kinds to which a name belongs. */
+  public static String kindOf(String name, List<String> kinds) {
+    return kinds.get(Math.floorMod(name.hashCode(), kinds.size()));
   }
 
   /**
@@ -45,9 +60,8 @@ public final class RecordCopies {
     copy(source, target, JOIN_TOKENS, _ -> true);
     copy(source, target, ROSTER, RecordCopies::isWorker);
     copy(source, target, DEPARTED, _ -> true);
-    for (int kind = 0; kind < TASK_KEY_KINDS; kind++) {
-      copy(source, target, TASK_KEYS + kind, _ -> true);
-    }
+    KEYS.forEach(kind -> copy(source, target, kind, _ -> true));
+    UPLOADS.forEach(kind -> copy(source, target, kind, _ -> true));
   }
 
   private static void copy(

@@ -84,6 +84,11 @@ public record NodeFolders(Path root) {
     return root.resolve("sealing.draft");
   }
 
+  /** How far the node has applied the log of erasures. */
+  public Path appliedErasures() {
+    return root.resolve("erasures.applied");
+  }
+
   /** The logs of the attempts that ran on the node. */
   public Path attemptLogs() {
     return root.resolve("attempt-logs");

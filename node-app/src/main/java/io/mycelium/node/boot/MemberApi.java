@@ -144,7 +144,7 @@ final class MemberApi implements AutoCloseable {
     routes.addAll(features.files.routes());
     routes.add(features.address.discovery());
     routes.addAll(kinds(regions, settings));
-    routes.add(
+    routes.addAll(
         ErasureWiring.start(
             context,
             agent.erasure(),

@@ -1,11 +1,22 @@
 package io.mycelium.node.erasure;
 
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
-import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,60 +24,151 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the log of erasures on a member, from its first entry at each start, and passes entries
- * on to the workers that they name. One caller; blocks.
+ * Applies the log of erasures on a member, and passes entries on to the workers that they name. A
+ * file notes up to which entry all that is done, so that a start reads only the later ones. One
+ * caller; blocks.
  */
-public final class ErasureFollower implements Runnable {
+final class ErasureFollower implements Runnable {
+  /** A new worker is in this node's copy of the roster long before. */
+  static final Duration UNKNOWN_LIMIT = Duration.ofDays(1);
+
+  private static final int PAGE = 500;
+
   private final JournalReader journal;
-  private final Function<Erasure, List<Digest>> local;
+  private final Path note;
+  private final Nodes nodes;
   private final BiConsumer<Erasure, List<Digest>> further;
-  private final RelayedLogs.Relay relay;
-  private final Supplier<Set<NodeId>> members;
-  private final Predicate<NodeId> removed;
-  private final Map<NodeId, Queue<Erasure>> ofWorkers = new HashMap<>();
-  private long next = 1;
+  private final InstantSource clock;
+  private final Map<NodeId, Queue<Entry>> ofWorkers = new HashMap<>();
+  private @Nullable Position read;
+  private Position noted = Position.START;
+
+  /**
+   * The nodes that apply entries. Each answers with further files, as {@link LocalErasure} does.
+   *
+   * @param members those that follow the log by themselves
+   * @param known all nodes that are not removed
+   */
+  record Nodes(
+      Function<Erasure, List<Digest>> local,
+      BiFunction<NodeId, Erasure, Optional<List<Digest>>> worker,
+      Supplier<Set<NodeId>> members,
+      Supplier<Set<NodeId>> known) {}
+
+  /** An event of the log. Its digest tells it from the one that a restored journal has there. */
+  private record Position(long sequenceNr, Digest digest) {
+    static final Position START = new Position(0, Envelope.GENESIS);
+
+    static Position of(Envelope event) {
+      return new Position(event.sequenceNr(), event.digest());
+    }
+
+    String text() {
+      return sequenceNr + " " + digest.hex();
+    }
+  }
+
+  private record Entry(Erasure erasure, Position before, Instant time) {}
 
   /**
    * A follower that has read nothing yet.
    *
    * @param further erases the files that a node names in answer to an entry
-   * @param removed whether a node has left for good, so that no entry can reach it; may block
    */
-  public ErasureFollower(
+  ErasureFollower(
       JournalReader journal,
-      Function<Erasure, List<Digest>> local,
+      Path note,
+      Nodes nodes,
       BiConsumer<Erasure, List<Digest>> further,
-      RelayedLogs.Relay relay,
-      Supplier<Set<NodeId>> members,
-      Predicate<NodeId> removed) {
+      InstantSource clock) {
     this.journal = journal;
-    this.local = local;
+    this.note = note;
+    this.nodes = nodes;
     this.further = further;
-    this.relay = relay;
-    this.members = members;
-    this.removed = removed;
+    this.clock = clock;
   }
 
   @Override
   public void run() {
-    journal.forEach(
-        Erasure.ENTITY,
-        next,
-        row -> {
-          Erasure.of(row.envelope()).filter(Erasure::done).ifPresent(this::apply);
-          next = row.sequenceNr() + 1;
-        });
+    try {
+      if (read == null) {
+        noted = readNote();
+        read = noted;
+      }
+      for (List<Envelope> page = after(read); !page.isEmpty(); page = after(read)) {
+        read = apply(page, read);
+      }
+      passOn();
+      Position done =
+          ofWorkers.values().stream()
+              .map(waiting -> waiting.element().before())
+              .min(Comparator.comparingLong(Position::sequenceNr))
+              .orElse(read);
+      if (!done.equals(noted)) {
+        AtomicFile.replace(note, draft -> Files.writeString(draft, done.text()));
+        noted = done;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Position readNote() throws IOException {
+    String text = Files.exists(note) ? Files.readString(note, StandardCharsets.ISO_8859_1) : "";
+    if (!text.matches("[1-9][0-9]{0,17} [0-9a-f]{64}")) {
+      return Position.START;
+    }
+    long number = Long.parseLong(text, 0, text.indexOf(' '), 10);
+    return journal.envelopes(Erasure.ENTITY, number, number, 1).stream()
+        .map(Position::of)
+        .filter(found -> found.text().equals(text))
+        .findFirst()
+        .orElse(Position.START);
+  }
+
+  private List<Envelope> after(Position position) {
+    return journal.envelopes(Erasure.ENTITY, position.sequenceNr() + 1, Long.MAX_VALUE, PAGE);
+  }
+
+  private Position apply(List<Envelope> page, Position start) {
+    List<Entry> entries = new ArrayList<>();
+    Position before = start;
+    for (Envelope event : page) {
+      Erasure erasure = Erasure.of(event).filter(Erasure::done).orElse(null);
+      if (erasure != null) {
+        entries.add(new Entry(erasure, before, event.time().wall()));
+      }
+      before = Position.of(event);
+    }
+    // A later entry often has the files that the node names for an earlier one.
+    entries.stream()
+        .map(Entry::erasure)
+        .filter(erasure -> !nodes.local().apply(erasure).isEmpty())
+        .toList()
+        .forEach(erasure -> further.accept(erasure, nodes.local().apply(erasure)));
+    for (Entry entry : entries) {
+      entry.erasure().nodes().stream()
+          .filter(node -> !nodes.members().get().contains(node))
+          .forEach(node -> ofWorkers.computeIfAbsent(node, _ -> new ArrayDeque<>()).add(entry));
+    }
+    return before;
+  }
+
+  private void passOn() {
     // Members follow the log by themselves.
-    ofWorkers.keySet().removeAll(members.get());
-    ofWorkers.keySet().removeIf(removed);
+    ofWorkers.keySet().removeAll(nodes.members().get());
+    Set<NodeId> known = nodes.known().get();
+    Instant old = clock.instant().minus(UNKNOWN_LIMIT);
     ofWorkers.forEach(
         (worker, waiting) -> {
-          while (!waiting.isEmpty() && applyOn(worker, waiting.element())) {
+          waiting.removeIf(entry -> !known.contains(worker) && entry.time().isBefore(old));
+          while (!waiting.isEmpty() && applyOn(worker, waiting.element().erasure())) {
             waiting.remove();
           }
         });
@@ -74,15 +176,8 @@ public final class ErasureFollower implements Runnable {
   }
 
   private boolean applyOn(NodeId worker, Erasure erasure) {
-    Optional<List<Digest>> answer = LocalErasure.on(worker, erasure, relay);
+    Optional<List<Digest>> answer = nodes.worker().apply(worker, erasure);
     answer.ifPresent(files -> further.accept(erasure, files));
     return answer.isPresent();
-  }
-
-  private void apply(Erasure erasure) {
-    further.accept(erasure, local.apply(erasure));
-    erasure.nodes().stream()
-        .filter(node -> !members.get().contains(node))
-        .forEach(node -> ofWorkers.computeIfAbsent(node, _ -> new ArrayDeque<>()).add(erasure));
   }
 }

@@ -1,57 +1,109 @@
 package io.mycelium.node.erasure;
 
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleCommand;
+import io.mycelium.actors.schedule.ScheduleReply;
+import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.file.FileWiring;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
-import java.util.function.Predicate;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
-/** Wires the erasure of tasks on a member. */
+/** Wires the erasure of tasks, jobs and schedules on a member. */
 public final class ErasureWiring {
   /** A node is told of an erasure at once; this is for one that it has missed, and for workers. */
   private static final Duration FOLLOW_EVERY = Duration.ofSeconds(10);
 
+  private static final Duration EXPIRE_EVERY = Duration.ofHours(1);
+  private static final Duration ENTITY_LIMIT = Duration.ofSeconds(5);
+  private static final int TRIES = 4;
+
   private ErasureWiring() {}
 
-  /** Starts to follow the log of erasures, and returns the route. */
-  public static Route start(
+  /** Starts to follow the log of erasures, and returns the routes. */
+  public static List<Route> start(
       NodeContext context,
       LocalErasure local,
       FleetFiles store,
       FileWiring files,
-      JournalReader archived,
-      Predicate<NodeId> departed) {
+      JournalReader archived) {
     NodeRelay relay = NodeRelay.of(context);
-    TaskEraser eraser =
-        new TaskEraser(
-            new TaskEraser.Ports(
-                archived,
-                context.entities(),
-                StoredTaskKeys.of(context),
-                who -> context.store(Erasure.STORE, who),
-                store,
-                files::needed,
-                relay,
-                () ->
-                    store.peers().names().get().keySet().stream()
-                        .filter(node -> context.workers().find(node).isEmpty())
-                        .collect(Collectors.toSet())));
+    StoredTaskKeys keys = StoredTaskKeys.of(context);
+    PlanKeys plans = PlanKeys.of(KeyRecords.of(context));
+    Supplier<Set<NodeId>> known = () -> store.peers().names().get().keySet();
+    Function<String, ErasureLog> logs =
+        who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
+    FileEraser deleter =
+        new FileEraser(
+            archived,
+            keys,
+            store,
+            files::needed,
+            relay,
+            () ->
+                known.get().stream()
+                    .filter(node -> context.workers().find(node).isEmpty())
+                    .collect(Collectors.toSet()));
     context.repeatBlocking(
         "following erasures",
         FOLLOW_EVERY,
         new ErasureFollower(
             archived,
-            local::apply,
-            eraser::eraseFurther,
-            relay,
-            () -> context.reach().get().members(),
-            departed.or(context.self().expulsion().revoked()::has)));
-    return eraser.route();
+            context.folders().appliedErasures(),
+            new ErasureFollower.Nodes(
+                local::apply,
+                (worker, erasure) -> LocalErasure.on(worker, erasure, relay),
+                () -> context.reach().get().members(),
+                known),
+            (erasure, further) -> deleter.deleteFurther(erasure, further, logs.apply("core")),
+            InstantSource.system()));
+    context.repeatBlocking("expiring unused items", EXPIRE_EVERY, plans.uploads()::expire);
+    return new ErasureRoutes(
+            new Targets(new EntityEvents(archived), plans, keys),
+            new TaskEraser(
+                archived,
+                (task, command) -> ask(context, TaskActor.KEY, task.value(), command),
+                keys,
+                deleter),
+            logs,
+            (name, cause) -> {
+              var _ =
+                  ErasureWiring.<ScheduleCommand, ScheduleReply>ask(
+                      context,
+                      ScheduleActor.KEY,
+                      name.value(),
+                      replyTo -> new ScheduleCommand.Remove(cause, replyTo));
+            })
+        .routes();
+  }
+
+  /** A task that is passivated drops the commands that wait for its key, so they are repeated. */
+  private static <C, R> R ask(
+      NodeContext context, EntityTypeKey<C> type, String id, Function<ActorRef<R>, C> command) {
+    for (int tried = 1; ; tried++) {
+      try {
+        return context.entities().ask(type, id, command, ENTITY_LIMIT).toCompletableFuture().join();
+      } catch (CompletionException e) {
+        if (tried == TRIES) {
+          throw e;
+        }
+      }
+    }
   }
 }

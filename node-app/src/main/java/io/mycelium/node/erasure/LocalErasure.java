@@ -3,6 +3,7 @@ package io.mycelium.node.erasure;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileFolder;
@@ -37,11 +38,13 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
   /** Returns the further files of the task that the fleet may have, and that no event may name. */
   public List<Digest> apply(Erasure erasure) {
     List<Digest> further = new ArrayList<>();
-    for (long number = 1; number <= erasure.attempts(); number++) {
-      LeaseHolder attempt = new LeaseHolder(erasure.task(), number);
-      AttemptStore.erase(attempts, attempt);
-      logs.erase(attempt);
-      further.addAll(logs.digests().remove(attempt, erasure.files()));
+    for (TaskId task : erasure.tasks()) {
+      for (long number = 1; number <= erasure.attempts(); number++) {
+        LeaseHolder attempt = new LeaseHolder(task, number);
+        AttemptStore.erase(attempts, attempt);
+        logs.erase(attempt);
+        further.addAll(logs.digests().remove(attempt, erasure.files()));
+      }
     }
     erasure.files().forEach(file -> files.erase(file, erasure.untilMs()));
     return further;

@@ -19,6 +19,7 @@ import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptStore;
+import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
@@ -56,7 +57,7 @@ public final class FileWiring {
     files.fetcher().early().follow(uploads);
     JournalReader journal = context.journal();
     PlannedFiles planned =
-        new PlannedFiles(journal, files::read, limits.retention(), InstantSource.system());
+        new PlannedFiles(journal, KeyRecords.of(context), files::read, limits.retention(), InstantSource.system());
     SealedDigests sealed =
         new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
     this.needed =

@@ -33,6 +33,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.api.actors.PlannedFiles;
+import io.mycelium.node.content.KeyRecords;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -150,7 +151,12 @@ final class NeedsOfJobsTest {
 
   private static Optional<Set<Digest>> needed(
       JournalStore store, Function<StoredFile, byte[]> lists) {
-    return new PlannedFiles(store.reader(), lists, Duration.ofDays(14), InstantSource.system())
+    return new PlannedFiles(
+            store.reader(),
+            new KeyRecords(store.records()),
+            lists,
+            Duration.ofDays(14),
+            InstantSource.system())
         .and(Set.of());
   }
 

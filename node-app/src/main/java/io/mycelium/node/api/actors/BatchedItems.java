@@ -51,7 +51,7 @@ final class BatchedItems {
         .flatMap(this::ask)
         .flatMap(
             batch ->
-                BatchTasks.archived(batch, id)
+                BatchTasks.gone(batch, id)
                     .or(
                         () ->
                             Optional.ofNullable(BatchTasks.items(batch).get(JobName.itemOf(id)))));

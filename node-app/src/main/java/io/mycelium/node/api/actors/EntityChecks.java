@@ -105,12 +105,11 @@ public final class EntityChecks {
     this.asking = new EntityClient(parts.entities(), parts.journal());
     this.onsets = new Onsets(parts.journal());
     this.statements = new StatementTimes(parts.journal());
-    JobQueries jobs = new JobQueries(asking, parts.journal());
     this.failedJobs =
         new FailedJobs(
             parts.journal(),
-            jobs.names().prefix(),
-            name -> jobs.find(new JobName(name)).map(JobReply.Description::state));
+            asking.names(JobActor.KEY).prefix(),
+            name -> JobQueries.find(asking, new JobName(name)).map(JobReply.Description::state));
   }
 
   /**

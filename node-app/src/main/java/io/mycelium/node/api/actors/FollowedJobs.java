@@ -7,6 +7,9 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.AwaitedJobs;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
 import io.mycelium.distribution.Deadline;
@@ -46,8 +49,7 @@ public final class FollowedJobs implements AwaitedJobs {
 
   /** The port of one member. */
   public FollowedJobs(NodeContext context, FleetFiles files) {
-    this.jobs =
-        new JobQueries(new EntityClient(context.entities(), context.journal()), context.journal());
+    this.jobs = new JobQueries(new EntityClient(context.entities(), context.journal()), context);
     this.stored = new StoredTasks(context.journal());
     this.files = files;
   }
@@ -110,7 +112,7 @@ public final class FollowedJobs implements AwaitedJobs {
   }
 
   private List<TaskFile> outputs(JobName name, JobState job) {
-    ItemReader reader = new ItemReader(jobs.journal());
+    PlainItems reader = jobs.items(job.plan());
     BatchedItems batched = new BatchedItems(jobs.asking());
     List<TaskFile> all =
         IntStream.range(0, job.plan().items())
@@ -127,8 +129,11 @@ public final class FollowedJobs implements AwaitedJobs {
   }
 
   private List<TaskFile> outputs(
-      JobName name, JobState job, int item, ItemReader reader, BatchedItems batched) {
-    String folder = reader.item(job.plan(), item).name() + "/";
+      JobName name, JobState job, int item, PlainItems reader, BatchedItems batched) {
+    if (reader.isErased(item)) {
+      throw erased(item);
+    }
+    String folder = reader.name(item) + "/";
     List<TaskFile> passed =
         batched
             .succeeded(name, job.plan(), item)
@@ -137,7 +142,7 @@ public final class FollowedJobs implements AwaitedJobs {
                 () ->
                     stored
                         .find(stored.ofItem(name, job, item, reader))
-                        .map(task -> passedOn(task.outputs(), task.result(), files)))
+                        .map(task -> passedOn(task.outputs(), resultOf(task, item), files)))
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
@@ -147,6 +152,25 @@ public final class FollowedJobs implements AwaitedJobs {
         .filter(file -> !file.name().equals(KilledMarker.NAME))
         .map(file -> TaskFile.of(folder + file.name(), file.content()))
         .toList();
+  }
+
+  private byte[] resultOf(StoredTask task, int item) {
+    if (!task.isErasable()) {
+      return task.result();
+    }
+    if (jobs.asking()
+                .untilAnswered(
+                    TaskActor.KEY, task.first().task().value(), TaskCommand.Describe::new)
+            instanceof TaskReply.Description known
+        && known.result() != null) {
+      return known.result();
+    }
+    throw erased(item);
+  }
+
+  private static IllegalArgumentException erased(int item) {
+    return new IllegalArgumentException(
+        "item %d is erased; run the job again under a new name".formatted(item + 1));
   }
 
   /** A task's outputs, with {@link StoredTask#printed}, which this stores. */

@@ -4,7 +4,6 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobPlan;
-import io.mycelium.actors.job.JobState;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -12,8 +11,6 @@ import io.mycelium.persistence.JournalReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -66,7 +63,8 @@ final class ItemReader {
     }
   }
 
-  private ItemPage read(Digest digest) {
+  /** A page, which is not kept. */
+  ItemPage read(Digest digest) {
     return pages
         .first(digest.hex())
         .map(event -> ItemPageActor.EVENTS.decode(event.payload()))
@@ -76,14 +74,5 @@ final class ItemReader {
                     ApiError.NOT_FOUND,
                     "there is no page of items %s; store it with POST /v1/job-items"
                         .formatted(digest.hex())));
-  }
-
-  /** The open items of a batch, from this one on. */
-  SortedMap<Integer, ItemPage.Item> openOfBatch(JobState job, int first) {
-    SortedMap<Integer, ItemPage.Item> open = new TreeMap<>();
-    IntStream.range(first, job.plan().firstOfBatch(first) + job.plan().batch())
-        .filter(item -> job.statusOf(item) == JobState.Status.RUNNING)
-        .forEach(item -> open.put(item, item(job.plan(), item)));
-    return open;
   }
 }

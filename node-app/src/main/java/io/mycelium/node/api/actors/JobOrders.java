@@ -20,6 +20,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.StoredItemsFacts;
+import io.mycelium.node.content.PlanKeys;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +50,7 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipe
     JobPlan stored = jobs.find(name).map(known -> known.state().plan()).orElse(null);
     JobPlan asked = DefaultWidth.applied(given, stored, plans.gate());
     if (stored != null) {
-      JobPlan again = repeated(asked, stored);
-      return order(name, replyTo -> new JobCommand.Submit(again, by, replyTo));
+      return submitAgain(name, asked, stored, by);
     }
     plans.requireWebhook(asked);
     requireFreeIds(name, asked);
@@ -69,7 +69,27 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipe
                 isUploading
                     ? InstantSource.system().instant().plus(ArrivingFiles.UPLOAD_LIMIT)
                     : null);
-    return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
+    JobPlan kept = plans.stored(PlanKeys.owner(name), plan, null);
+    JobReply reply =
+        jobs.asking()
+            .order(JobActor.KEY, name.value(), replyTo -> new JobCommand.Submit(kept, by, replyTo));
+    // A concurrent request may have stored the same job under other keys.
+    return reply instanceof JobReply.Refused
+        ? submitAgain(name, asked, jobs.require(name).plan(), by)
+        : shown(name, reply);
+  }
+
+  private Resource submitAgain(JobName name, JobPlan asked, JobPlan stored, Submitter by) {
+    requireContent(name, jobs.items(stored));
+    JobPlan again = repeated(plans.repeated(asked, stored).orElse(asked), stored);
+    return order(name, replyTo -> new JobCommand.Submit(again, by, replyTo));
+  }
+
+  private static void requireContent(JobName name, PlainItems items) {
+    if (items.isErased()) {
+      throw new ApiException(
+          ApiError.CONFLICT, "job %s was erased; submit its work under a new name".formatted(name));
+    }
   }
 
   /** A repeated request for any version means the pre-release that the job has stored. */
@@ -105,6 +125,8 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipe
     JobState job = jobs.require(name);
     // The entity refuses any other job.
     if (!job.isOpen() && job.status() != JobState.Status.SUCCEEDED) {
+      PlainItems items = jobs.items(job.plan());
+      requireContent(name, items);
       if (!recipes.applied(job.plan()).equals(job.plan())) {
         throw new ApiException(
             ApiError.CONFLICT,
@@ -116,13 +138,17 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipe
               name.task(0),
               job.plan(),
               by,
-              item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
+              item -> job.statusOf(item) != JobState.Status.SUCCEEDED && !items.isErased(item));
     }
     return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
   }
 
   private Resource order(JobName name, Function<ActorRef<JobReply>, JobCommand> command) {
-    return switch (jobs.asking().order(JobActor.KEY, name.value(), command)) {
+    return shown(name, jobs.asking().order(JobActor.KEY, name.value(), command));
+  }
+
+  private Resource shown(JobName name, JobReply reply) {
+    return switch (reply) {
       case JobReply.Description job -> jobs.shown(name, job);
       case JobReply.Refused(String text) -> throw new ApiException(ApiError.CONFLICT, text);
       case JobReply.Unknown _, JobReply.PageStored _ ->

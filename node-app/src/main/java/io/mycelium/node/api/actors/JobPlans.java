@@ -22,18 +22,28 @@ import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.notify.Webhooks;
 import io.mycelium.persistence.JournalReader;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Stores pages of items, and makes plans from requests. Calls block, and throw their refusals. */
-record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate, Webhooks webhooks) {
+record JobPlans(
+    EntityClient asking,
+    JournalReader journal,
+    VersionGate gate,
+    Webhooks webhooks,
+    PlanKeys keys,
+    BooleanSupplier erasable) {
   private static final Version SINCE = Version.parse("0.2.0");
 
   Digest store(List<JobItem> items, Submitter by) {
@@ -43,9 +53,10 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate, We
               .formatted(items.size(), JobsApi.MAX_PAGE_ITEMS));
     }
     FileNames.check(items.stream().map(JobItem::name).toList());
-    ItemPage page =
+    ItemPage plain =
         new ItemPage(items.stream().map(item -> naming(item.name(), () -> item(item))).toList());
     requireVersion();
+    ItemPage page = stored(plain);
     Digest digest = ItemPageActor.digest(page);
     var _ =
         asking.<ItemPageCommand, JobReply>order(
@@ -53,6 +64,38 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate, We
             digest.hex(),
             replyTo -> new ItemPageCommand.Store(page, by.cause("store-items"), replyTo));
     return digest;
+  }
+
+  private ItemPage stored(ItemPage plain) {
+    if (!erasable.getAsBoolean() || plain.items().stream().allMatch(item -> item.input() == null)) {
+      return plain;
+    }
+    requireVersionOfErasure();
+    return EntityClient.reading(() -> keys.uploads().encrypted(plain));
+  }
+
+  /**
+   * A plan as its owner stores it: erasable while that setting is on, or if its items are.
+   *
+   * @param replaced the plan that the owner has now; null for none
+   */
+  JobPlan stored(String owner, JobPlan plan, @Nullable JobPlan replaced) {
+    if (!erasable.getAsBoolean()
+        && plan.pages().stream().allMatch(page -> page.encrypted() == null)) {
+      return plan;
+    }
+    requireVersionOfErasure();
+    return EntityClient.reading(() -> keys.encrypted(owner, plan, replaced));
+  }
+
+  /** See {@link PlanKeys#repeated}. */
+  Optional<JobPlan> repeated(JobPlan asked, JobPlan stored) {
+    return EntityClient.reading(() -> keys.repeated(asked, stored));
+  }
+
+  private void requireVersionOfErasure() {
+    gate.refusal("a job or a schedule under the setting tasks.erasable", Version.parse("0.3.0"))
+        .ifPresent(Outcome::orThrow);
   }
 
   private static ItemPage.Item item(JobItem item) {
@@ -130,11 +173,15 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate, We
   }
 
   private JobPlan.Page checked(Digest digest, NetworkTask template, IntConsumer hashes) {
-    List<ItemPage.Item> items = new ItemReader(journal).page(digest);
+    ItemPage page = new ItemReader(journal).read(digest);
+    List<ItemPage.Item> items = page.items();
     items.forEach(item -> naming(item.name(), () -> item.task(template)));
     items.forEach(item -> hashes.accept(item.name().hashCode()));
     return new JobPlan.Page(
-        digest, items.size(), items.stream().mapToInt(item -> item.files().size()).sum());
+        digest,
+        items.size(),
+        items.stream().mapToInt(item -> item.files().size()).sum(),
+        page.encryption() == null ? null : true);
   }
 
   private void requireVersion() {

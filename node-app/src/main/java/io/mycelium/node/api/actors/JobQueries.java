@@ -7,7 +7,12 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListPage;
@@ -17,6 +22,9 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.node.api.ListFilter;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
+import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +37,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
-record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) implements Listing {
+record JobQueries(EntityClient asking, JournalReader journal, PlanKeys keys, JobIndex index)
+    implements Listing {
   private static final int ASKED_AT_ONCE = 8;
   private static final int LISTED_ITEMS = 500;
   static final int MAX_OPEN_JOBS = 1_000;
@@ -37,8 +46,17 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
   /** The most jobs that the filters of one page reject before it ends with a cursor. */
   private static final int MAX_PASSED = 200;
 
-  JobQueries(EntityClient asking, JournalReader journal) {
-    this(asking, journal, new JobIndex(asking.names(JobActor.KEY)));
+  JobQueries(EntityClient asking, NodeContext context) {
+    this(
+        asking,
+        context.journal(),
+        PlanKeys.of(KeyRecords.of(context)),
+        new JobIndex(asking.names(JobActor.KEY)));
+  }
+
+  /** A reader of a plan's items for one request. */
+  PlainItems items(JobPlan plan) {
+    return new PlainItems(plan, new ItemReader(journal), keys);
   }
 
   EntityNames names() {
@@ -46,7 +64,11 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
   }
 
   Optional<JobReply.Description> find(JobName name) {
-    return names().has(name.value()) ? ask(name) : Optional.empty();
+    return find(asking, name);
+  }
+
+  static Optional<JobReply.Description> find(EntityClient asking, JobName name) {
+    return asking.names(JobActor.KEY).has(name.value()) ? ask(asking, name) : Optional.empty();
   }
 
   /** Refuses a further job while too many are open. */
@@ -63,7 +85,7 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
     return find(name).orElseThrow(() -> KindRefusals.missing(ResourceKind.JOBS, name)).state();
   }
 
-  private Optional<JobReply.Description> ask(JobName name) {
+  private static Optional<JobReply.Description> ask(EntityClient asking, JobName name) {
     return asking.untilAnswered(JobActor.KEY, name.value(), JobCommand.Describe::new)
             instanceof JobReply.Description job
         ? Optional.of(job)
@@ -117,7 +139,8 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             .gather(
                 Gatherers.mapConcurrent(
                     ASKED_AT_ONCE,
-                    name -> ask(name).map(job -> summary(name, job, null)).stream().toList()))
+                    name ->
+                        ask(asking, name).map(job -> summary(name, job, null)).stream().toList()))
             .flatMap(job -> ListFilter.page(kind, job, filters).items().stream())
             .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
             .toList();
@@ -133,7 +156,7 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
           "state '%s' is none of waiting, running, succeeded, failed".formatted(state));
     }
     JobState job = require(name);
-    ItemReader reader = new ItemReader(journal);
+    PlainItems reader = items(job.plan());
     int total = job.plan().items();
     int[] found =
         IntStream.range(Math.clamp(from, 0, total), total)
@@ -150,7 +173,7 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
   }
 
   Resource shown(JobName name, JobReply.Description job) {
-    ItemReader reader = new ItemReader(journal);
+    PlainItems reader = items(job.state().plan());
     return summary(
         name,
         job,
@@ -161,16 +184,29 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             .toList());
   }
 
-  private JobItemFacts item(JobName name, JobState job, int item, ItemReader reader) {
+  private JobItemFacts item(JobName name, JobState job, int item, PlainItems reader) {
+    TaskId task = new StoredTasks(journal).ofItem(name, job, item, reader);
     return new JobItemFacts(
-        reader.item(job.plan(), item).name(),
-        new StoredTasks(journal).ofItem(name, job, item, reader).value(),
+        reader.name(item),
+        task.value(),
         job.statusOf(item).text(),
         job.failures().stream()
             .filter(failure -> failure.item() == item)
             .map(JobEvent.Failure::reason)
             .findFirst()
+            .map(reason -> job.plan().isErasable() ? failureOf(task).orElse(reason) : reason)
             .orElse(""));
+  }
+
+  /** Only the task of an erasable job's item has the message of its failure. */
+  private Optional<String> failureOf(TaskId id) {
+    return (asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new)
+                instanceof TaskReply.Description known
+            ? Optional.of(known)
+            : new BatchedItems(asking).describe(id))
+        .filter(task -> task.phase() == TaskReply.Phase.FAILED)
+        .filter(task -> task.content() == TaskReply.Content.ERASABLE)
+        .map(task -> Launch.failed(task.detail()).reason());
   }
 
   private Resource summary(
@@ -198,7 +234,15 @@ record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) im
             job.isOpen() ? described.delay() : "",
             failures,
             recipe == null || failures == null || job.isOpen() ? null : reused(name),
-            recipe == null ? null : recipe.leftOut()));
+            recipe == null ? null : recipe.leftOut(),
+            failures == null ? null : content(plan)));
+  }
+
+  private @Nullable String content(JobPlan plan) {
+    if (!plan.isErasable()) {
+      return null;
+    }
+    return items(plan).isErased() ? "erased" : "erasable";
   }
 
   private int reused(JobName name) {

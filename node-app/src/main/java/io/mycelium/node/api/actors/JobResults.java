@@ -41,7 +41,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
   ListPage of(JobName name, String numbers, boolean withContents) {
     JobState job = jobs.require(name);
     BatchedItems batched = new BatchedItems(jobs.asking());
-    ItemReader reader = new ItemReader(jobs.journal());
+    PlainItems reader = jobs.items(job.plan());
     List<Found> found = new ArrayList<>();
     Iterator<List<Integer>> rest =
         items(numbers, job.plan().items()).stream()
@@ -70,7 +70,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
                 each ->
                     new JobResultFacts(
                         each.item() + 1,
-                        reader.item(job.plan(), each.item()).name(),
+                        reader.name(each.item()),
                         job.statusOf(each.item()).text(),
                         each.task(),
                         each.outputs().stream()
@@ -81,7 +81,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
   }
 
   private Optional<Resource> describe(
-      JobName name, JobState job, int item, BatchedItems batched, ItemReader reader) {
+      JobName name, JobState job, int item, BatchedItems batched, PlainItems reader) {
     StoredTasks stored = new StoredTasks(jobs.journal());
     return job.statusOf(item) == JobState.Status.SUCCEEDED
         ? batched

@@ -30,7 +30,7 @@ final class JobType implements ResourceType {
 
   @Override
   public Listing listing(NodeContext context, EntityClient asking) {
-    return new JobQueries(asking, context.journal());
+    return new JobQueries(asking, context);
   }
 
   @Override

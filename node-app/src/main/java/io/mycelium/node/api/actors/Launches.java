@@ -21,6 +21,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,17 +37,20 @@ record Launches(
   private static final String BY_SCHEDULE = "schedule";
 
   /** The policy of this moment judges each item. */
-  Launch item(JobName name, JobState job, int item, ItemReader reader) {
+  Launch item(JobName name, JobState job, int item, PlainItems reader) {
     TaskId task = name.task(item);
     Cause cause = job.submitter().cause("job");
     if (job.cancelledBy() != null) {
-      return withdraw(task, cause, () -> reader.item(job.plan(), item).task(job.plan().template()));
+      return withdraw(task, job, () -> reader.task(item));
     }
     try {
       owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
-      NetworkTask body = reader.item(job.plan(), item).task(job.plan().template());
+      NetworkTask body = reader.task(item);
       admission.requireAllowed(task, body, job.submitter());
-      TaskReply reply = ask(task, replyTo -> new TaskCommand.Submit(body, cause, replyTo));
+      TaskReply reply =
+          ask(
+              task,
+              replyTo -> new TaskCommand.Submit(body, cause, replyTo, job.plan().isErasable()));
       // A task ignores a retry with the cause of its submission or of its last retry.
       boolean again =
           job.retriedBy() != null
@@ -64,40 +68,41 @@ record Launches(
   }
 
   /** See {@link JobPorts.Launcher#launchBatch}. An item that the policy refuses is left out. */
-  Launch batch(JobName name, JobState job, SortedMap<Integer, ItemPage.Item> open) {
-    TaskId task = name.batch(job.plan(), open.firstKey());
+  Launch batch(JobName name, JobState job, SortedSet<Integer> open, PlainItems reader) {
+    TaskId task = name.batch(job.plan(), open.first());
     Launch singly = Launch.failed("its items run in tasks of their own");
     if (taskStatus(task).isPresent()) {
       return Launch.OPEN;
     }
-    if (open.keySet().stream()
+    if (open.stream()
         .limit(job.retriedBy() == null ? 1 : open.size())
         .anyMatch(item -> asking.names(TaskActor.KEY).has(name.task(item).value()))) {
       return singly;
     }
     Cause cause = job.submitter().cause("job");
-    if (job.cancelledBy() != null) {
-      return BatchTasks.of(job, open)
-          .map(body -> ask(task, replyTo -> new TaskCommand.Withdraw(body, cause, replyTo)))
-          .map(_ -> Launch.OPEN)
-          .orElse(singly);
-    }
     try {
+      SortedMap<Integer, ItemPage.Item> items = new TreeMap<>();
+      open.stream()
+          .filter(item -> !reader.isErased(item))
+          .forEach(item -> items.put(item, reader.item(item)));
+      if (job.cancelledBy() != null) {
+        return BatchTasks.of(job, reader.template(), items)
+            .map(body -> withdrawn(task, job, body))
+            .map(_ -> Launch.OPEN)
+            .orElse(singly);
+      }
       owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
-      SortedMap<Integer, ItemPage.Item> allowed = new TreeMap<>(open);
-      allowed
-          .entrySet()
-          .removeIf(
-              item ->
-                  !admission.allows(
-                      name.task(item.getKey()),
-                      item.getValue().task(job.plan().template()),
-                      job.submitter()));
-      NetworkTask body = BatchTasks.of(job, allowed).orElse(null);
+      items
+          .keySet()
+          .removeIf(item -> !admission.allows(name.task(item), reader.task(item), job.submitter()));
+      NetworkTask body = BatchTasks.of(job, reader.template(), items).orElse(null);
       if (body == null) {
         return singly;
       }
-      TaskReply reply = ask(task, replyTo -> new TaskCommand.Submit(body, cause, replyTo));
+      TaskReply reply =
+          ask(
+              task,
+              replyTo -> new TaskCommand.Submit(body, cause, replyTo, job.plan().isErasable()));
       // A submission from before a recovery may have arrived meanwhile.
       return reply instanceof TaskReply.Refused refusal
               && refusal.reason() == TaskReply.Reason.OTHER_BODY
@@ -109,11 +114,9 @@ record Launches(
   }
 
   /** Withdraws an item's task without admission: nothing runs, and a retry is admitted anew. */
-  private Launch withdraw(TaskId task, Cause cause, Supplier<NetworkTask> item) {
+  private Launch withdraw(TaskId task, JobState job, Supplier<NetworkTask> item) {
     try {
-      NetworkTask body = item.get();
-      return ask(task, replyTo -> new TaskCommand.Withdraw(body, cause, replyTo))
-              instanceof TaskReply.Description known
+      return withdrawn(task, job, item.get()) instanceof TaskReply.Description known
           ? Launch.of(known)
           : Launch.OPEN;
     } catch (ApiException e) {
@@ -122,6 +125,12 @@ record Launches(
       // The item exceeds the limits of a task, so it was never submitted.
       return Launch.failed(String.valueOf(e.getMessage()));
     }
+  }
+
+  private TaskReply withdrawn(TaskId task, JobState job, NetworkTask body) {
+    Cause cause = job.submitter().cause("job");
+    Boolean erasable = job.plan().isErasable() ? true : null;
+    return ask(task, replyTo -> new TaskCommand.Withdraw(body, cause, replyTo, erasable));
   }
 
   /** An existing run is only queried, since its schedule may have another rule by now. */
@@ -156,14 +165,15 @@ record Launches(
         return Launch.failed(
             "its id belongs to a task that is older than the schedule; trigger another run");
       }
+      NetworkTask body = jobs.items(plan).template();
+      Cause cause = by.cause(BY_SCHEDULE);
       return launch(
-          ask(
-              first,
-              replyTo -> new TaskCommand.Submit(plan.template(), by.cause(BY_SCHEDULE), replyTo)),
-          plan.template());
+          ask(first, replyTo -> new TaskCommand.Submit(body, cause, replyTo, plan.isErasable())),
+          body);
     }
     jobs.requireRoom();
-    JobPlan keyed = shared.recipes().applied(plan);
+    JobPlan applied = shared.recipes().applied(plan);
+    JobPlan keyed = EntityClient.reading(() -> jobs.keys().forRun(new JobName(run), applied));
     var _ =
         asking.<JobCommand, JobReply>untilAnswered(
             JobActor.KEY, run, replyTo -> new JobCommand.Submit(keyed, by, replyTo));

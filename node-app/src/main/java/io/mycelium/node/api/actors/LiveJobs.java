@@ -1,26 +1,32 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.file.FleetFiles;
-import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.notify.Notifier;
 import io.mycelium.node.notify.Webhooks;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Makes the ports of jobs and schedules, for the API and for their entities. */
 public final class LiveJobs {
@@ -54,14 +60,16 @@ public final class LiveJobs {
                 MoveOrders.CLOCK),
             files,
             journal);
-    this.plans = new JobPlans(asking, journal, gate, webhooks);
-    this.launches =
-        new Launches(
+    JobQueries jobs = new JobQueries(asking, context);
+    this.plans =
+        new JobPlans(
             asking,
-            admission,
-            new JobQueries(asking, journal),
-            new JobOwners(asking),
-            fleet.shared());
+            journal,
+            gate,
+            webhooks,
+            jobs.keys(),
+            context.live().reading(LiveKeys::erasesTasks)::get);
+    this.launches = new Launches(asking, admission, jobs, new JobOwners(asking), fleet.shared());
     this.schedules = new ScheduleQueries(asking, journal, InstantSource.system());
   }
 
@@ -96,6 +104,15 @@ public final class LiveJobs {
         new ArrivingFiles(name, launches.admission().files(), reader, InstantSource.system());
     SharedItems shared = new SharedItems(name, launches.shared(), launches.owners());
     return new JobPorts.Launcher() {
+      private final Map<Submitter, PlainItems> ofRequest = new HashMap<>();
+
+      // An item may have been erased before a retry.
+      private synchronized PlainItems items(JobState job) {
+        ofRequest.keySet().retainAll(Set.of(job.submitter()));
+        return ofRequest.computeIfAbsent(
+            job.submitter(), _ -> new PlainItems(job.plan(), reader, plans.keys()));
+      }
+
       @Override
       public CompletableFuture<Launch> launch(JobState job, int item) {
         return inBackground(
@@ -105,21 +122,29 @@ public final class LiveJobs {
                     .orElseGet(
                         () ->
                             job.plan().recipe() == null
-                                ? launches.item(name, job, item, reader)
-                                : shared.launch(job, reader.item(job.plan(), item))));
+                                ? launches.item(name, job, item, items(job))
+                                : shared.launch(job, item, items(job))));
       }
 
       @Override
       public CompletableFuture<Launch> launchBatch(JobState job, int item) {
         return inBackground(
             () -> {
-              SortedMap<Integer, ItemPage.Item> open = reader.openOfBatch(job, item);
+              SortedSet<Integer> open = openOfBatch(job, item);
               return files
-                  .await(job, open.keySet())
-                  .orElseGet(() -> launches.batch(name, job, open));
+                  .await(job, open)
+                  .orElseGet(() -> launches.batch(name, job, open, items(job)));
             });
       }
     };
+  }
+
+  /** The open items of a batch, from this one on. */
+  private static SortedSet<Integer> openOfBatch(JobState job, int first) {
+    return IntStream.range(first, job.plan().firstOfBatch(first) + job.plan().batch())
+        .filter(item -> job.statusOf(item) == JobState.Status.RUNNING)
+        .boxed()
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Submits a schedule's run unless it exists, and tells its status. */

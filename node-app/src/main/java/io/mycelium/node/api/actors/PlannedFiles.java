@@ -20,6 +20,8 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
@@ -39,6 +41,7 @@ import java.util.stream.Stream;
 /** Reads from the journal which files the open jobs, the open runs and the schedules need. */
 public final class PlannedFiles {
   private final JournalReader journal;
+  private final PlanKeys keys;
   private final Function<StoredFile, byte[]> lists;
   private final Duration retention;
   private final InstantSource clock;
@@ -49,11 +52,13 @@ public final class PlannedFiles {
   /** The reader of a node whose files expire after {@code retention}. */
   public PlannedFiles(
       JournalReader journal,
+      KeyRecords records,
       Function<StoredFile, byte[]> lists,
       Duration retention,
       InstantSource clock) {
     this.lists = lists;
     this.journal = journal;
+    this.keys = PlanKeys.of(records);
     this.retention = retention;
     this.clock = clock;
   }
@@ -114,7 +119,7 @@ public final class PlannedFiles {
       JobState state =
           new EntityNames(journal, JobActor.KEY)
               .replay(name.value(), JobActor.EVENTS, JobState.EMPTY);
-      ItemReader reader = new ItemReader(journal);
+      PlainItems reader = new PlainItems(job.plan(), new ItemReader(journal), keys);
       IntStream.range(0, state.items().reached())
           .forEach(
               item ->

@@ -26,6 +26,8 @@ import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
+import io.mycelium.node.content.PlanKeys;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -103,8 +105,24 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
     KindRefusals.requireRoom(
         ResourceKind.SCHEDULES, schedules.names().open(), name.value(), MAX_SCHEDULES);
     var _ = launches.admission().admit(nextTask(name, rule), rule.plan(), by, _ -> true);
+    ScheduleRule stored =
+        new ScheduleRule(
+            rule.cron(),
+            rule.timeZone(),
+            rule.overlap(),
+            rule.missed(),
+            stored(name, rule.plan(), body.replace()));
     return schedules.shown(
-        name, order(name, replyTo -> new ScheduleCommand.Add(rule, body.replace(), by, replyTo)));
+        name, order(name, replyTo -> new ScheduleCommand.Add(stored, body.replace(), by, replyTo)));
+  }
+
+  /** Equal content keeps its form, except that a replacement may make plain content erasable. */
+  private JobPlan stored(ScheduleName name, JobPlan asked, boolean replaces) {
+    Optional<JobPlan> before = schedules.find(name).map(known -> known.state().rule().plan());
+    return before
+        .filter(plan -> plan.isErasable() || !replaces)
+        .flatMap(plan -> plans.repeated(asked, plan))
+        .orElseGet(() -> plans.stored(PlanKeys.owner(name), asked, before.orElse(null)));
   }
 
   Resource pause(ScheduleName name, boolean paused, Submitter by) {

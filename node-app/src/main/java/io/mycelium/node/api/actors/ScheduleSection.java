@@ -48,12 +48,16 @@ record ScheduleSection(
 
   @Override
   public Optional<ScheduleEntry> entry(ScheduleState state) {
-    return Optional.ofNullable(state.set()).map(set -> entry(set.rule(), state.paused()));
+    // A past rule that is erased has no entry.
+    return Optional.ofNullable(state.set())
+        .flatMap(
+            set -> EntityClient.reading(() -> orders.plans().keys().template(set.rule().plan())))
+        .map(task -> entry(state.rule(), task, state.paused()));
   }
 
-  private ScheduleEntry entry(ScheduleRule rule, boolean paused) {
-    NetworkTask.Need need = rule.plan().template().loads().getFirst();
-    Work work = rule.plan().template().work();
+  private ScheduleEntry entry(ScheduleRule rule, NetworkTask decrypted, boolean paused) {
+    NetworkTask.Need need = decrypted.loads().getFirst();
+    Work work = decrypted.work();
     return new ScheduleEntry(
         need.component().value(),
         work.operation(),
@@ -95,7 +99,8 @@ record ScheduleSection(
         Optional.ofNullable(entry.paused())
             .or(() -> find(name).map(ScheduleEntry::paused))
             .orElse(false);
-    return entry(orders.rule(body(name, entry), by, true), paused);
+    ScheduleRule rule = orders.rule(body(name, entry), by, true);
+    return entry(rule, rule.plan().template(), paused);
   }
 
   @Override

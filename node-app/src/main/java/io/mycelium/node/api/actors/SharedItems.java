@@ -1,11 +1,11 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.Work;
 import io.mycelium.distribution.Digest;
@@ -13,6 +13,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.node.content.PlanKeys;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +36,10 @@ final class SharedItems {
   /**
    * See {@link JobPorts.Launcher#launch}. A cancelled job cancels only the tasks that it started.
    */
-  Launch launch(JobState job, ItemPage.Item item) {
+  Launch launch(JobState job, int item, PlainItems items) {
+    if (items.isErased(item)) {
+      return Launches.refused(PlanKeys.erased());
+    }
     Recipe recipe = Objects.requireNonNull(job.plan().recipe());
     Submitter by = job.submitter();
     var _ =
@@ -50,15 +54,16 @@ final class SharedItems {
             SharedTasks.traceOf(TaskQueue.ITEM_PREFIX + name, by.trace()),
             recipe,
             settings,
-            false);
-    Digest key = job.plan().keyOf(item);
-    Work work = item.task(job.plan().template()).work();
+            job.plan().isErasable());
+    NetworkTask task = items.task(item);
+    Digest key = job.plan().keyOf(task);
+    Work work = task.work();
     if (job.cancelledBy() != null) {
       return cancel(asker, tasks.find(asker, key, work));
     }
     try {
       owners.require(by, ApiError.UNAVAILABLE, "cancel the job and retry it");
-      return tasks.obtain(asker, key, work).launch();
+      return tasks.obtain(asker, key, work, name.task(item)).launch();
     } catch (ApiException e) {
       return Launches.refused(e);
     }

@@ -26,6 +26,8 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.StepLinks;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +42,7 @@ public final class SharedTasks {
   private final FleetFiles files;
   private final EntityClient asking;
   private final StoredTasks stored;
+  private final StepLinks links;
   private volatile @Nullable RanReleases releases;
 
   /**
@@ -78,6 +81,7 @@ public final class SharedTasks {
     this.files = files;
     this.asking = recipes.asking();
     this.stored = new StoredTasks(recipes.context().journal());
+    this.links = new StepLinks(KeyRecords.of(recipes.context()));
   }
 
   Recipes recipes() {
@@ -95,7 +99,8 @@ public final class SharedTasks {
     Recipe recipe = recipes.of(need.component(), need.range(), body.work().operation());
     Asker asker =
         new Asker(who, request.value(), recipe, recipes.settings(need.component()), erasable);
-    Found found = obtain(asker, recipe.key(body.work(), erasable ? "erasable" : ""), body.work());
+    Found found =
+        obtain(asker, recipe.key(body.work(), erasable ? Recipe.ERASABLE : ""), body.work(), null);
     Launch launch = found.launch();
     if (launch.status() == Launch.Status.DELAYED) {
       return new Outcome.Refused(Outcome.Reason.OVERLOADED, launch.reason());
@@ -109,11 +114,18 @@ public final class SharedTasks {
             .with(new TaskStatusFacts.Reuse(!found.isOwn(), recipe.leftOut())));
   }
 
-  /** Finds the task with this key, and submits the work if there is none. Throws a refusal. */
-  Found obtain(Asker asker, Digest key, Work work) {
+  /**
+   * Finds the task with this key, and submits the work if there is none. Throws a refusal.
+   *
+   * @param user the run or item whose erasure also erases the task; null for none
+   */
+  Found obtain(Asker asker, Digest key, Work work, @Nullable TaskId user) {
     NetworkTask body = asker.recipe().task(work);
     while (true) {
       Found free = allowed(asker, key, work);
+      if (user != null && asker.erasable()) {
+        var _ = EntityClient.reading(() -> links.add(user, free.task()));
+      }
       if (free.launch().status() != Launch.Status.DELAYED) {
         return free;
       }

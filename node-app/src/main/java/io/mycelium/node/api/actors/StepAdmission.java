@@ -69,7 +69,7 @@ final class StepAdmission {
     /** Without reuse, the run stands for the arguments, so that an id tells nothing about them. */
     Digest key(Steps.Step step, String item, Work own, TaskId run) {
       return whyNotReused.isEmpty()
-          ? asker.recipe().key(own, asker.erasable() ? "erasable" : "")
+          ? asker.recipe().key(own, asker.erasable() ? Recipe.ERASABLE : "")
           : asker.recipe().key(own.withInput(new byte[0]), run + "\n" + step.name() + "\n" + item);
     }
   }

@@ -268,7 +268,7 @@ public final class StepPorts {
       try {
         found =
             submits
-                ? shared.obtain(admitted.asker(), key, work)
+                ? shared.obtain(admitted.asker(), key, work, run)
                 : shared.allowed(admitted.asker(), key, work);
       } catch (ApiException e) {
         return status(Launches.refused(e), "", false, List.of());
@@ -276,10 +276,11 @@ public final class StepPorts {
       StoredTask task = found.events();
       List<TaskFile> outputs = List.of();
       if (task != null && task.hasSucceeded()) {
-        outputs =
-            task.isErasable()
-                ? outputs(shared.describe(found.task()))
-                : FollowedJobs.passedOn(task.outputs(), task.result(), files);
+        byte[] result = task.isErasable() ? shared.describe(found.task()).result() : task.result();
+        if (result == null) {
+          return status(Launch.delayed("the earlier task is erased"), "", false, outputs);
+        }
+        outputs = FollowedJobs.passedOn(task.outputs(), result, files);
       }
       return status(found.launch(), found.task().value(), found.isOwn(), outputs);
     }

@@ -38,11 +38,11 @@ record StoredTasks(JournalReader journal) {
    * The task of an item of a job. If the job reuses work, that is the latest task with the item's
    * key, and for an item that has succeeded the latest that has.
    */
-  TaskId ofItem(JobName name, JobState job, int item, ItemReader reader) {
-    if (job.plan().recipe() == null) {
+  TaskId ofItem(JobName name, JobState job, int item, PlainItems reader) {
+    if (job.plan().recipe() == null || reader.isErased(item)) {
       return name.task(item);
     }
-    Digest key = job.plan().keyOf(reader.item(job.plan(), item));
+    Digest key = job.plan().keyOf(reader.task(item));
     boolean hasSucceeded = job.statusOf(item) == JobState.Status.SUCCEEDED;
     TaskId latest = StepId.of(key, 1);
     for (int number = 1; ; number++) {

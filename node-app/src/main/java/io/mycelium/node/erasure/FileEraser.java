@@ -1,0 +1,153 @@
+package io.mycelium.node.erasure;
+
+import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.erasure.TaskTraces;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.persistence.JournalReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Deletes the files and logs of tasks whose keys are gone, unless other work has them. Blocks.
+ *
+ * @param journal the log with its archives
+ * @param needed the files of open tasks, jobs and schedules; empty while that is not known
+ * @param members all members that are not removed, running or not
+ */
+record FileEraser(
+    JournalReader journal,
+    StoredTaskKeys keys,
+    FleetFiles files,
+    Supplier<Optional<Set<Digest>>> needed,
+    RelayedLogs.Relay relay,
+    Supplier<Set<NodeId>> members)
+    implements TaskEraser.StoredFiles {
+  private static final Duration SURVEY_LIMIT = Duration.ofSeconds(5);
+
+  @Override
+  public byte[] read(StoredFile list) {
+    return files.read(list);
+  }
+
+  @Override
+  public Set<Digest> stored(List<Digest> some) {
+    return files.peers().survey(some, false, SURVEY_LIMIT).copies().keySet();
+  }
+
+  /** Erases the files that a node names when it learns of an erasure late. */
+  void deleteFurther(Erasure erasure, List<Digest> further, ErasureLog log) {
+    TaskTraces traces =
+        new TaskTraces(
+            true, true, erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(further));
+    Tally tally = new Tally();
+    // An entry for files that stay would make the node name them again, without end.
+    if (!further.isEmpty()
+        && !kept(traces, shared(traces, Set.copyOf(erasure.tasks()), tally))
+            .keySet()
+            .containsAll(further)) {
+      delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally);
+    }
+  }
+
+  @Override
+  public void delete(List<TaskEraser.Group> groups, ErasureLog log, Tally tally) {
+    Set<Digest> deleted = new HashSet<>();
+    Map<Digest, String> staying = new HashMap<>();
+    for (List<TaskEraser.Group> left = groups; !left.isEmpty(); ) {
+      TaskTraces all = TaskTraces.ofAll(left.stream().map(TaskEraser.Group::traces).toList());
+      long untilMs = lastKeptMs(all.files());
+      Set<TaskId> own =
+          left.stream().flatMap(group -> group.tasks().stream()).collect(Collectors.toSet());
+      TaskTraces.Shared shared = shared(all, own, tally);
+      staying.putAll(kept(all, shared));
+      List<TaskEraser.Group> again = new ArrayList<>();
+      for (TaskEraser.Group group : left) {
+        List<Digest> going =
+            group.traces().files().stream().filter(file -> !staying.containsKey(file)).toList();
+        Set<NodeId> nodes = new TreeSet<>(shared.nodes());
+        nodes.addAll(group.traces().nodes());
+        Erasure whole =
+            new Erasure(
+                    group.tasks().getFirst(),
+                    true,
+                    group.traces().attempts(),
+                    List.copyOf(nodes),
+                    going,
+                    untilMs)
+                .ofAll(group.tasks());
+        Set<Digest> further = order(whole, log, tally);
+        deleted.addAll(going);
+        if (!group.traces().files().containsAll(further)) {
+          again.add(group.with(further));
+        }
+      }
+      left = again;
+    }
+    tally.files(deleted, staying);
+  }
+
+  /** Records an erasure in as many entries as it needs; returns the files that the nodes name. */
+  private Set<Digest> order(Erasure whole, ErasureLog log, Tally tally) {
+    Set<Digest> further = new TreeSet<>();
+    for (List<NodeId> nodes : ErasureLog.parts(whole.nodes(), Erasure.MAX_NODES)) {
+      for (List<Digest> part : ErasureLog.parts(whole.files(), Erasure.MAX_FILES)) {
+        Erasure entry =
+            new Erasure(
+                whole.task(), true, whole.attempts(), nodes, part, whole.untilMs(), whole.others());
+        log.writer().accept(entry);
+        Stream.concat(members.get().stream(), nodes.stream())
+            .distinct()
+            .forEach(
+                node ->
+                    LocalErasure.on(node, entry, relay)
+                        .ifPresentOrElse(further::addAll, () -> tally.behind(node)));
+      }
+    }
+    return further;
+  }
+
+  private TaskTraces.Shared shared(TaskTraces traces, Set<TaskId> own, Tally tally) {
+    return traces.sharedWith(
+        journal, own, task -> keys.read(task).isPresent(), files::read, tally::read);
+  }
+
+  /** The files that are kept, each with the work that needs it. */
+  private Map<Digest, String> kept(TaskTraces traces, TaskTraces.Shared shared) {
+    Map<Digest, String> kept = new HashMap<>();
+    shared.users().forEach((file, other) -> kept.put(file, "task " + other));
+    Set<Digest> planned =
+        needed
+            .get()
+            .orElseThrow(
+                () -> new IllegalStateException("the event log or a list of files can't be read"));
+    traces.files().stream()
+        .filter(planned::contains)
+        .forEach(file -> kept.putIfAbsent(file, "a job or a schedule"));
+    return kept;
+  }
+
+  /** A holder's clock may be ahead of this node's. */
+  private long lastKeptMs(Set<Digest> some) {
+    long nowMs = files.peers().folder().nowMs();
+    return files.peers().survey(List.copyOf(some), false, SURVEY_LIMIT).copies().values().stream()
+        .flatMap(copies -> copies.values().stream())
+        .mapToLong(FileCopy::keptAtMs)
+        .reduce(nowMs, Math::max);
+  }
+}

@@ -1,0 +1,74 @@
+package io.mycelium.node.erasure;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.routes.TasksApi;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The progress and the findings of one erasure. Thread-safe. */
+final class Tally {
+  private static final int MAX_KEPT = 1_000;
+
+  private final Map<String, String> kept = new TreeMap<>();
+  private final Set<NodeId> behind = new TreeSet<>();
+  private long eventsRead;
+  private int files;
+  private int erased;
+  private int withoutEvents;
+  private int plain;
+
+  synchronized void read(long events) {
+    eventsRead = events;
+  }
+
+  synchronized void erased(int tasks, int ofThemWithoutEvents, int plainBeside) {
+    erased += tasks;
+    withoutEvents += ofThemWithoutEvents;
+    plain += plainBeside;
+  }
+
+  /** A file that was kept for a later task of the same erasure goes with that task. */
+  synchronized void files(Set<Digest> deleted, Map<Digest, String> staying) {
+    files += deleted.size();
+    deleted.forEach(file -> kept.remove(file.hex()));
+    staying.entrySet().stream()
+        .limit(MAX_KEPT - kept.size())
+        .forEach(file -> kept.put(file.getKey().hex(), file.getValue()));
+  }
+
+  synchronized void behind(NodeId node) {
+    behind.add(node);
+  }
+
+  synchronized TasksApi.ErasureFacts progress() {
+    return new TasksApi.ErasureFacts(
+        false, eventsRead, files, Map.of(), List.of(), erased, List.of());
+  }
+
+  synchronized TasksApi.ErasureFacts result(List<String> notes) {
+    List<String> all = new ArrayList<>(notes);
+    if (plain > 0) {
+      all.add(
+          "%d of its tasks stay in plain, because they were submitted without tasks.erasable"
+              .formatted(plain));
+    }
+    if (withoutEvents > 0) {
+      all.add(
+          "the keys are destroyed, but this node lacks the events of %d of its tasks; their files and logs go when they expire, or if you put their archive back and repeat the command"
+              .formatted(withoutEvents));
+    }
+    return new TasksApi.ErasureFacts(
+        true,
+        eventsRead,
+        files,
+        new TreeMap<>(kept),
+        behind.stream().map(NodeId::value).toList(),
+        erased,
+        all);
+  }
+}

@@ -1,0 +1,289 @@
+package io.mycelium.node.erasure;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskQueue;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
+import io.mycelium.node.content.StepLinks;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds what a request erases, by the events that are left and by the names of the keys. Changes
+ * nothing. Calls block, and throw their refusals.
+ */
+record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
+  /** The commands with which jobs and schedules submit their tasks. */
+  private static final Set<String> OF_PLANS = Set.of("job", "schedule");
+
+  /** A task with its steps. For an item or a batch of an erasable job, also their inputs. */
+  Target task(TaskId task) {
+    JobName job = JobName.ofTask(task).filter(_ -> !isForeign(task)).orElse(null);
+    Optional<Target> items = job == null ? Optional.empty() : items(job, task);
+    if (items.isPresent()) {
+      return items.get();
+    }
+    List<String> links = new StepLinks(plans.records()).of(task);
+    Optional<TaskEvent.Submitted> first = events.submission(task);
+    if (first
+        .map(is -> is.encryption() == null)
+        .orElseGet(
+            () -> job != null && events.plan(job).filter(is -> !is.isErasable()).isPresent())) {
+      throw plain("task " + task, ", or by a service or resident");
+    }
+    if (first.isEmpty() && links.isEmpty() && keys.read(task).isEmpty() && !wasAsked(task)) {
+      throw events.isArchived(task)
+          ? new ApiException(
+              ApiError.CONFLICT,
+              "task %s has no key, and is in an archive that this node lacks; put it back, or ask the machine that has it"
+                  .formatted(task))
+          : new ApiException(
+              ApiError.NOT_FOUND, "there is no task '%s'; give its whole id".formatted(task));
+    }
+    return new Target(
+        task,
+        withSteps(Stream.of(task), links),
+        Set.of(),
+        links,
+        () -> {},
+        first.filter(is -> is.cause().command().equals("schedule")).isPresent()
+            ? notesOfRun(task.value())
+            : List.of());
+  }
+
+  /** Empty unless the job has keys for the items of this task. */
+  private Optional<Target> items(JobName job, TaskId task) {
+    Found found = find(job::equals, _ -> false, events.names(TaskActor.KEY, job.taskPrefix()));
+    int from = JobName.itemOf(task);
+    int to = endOf(task);
+    List<String> pages = plans.withItems(found.plans(), from, to);
+    if (pages.isEmpty() || (JobName.isBatch(task) && !found.tasks().contains(task))) {
+      return Optional.empty();
+    }
+    requireEnded(job::equals);
+    Predicate<TaskId> within = id -> JobName.itemOf(id) >= from && endOf(id) <= to;
+    for (TaskId batch : found.tasks()) {
+      if (!within.test(batch) && JobName.itemOf(batch) <= from && endOf(batch) > from) {
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "%s shares its key with the other items of its batch; erase them all with 'mycelium task erase %s'"
+                .formatted(task, batch));
+      }
+    }
+    List<String> links =
+        found.links().stream()
+            .filter(name -> StepLinks.userOf(name).filter(within).isPresent())
+            .toList();
+    return Optional.of(
+        new Target(
+            task,
+            withSteps(found.tasks().stream().filter(within), links),
+            digests(
+                events.plan(job).stream().flatMap(plan -> events.files(plan, from, to).stream())),
+            links,
+            () -> plans.destroyItems(pages, from, to),
+            notesOfRun(job.value())));
+  }
+
+  /** The item after the last one of a task. */
+  private static int endOf(TaskId task) {
+    return JobName.isBatch(task)
+        ? Integer.parseInt(task.value().substring(task.value().lastIndexOf('-') + 1))
+        : JobName.itemOf(task) + 1;
+  }
+
+  /** A job with its tasks and their steps. */
+  Target job(JobName job) {
+    TaskId id = new TaskId("job." + job);
+    Optional<JobPlan> plan = events.plan(job);
+    if (plan.filter(is -> !is.isErasable()).isPresent()) {
+      throw plain("job " + job, "");
+    }
+    requireEnded(job::equals);
+    Found found = find(job::equals, _ -> false, events.names(TaskActor.KEY, job.taskPrefix()));
+    if (plan.isEmpty() && found.isEmpty() && !wasAsked(id)) {
+      throw new ApiException(
+          ApiError.NOT_FOUND,
+          "there is no job '%s' with keys; 'mycelium get jobs' lists the jobs".formatted(job));
+    }
+    return whole(id, found, plan.stream().toList(), notesOfRun(job.value()));
+  }
+
+  private static List<String> notesOfRun(String run) {
+    return ScheduleName.ofRun(run).stream()
+        .map(
+            name ->
+                "schedule %s and its other runs keep their inputs until 'mycelium schedule erase %s'"
+                    .formatted(name, name))
+        .toList();
+  }
+
+  /** A schedule with all its rules and runs, also those from before a removal. */
+  Target schedule(ScheduleName schedule) {
+    TaskId id = new TaskId("schedule." + schedule);
+    Predicate<String> isRun = run -> ScheduleName.ofRun(run).filter(schedule::equals).isPresent();
+    List<JobPlan> rules = events.plans(schedule);
+    requireEnded(job -> isRun.test(job.value()));
+    Found found =
+        find(
+            job -> isRun.test(job.value()),
+            isRun.or(name -> name.startsWith(PlanKeys.owner(schedule))),
+            Stream.of(schedule + ".", TaskQueue.ITEM_PREFIX + schedule + ".")
+                .flatMap(start -> events.names(TaskActor.KEY, start)));
+    if (found.plans().isEmpty() && rules.stream().noneMatch(JobPlan::isErasable) && !wasAsked(id)) {
+      throw rules.isEmpty()
+          ? new ApiException(
+              ApiError.NOT_FOUND,
+              "there is no schedule '%s' with keys; 'mycelium get schedules' lists the schedules"
+                  .formatted(schedule))
+          : plain("schedule " + schedule, "");
+    }
+    List<String> notes =
+        rules.stream().allMatch(JobPlan::isErasable)
+            ? List.of()
+            : List.of("the input of a rule that was added without tasks.erasable stays in plain");
+    return whole(id, found, rules, notes);
+  }
+
+  private Target whole(TaskId id, Found found, List<JobPlan> stored, List<String> notes) {
+    Stream<TaskFile> files =
+        stored.stream()
+            .filter(JobPlan::isErasable)
+            .flatMap(
+                plan ->
+                    Stream.of(plan.template().work().files(), events.files(plan, 0, plan.items())))
+            .flatMap(List::stream);
+    return new Target(
+        id,
+        withSteps(found.tasks().stream(), found.links()),
+        digests(files),
+        found.links(),
+        () -> plans.destroy(found.plans()),
+        notes);
+  }
+
+  /** The tasks of some jobs or runs, and the names of the records of their plans and steps. */
+  private record Found(Set<TaskId> tasks, List<String> plans, List<String> links) {
+    boolean isEmpty() {
+      return tasks.isEmpty() && plans.isEmpty() && links.isEmpty();
+    }
+  }
+
+  /**
+   * Searches all keys.
+   *
+   * @param others further tasks and records, by their names
+   * @param withEvents the ids of tasks that may belong to them
+   */
+  private Found find(Predicate<JobName> jobs, Predicate<String> others, Stream<String> withEvents) {
+    Predicate<TaskId> isOwn =
+        task -> others.test(task.value()) || JobName.ofTask(task).filter(jobs).isPresent();
+    Found found = new Found(new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+    plans
+        .records()
+        .forEachName(
+            name -> {
+              if (StepLinks.userOf(name).filter(isOwn).isPresent()) {
+                found.links().add(name);
+              } else if (KeyRecords.taskOf(name).isPresent()) {
+                KeyRecords.taskOf(name).filter(isOwn).ifPresent(found.tasks()::add);
+              } else if (others.test(name) || PlanKeys.jobOf(name).filter(jobs).isPresent()) {
+                found.plans().add(name);
+              }
+            });
+    withEvents.map(TaskId::new).filter(isOwn).forEach(found.tasks()::add);
+    Set<TaskId> foreign =
+        found.tasks().stream().filter(this::isForeign).collect(Collectors.toSet());
+    found.tasks().removeAll(foreign);
+    found.links().removeIf(name -> StepLinks.userOf(name).filter(foreign::contains).isPresent());
+    return found;
+  }
+
+  /** Whether somebody has given a task of their own the id of an item or a run. */
+  private boolean isForeign(TaskId task) {
+    return events
+        .submission(task)
+        .filter(first -> !OF_PLANS.contains(first.cause().command()))
+        .isPresent();
+  }
+
+  /** Refuses open tasks, and steps that an open run uses. */
+  private List<TaskId> withSteps(Stream<TaskId> own, List<String> links) {
+    Set<TaskId> all = new LinkedHashSet<>(own.toList());
+    links.stream().map(StepLinks::stepOf).forEach(all::add);
+    boolean hasSteps = all.stream().anyMatch(StepId::isOne);
+    List<TaskId> open = events.open(TaskActor.KEY).map(TaskId::new).toList();
+    open.stream()
+        .filter(all::contains)
+        .findFirst()
+        .ifPresent(
+            task -> {
+              throw open(task);
+            });
+    for (TaskId run : open) {
+      if (hasSteps
+          && events.hasSteps(run.value())
+          && new StepLinks(plans.records())
+              .of(run).stream().map(StepLinks::stepOf).anyMatch(all::contains)) {
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "the open run %s uses a step that would be erased; wait for it, or run 'mycelium task cancel %s --wait'"
+                .formatted(run, run));
+      }
+    }
+    return List.copyOf(all);
+  }
+
+  private void requireEnded(Predicate<JobName> jobs) {
+    Optional<JobName> open = events.open(JobActor.KEY).map(JobName::new).filter(jobs).findFirst();
+    if (open.isPresent()) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "job %s has not ended; wait for it, or run 'mycelium job cancel %s'"
+              .formatted(open.get(), open.get()));
+    }
+  }
+
+  private boolean wasAsked(TaskId id) {
+    return ErasureLog.names(events.journal(), id);
+  }
+
+  private static Set<Digest> digests(Stream<TaskFile> files) {
+    return files
+        .filter(file -> file.sizeBytes() > 0)
+        .map(TaskFile::digest)
+        .collect(Collectors.toSet());
+  }
+
+  private static ApiException plain(String what, String orElse) {
+    return new ApiException(
+        ApiError.CONFLICT,
+        "%s can't be erased: its content lies in plain in hashed events, because it was submitted while tasks.erasable was off%s; 'mycelium config set tasks.erasable true' covers later work"
+            .formatted(what, orElse));
+  }
+
+  static ApiException open(TaskId task) {
+    return new ApiException(
+        ApiError.CONFLICT,
+        "task %s has not ended; wait for it, or run 'mycelium task cancel %s --wait'"
+            .formatted(task, task));
+  }
+}
