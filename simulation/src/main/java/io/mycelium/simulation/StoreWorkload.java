@@ -131,7 +131,7 @@ record StoreWorkload(World world) {
     world.clients.<ItemPageCommand, JobReply>ask(
         ItemPageActor.KEY,
         id,
-        to -> new ItemPageCommand.Store(page, Workload.CAUSE, to),
+        to -> new ItemPageCommand.Store(page, false, Workload.CAUSE, to),
         _ -> world.stores.acknowledged("job.item-page", "ItemPage|" + id, 0));
   }
 }

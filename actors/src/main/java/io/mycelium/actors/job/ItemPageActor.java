@@ -14,7 +14,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
-/** Stores one page of items, once. Readers take the page from the journal. */
+/** Stores one page of items. Readers take the page from the journal. */
 public final class ItemPageActor extends AuditedEntity<ItemPageCommand, ItemPage, Boolean> {
   /** The type; the entity id is the {@link #digest} of the page. */
   public static final EntityTypeKey<ItemPageCommand> KEY =
@@ -66,8 +66,8 @@ public final class ItemPageActor extends AuditedEntity<ItemPageCommand, ItemPage
   @Override
   protected Decision<ItemPage, Boolean> decide(Boolean stored, ItemPageCommand command) {
     return switch (command) {
-      case ItemPageCommand.Store(var page, _, var replyTo) ->
-          Decision.<ItemPage, Boolean>persistAll(stored ? List.of() : List.of(page))
+      case ItemPageCommand.Store(var page, boolean again, _, var replyTo) ->
+          Decision.<ItemPage, Boolean>persistAll(stored && !again ? List.of() : List.of(page))
               .thenRun(_ -> replyTo.tell(new JobReply.PageStored()))
               .thenRun(_ -> passivate.run());
       case ItemPageCommand.Stop() -> Decision.stop();

@@ -217,7 +217,7 @@ final class JobActorTest {
         ACTORS.system(),
         ItemPageCommand.class,
         List.of(
-            new ItemPageCommand.Store(PAGE, Jobs.ADA.cause("store-items"), to),
+            new ItemPageCommand.Store(PAGE, false, Jobs.ADA.cause("store-items"), to),
             new ItemPageCommand.Stop()));
   }
 }

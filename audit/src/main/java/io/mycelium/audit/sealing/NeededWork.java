@@ -1,8 +1,6 @@
 package io.mycelium.audit.sealing;
 
-import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.ComponentState;
-import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleState;
@@ -12,11 +10,13 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.proof.AwaitedTasks;
 import io.mycelium.audit.retention.Retained;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.StoredRow;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The ended tasks and jobs, and the pages of items, that other entities of the journal still need.
@@ -26,7 +26,7 @@ final class NeededWork {
   /** Steps are kept as bits of their keys' hashes, so a few stay that need not. */
   private static final int STEP_BITS = 1 << 26;
 
-  private final JournalReader journal;
+  private final Function<JobPlan, Stream<Digest>> stepKeys;
   private final AwaitedTasks awaited = new AwaitedTasks();
   private final Set<String> tasks = new HashSet<>();
   private final Set<String> runs = new HashSet<>();
@@ -34,8 +34,8 @@ final class NeededWork {
   private final Set<String> pages = new HashSet<>();
   private final BitSet steps = new BitSet();
 
-  NeededWork(JournalReader journal) {
-    this.journal = journal;
+  NeededWork(Function<JobPlan, Stream<Digest>> stepKeys) {
+    this.stepKeys = stepKeys;
   }
 
   /**
@@ -72,15 +72,7 @@ final class NeededWork {
     jobs.add(name);
     addPlan(plan);
     if (plan.recipe() != null) {
-      for (JobPlan.Page page : plan.pages()) {
-        String id = Retained.prefixOf(ItemPageActor.KEY) + page.digest().hex();
-        for (Envelope stored : journal.envelopes(id, 1, 1, 1)) {
-          ItemPageActor.EVENTS
-              .decode(stored.payload())
-              .items()
-              .forEach(item -> addStep(StepId.of(plan.keyOf(item), 1).value()));
-        }
-      }
+      stepKeys.apply(plan).forEach(key -> addStep(StepId.of(key, 1).value()));
     }
   }
 

@@ -10,6 +10,7 @@ import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.step.StepLogActor;
@@ -17,6 +18,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.retention.TrimmedType;
+import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventRemoval.Last;
 import io.mycelium.persistence.JournalCopies;
@@ -29,8 +31,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ public final class SealedRemoval {
   /** An entity is trimmed once that frees this many events; a base can be larger than fewer. */
   static final int MIN_TRIMMED = 100;
 
+  private static final int LOG_EVERY = 100_000;
   private static final int PAGE = 500;
   private static final int ENTITIES_AT_ONCE = 5_000;
 
@@ -52,20 +57,25 @@ public final class SealedRemoval {
   private final EventRemoval store;
   private final long through;
   private final NeededWork needed;
-  private final Consumer<String> progress;
   private long removed;
 
   /** The sealed events of an entity that the journal has, other than the first. */
   private record Span(long from, Last last) {}
 
-  /** A removal of events up to an index, all of which must be in sealed files. */
+  /**
+   * A removal of events up to an index, all of which must be in sealed files.
+   *
+   * @param stepKeys the keys of the items of a job that reuses work
+   */
   public SealedRemoval(
-      JournalReader journal, EventRemoval store, long through, Consumer<String> progress) {
+      JournalReader journal,
+      EventRemoval store,
+      long through,
+      Function<JobPlan, Stream<Digest>> stepKeys) {
     this.journal = journal;
     this.store = store;
     this.through = through;
-    this.progress = progress;
-    this.needed = new NeededWork(journal);
+    this.needed = new NeededWork(stepKeys);
   }
 
   /** Returns how many entities were removed whole. Blocks. */
@@ -121,7 +131,6 @@ public final class SealedRemoval {
   private void trim(Span span) {
     String id = span.last().persistenceId();
     long number = span.last().sequenceNr();
-    progress.accept("trimming " + id);
     if (number - span.from() >= MIN_TRIMMED) {
       base(id, number).ifPresent(base -> store.trim(base, span.from()));
     }
@@ -165,9 +174,12 @@ public final class SealedRemoval {
     Runnable flush =
         () -> {
           found.keySet().removeIf(id -> !isUnneeded.test(Retained.nameOf(id)));
+          long before = removed;
           removed += store.remove(List.copyOf(found.values()));
           found.clear();
-          progress.accept("removed %d entities".formatted(removed));
+          if (removed / LOG_EVERY > before / LOG_EVERY) {
+            LOG.info("removed {} sealed entities so far", removed);
+          }
         };
     scan(
         type,

@@ -14,6 +14,7 @@ import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.actors.Regions;
 import io.mycelium.node.api.actors.ResourceTypes;
+import io.mycelium.node.api.actors.StepKeys;
 import io.mycelium.node.api.actors.StepPorts;
 import io.mycelium.node.api.http.ComponentScope;
 import io.mycelium.node.api.http.HttpApi;
@@ -27,6 +28,7 @@ import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.apply.FleetFileRoutes;
 import io.mycelium.node.bundle.BundleWiring;
+import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.dashboard.DashboardWiring;
 import io.mycelium.node.dashboard.LoginRoutes;
 import io.mycelium.node.dashboard.Logins;
@@ -136,7 +138,7 @@ final class MemberApi implements AutoCloseable {
     SecurityWiring security = features.security;
     AgentAssembly agent = features.agent;
     features.ports.start(fleet.commands(), security.pastTasks(fleet.queries()));
-    proof.startSealing(gate());
+    proof.startSealing(gate(), new StepKeys(context.journal(), KeyRecords.of(context)));
     LoginRoutes login =
         new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), remote.tokens());
     List<Route> routes = new ArrayList<>(named(dashboard.start(login, remote::call)));
@@ -146,12 +148,7 @@ final class MemberApi implements AutoCloseable {
     routes.addAll(kinds(regions, settings));
     routes.addAll(
         ErasureWiring.start(
-            context,
-            agent.erasure(),
-            agent.files().fleet(),
-            features.files,
-            proof.journal(),
-            node -> roster.filter(known -> known.isRefused(node)).isPresent()));
+            context, agent.erasure(), agent.files().fleet(), features.files, proof.journal()));
     routes.addAll(
         named(
             new RemovalWiring(context, roster, fleet, settings, security)

@@ -1,6 +1,7 @@
 package io.mycelium.node.proof;
 
 import io.mycelium.actors.checkpoint.CheckpointEndpoint;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.ArchivedJournal;
 import io.mycelium.audit.proof.CheckpointSigner;
@@ -18,6 +19,7 @@ import io.mycelium.audit.replay.Sboms;
 import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.audit.sealing.TieredAudit;
 import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
@@ -125,8 +127,8 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   }
 
   /** Starts to seal old events, whenever the gate allows it. */
-  public void startSealing(VersionGate gate) {
-    sealing.start(gate);
+  public void startSealing(VersionGate gate, Function<JobPlan, Stream<Digest>> stepKeys) {
+    sealing.start(gate, stepKeys);
   }
 
   /** The problems of sealing that this member has found. */

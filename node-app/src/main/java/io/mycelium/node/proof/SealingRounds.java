@@ -1,11 +1,13 @@
 package io.mycelium.node.proof;
 
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.LogSealer;
 import io.mycelium.audit.proof.SealEvent;
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.sealing.SealedRemoval;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.SettledClock;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.operator.RefusedException;
@@ -15,8 +17,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +53,7 @@ final class SealingRounds {
       JournalProof log,
       JournalStore store,
       SealedFileKeeper files,
+      Function<JobPlan, Stream<Digest>> stepKeys,
       Supplier<Duration> retention,
       Runnable gate,
       SettledClock settled,
@@ -129,7 +134,8 @@ final class SealingRounds {
     }
     JournalStore store = ports.store();
     long through = seals.sealedIndex();
-    long removed = new SealedRemoval(store.reader(), store.removal(), through, LOG::debug).run();
+    long removed =
+        new SealedRemoval(store.reader(), store.removal(), through, ports.stepKeys()).run();
     var _ =
         ports
             .log()

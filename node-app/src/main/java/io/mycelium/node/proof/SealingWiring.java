@@ -1,10 +1,12 @@
 package io.mycelium.node.proof;
 
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.api.Version;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.LogSealer;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.wiring.NodeContext;
@@ -15,6 +17,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Wires the sealing of old events, and the care of their files. */
 final class SealingWiring {
@@ -49,13 +53,14 @@ final class SealingWiring {
     return context.settings().cache().scrub().every();
   }
 
-  void start(VersionGate gate) {
+  void start(VersionGate gate, Function<JobPlan, Stream<Digest>> stepKeys) {
     SealingRounds sealing =
         new SealingRounds(
             new SealingRounds.Ports(
                 log,
                 SystemStore.of(context.system()),
                 files,
+                stepKeys,
                 this::retention,
                 () -> gate.refusal("sealing the event log", SINCE).ifPresent(Outcome::orThrow),
                 context.folders().settledClock(),

@@ -50,6 +50,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -329,7 +330,9 @@ abstract class SealingContract {
     assertThat(log.verify().fault()).isNotNull();
     Files.write(file, sealed);
     tampering().delete(log.rows("open").getLast());
-    assertThat(log.verify().fault()).asString().contains("event 2 of Task|open", "the journal has lost it");
+    assertThat(log.verify().fault())
+        .asString()
+        .contains("event 2 of Task|open", "the journal has lost it");
     tampering().delete(log.rows("recent").getLast());
     CheckpointSigner restarted = log.restartedSigner();
     restarted.sign();
@@ -375,7 +378,7 @@ abstract class SealingContract {
         new LogSealer(log.proof(), stopping(EventStore.class, store.events(), left), 15_000)
             .sealBefore(log.now(), stopping(LogSealer.Keeper.class, log.keeper(), left), _ -> {});
         EventRemoval removal = stopping(EventRemoval.class, store.removal(), left);
-        var _ = new SealedRemoval(store.reader(), removal, last, _ -> {}).run();
+        var _ = new SealedRemoval(store.reader(), removal, last, _ -> Stream.empty()).run();
         stopped = false;
       } catch (CancellationException killed) {
         assertThat(log.verify().fault()).isNull();

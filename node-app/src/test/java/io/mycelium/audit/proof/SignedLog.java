@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** A store with real tasks, and one node that signs it. Each event takes a second of its clock. */
 final class SignedLog {
@@ -132,7 +133,7 @@ final class SignedLog {
   /** Removes the sealed events; returns how many entities are gone. */
   long free() {
     long through = SealLog.sealedIndex(store.reader());
-    return new SealedRemoval(store.reader(), store.removal(), through, _ -> {}).run();
+    return new SealedRemoval(store.reader(), store.removal(), through, _ -> Stream.empty()).run();
   }
 
   /** Appends events of any entity in one write. */

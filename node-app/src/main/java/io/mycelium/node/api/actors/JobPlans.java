@@ -13,6 +13,8 @@ import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.Version;
+import io.mycelium.audit.proof.SealLog;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Json;
@@ -56,13 +58,16 @@ record JobPlans(
     ItemPage plain =
         new ItemPage(items.stream().map(item -> naming(item.name(), () -> item(item))).toList());
     requireVersion();
-    ItemPage page = stored(plain);
+    return write(stored(plain), false, by);
+  }
+
+  private Digest write(ItemPage page, boolean again, Submitter by) {
     Digest digest = ItemPageActor.digest(page);
     var _ =
         asking.<ItemPageCommand, JobReply>order(
             ItemPageActor.KEY,
             digest.hex(),
-            replyTo -> new ItemPageCommand.Store(page, by.cause("store-items"), replyTo));
+            replyTo -> new ItemPageCommand.Store(page, again, by.cause("store-items"), replyTo));
     return digest;
   }
 
@@ -135,6 +140,7 @@ record JobPlans(
         job.items().isEmpty()
             ? job.pages().stream().map(Digest::new).toList()
             : List.of(store(job.items(), by));
+    renewSealed(digests, by);
     IntStream.Builder hashes = IntStream.builder();
     List<JobPlan.Page> pages =
         digests.stream().map(digest -> checked(digest, template, hashes)).toList();
@@ -142,6 +148,17 @@ record JobPlans(
     requireAtMost(
         JobsApi.MAX_FILES, pages.stream().mapToInt(JobPlan.Page::files).sum(), "input files");
     return new JobPlan(template, pages, parallel, job.webhook());
+  }
+
+  /** A removal that is under way does not know the new plan, and would take its sealed pages. */
+  private void renewSealed(List<Digest> pages, Submitter by) {
+    long sealed = EntityClient.reading(() -> SealLog.sealedIndex(journal));
+    for (Digest digest : sealed == 0 ? List.<Digest>of() : pages) {
+      EntityClient.reading(() -> journal.last(Retained.prefixOf(ItemPageActor.KEY) + digest.hex()))
+          .filter(last -> last.ordering() <= sealed)
+          .map(last -> ItemPageActor.EVENTS.decode(last.envelope().payload()))
+          .ifPresent(page -> write(page, true, by));
+    }
   }
 
   /** Refuses a plan that names an unknown webhook, or one that an older node could not read. */
