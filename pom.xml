@@ -203,7 +203,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><version>0.3.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>

@@ -76,7 +76,7 @@ publish() {
 # store ARCHIVE ARGUMENT_OF_ZIP...: leaves out what tells of this machine's paths and processes.
 store() {
   rm -f "$out/$1"
-  zip -qrX9 "$out/$1" "${@:2}" -x '*.log' '*lock' '*/boot-id' '*/clock.json' '*/process/?*'
+  zip -qrX9 "$out/$1" "${@:2}" -x '*.log' '*lock' '*/boot-id' '*/storage-management/boot' '*/clock.json' '*/process/?*'
 }
 
 mkdir -p "$out"

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>storage-management</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <name>Mycelium :: storage-management</name>
   <description>MyceliumCSIDriver, ReplicationManager and LonghornIntegration.</description>
 
@@ -90,7 +90,7 @@
             <delete-snapshot>Deletes a snapshot.</delete-snapshot>
             <move>Moves a copy of a volume, or a snapshot, to another node.</move>
             <replicate>Changes the number of a volume's copies.</replicate>
-            <verify>Compares the copies of a volume.</verify>
+            <verify>Checks, repairs and compares the copies of a volume.</verify>
             <recover>Makes a node's copy or a snapshot the content of a volume.</recover>
             <export>Tells which node serves the content of a snapshot.</export>
             <import>Begins a snapshot, whose content is then sent to this node.</import>
@@ -112,7 +112,7 @@
             <move>name:text to:text from?:text snapshot?:boolean</move>
             <replicate>name:text replicas:number</replicate>
             <verify>name:text</verify>
-            <recover>name:text from?:text from-snapshot?:text put-back?:number</recover>
+            <recover>name:text from?:text from-snapshot?:text put-back?:number accept-damage?:boolean</recover>
             <export>name:text</export>
             <import>name:text size:number</import>
             <mycelium.drain>node:text step:text</mycelium.drain>

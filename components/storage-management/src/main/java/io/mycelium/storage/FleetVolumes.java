@@ -20,6 +20,7 @@ import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.VolumeFiles;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -342,6 +343,10 @@ final class FleetVolumes implements NodeVolumes {
                 throw VolumeException.unavailable(
                     "volume %s is moving; try again".formatted(it.name()));
               }
+              if (!it.isReplicated() && !copies.damage().lost().isEmpty()) {
+                // Nothing checks the reads of a file that is used directly.
+                throw copies.damage().refusal(it.name(), storage.self());
+              }
               return it.with(
                       isAbandoned(it.claim()) ? next : it.claim().replacedBy(next, it.name()))
                   .with(it.isReplicated() ? copies : withoutLabel(copies));
@@ -376,7 +381,9 @@ final class FleetVolumes implements NodeVolumes {
     }
   }
 
-  /** Labels a file again after its direct use. A damaged one stays as it is. */
+  /**
+   * Labels a file again after its direct use, and has it scrubbed. A damaged one stays as it is.
+   */
   private void label(VolumeRecord volume) {
     History next = History.beginningAt(Label.cleanAfter(volume.copies().history().last().start()));
     try {
@@ -385,7 +392,14 @@ final class FleetVolumes implements NodeVolumes {
       task.log("volume %s gets no label: %s".formatted(volume.name(), e.getMessage()));
       return;
     }
-    var _ = storage.volumes().update(volume, it -> it.with(it.copies().with(next)));
+    var _ =
+        storage
+            .volumes()
+            .update(
+                volume,
+                it ->
+                    it.with(it.copies().with(next))
+                        .withDamage(damage -> damage.scrubbed(Instant.EPOCH)));
   }
 
   private void release(String name, String user) {

@@ -3,10 +3,12 @@ package io.mycelium.storage;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
+import io.mycelium.storage.replication.HeldContent;
 import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Blocks;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Damage;
 import io.mycelium.storage.volume.History;
 import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Records;
@@ -19,7 +21,6 @@ import io.mycelium.storage.volume.VolumeFiles;
 import io.mycelium.storage.volume.VolumeRecord;
 import io.mycelium.storage.volume.WriteBarrier;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,14 +31,11 @@ final class LocalChanges {
   private final Storage storage;
   private final WriteBarrier barrier;
   private final ReplicationManager replication;
-  private final InstantSource clock;
 
-  LocalChanges(
-      Storage storage, WriteBarrier barrier, ReplicationManager replication, InstantSource clock) {
+  LocalChanges(Storage storage, WriteBarrier barrier, ReplicationManager replication) {
     this.replication = replication;
     this.storage = storage;
     this.barrier = barrier;
-    this.clock = clock;
   }
 
   /**
@@ -49,7 +47,7 @@ final class LocalChanges {
       Source source,
       List<NodeId> others,
       Optional<VolumeRecord> content) {
-    Instant now = clock.instant();
+    Instant now = storage.clock().instant();
     return new VolumeRecord(
         name,
         UUID.randomUUID().toString().replace("-", ""),
@@ -57,7 +55,7 @@ final class LocalChanges {
         source,
         content.map(VolumeRecord::created).filter(now::isBefore).orElse(now),
         false,
-        Copies.of(storage.self(), others),
+        Copies.of(storage.self(), others).with(Damage.NONE.scrubbed(now)),
         Claim.NONE);
   }
 
@@ -154,8 +152,8 @@ final class LocalChanges {
     }
     // A file system writes while it freezes, so it comes first.
     try (Registration _ = barrier.hold(from.volume(_ -> "", ""), files.of(from.id()));
-        Registration _ = replication.holdWrites(from.name())) {
-      copy.accept(files.content(from));
+        HeldContent held = replication.holdWrites(from)) {
+      copy.accept(held.content());
     }
   }
 }

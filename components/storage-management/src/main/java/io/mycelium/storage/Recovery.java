@@ -7,6 +7,7 @@ import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Blocks;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Damage;
 import io.mycelium.storage.volume.History;
 import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.ReplacedBlocks;
@@ -18,9 +19,11 @@ import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.VolumeFiles;
 import io.mycelium.storage.volume.VolumeRecord;
 import io.mycelium.support.Fields;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -28,7 +31,7 @@ import java.util.Optional;
  * belongs to, so each of them is set aside before it is rebuilt.
  */
 record Recovery(Storage storage, ReplicationManager replication, TaskContext task) {
-  /** Compares the copies; the result also says which it has compared, and how they differ. */
+  /** Scrubs the copies; the result also says which it has compared, and what it has found. */
   Map<?, ?> verify(String name) throws InterruptedException {
     VolumeRecord volume = storage.volume(name).requireReady();
     NodeId primary = volume.copies().primary();
@@ -36,23 +39,37 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
       return forward(primary, "verify", Map.of("name", name));
     }
     var _ = storage.files().usable(volume);
-    List<NodeId> compared =
-        volume.isReplicated() ? replication.verify(name, task) : List.of(primary);
+    List<NodeId> compared = replication.verify(volume, task);
     Map<String, Object> result = new HashMap<>(view(storage.volume(name)));
     result.put("compared", compared.stream().map(NodeId::value).toList());
     result.put("difference", storage.volume(name).copies().notes().difference());
+    Damage damage = storage.volume(name).copies().damage();
+    result.put(
+        "lost",
+        damage.lost().isEmpty()
+            ? ""
+            : Objects.toString(damage.refusal(name, primary).getMessage()));
+    result.put(
+        "repaired", damage.repairs() > volume.copies().damage().repairs() ? damage.repaired() : "");
+    result.put("checksums", !volume.isAttachedDirectly() && damage.unchecked().isEmpty());
     return result;
   }
 
   /** Makes a node's copy, or a snapshot, the content of a volume. */
   Map<?, ?> recover(Fields input) throws InterruptedException {
-    String name = Operations.name(input.only("name", "from", "from-snapshot", "put-back"), "name");
+    String name =
+        Operations.name(
+            input.only("name", "from", "from-snapshot", "put-back", "accept-damage"), "name");
     if (input.has("from") == input.has("from-snapshot")) {
       throw new VolumeException(
           Reason.INVALID, "a recovery has one source; give from or from-snapshot");
     }
     if (input.has("put-back") && !input.has("from")) {
       throw new VolumeException(Reason.INVALID, "put-back needs the node of its file; give from");
+    }
+    boolean acceptsDamage = input.flag("accept-damage");
+    if (acceptsDamage && (!input.has("from") || input.has("put-back"))) {
+      throw new VolumeException(Reason.INVALID, "accept-damage needs from, and no put-back");
     }
     VolumeRecord volume = storage.volume(name).requireReady();
     volume.claim().requireFree(name);
@@ -69,6 +86,9 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
       if (input.has("put-back")) {
         same.put("put-back", input.number("put-back"));
       }
+      if (acceptsDamage) {
+        same.put("accept-damage", true);
+      }
       return forward(node, "recover", same);
     }
     try (Registration _ = storage.locks().lock(name)) {
@@ -77,7 +97,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
       } else if (input.has("put-back")) {
         putBack(storage.volume(name), input.number("put-back"));
       } else {
-        replication.exclusively(volume, () -> fromFile(storage.volume(name)));
+        replication.exclusively(volume, () -> fromFile(storage.volume(name), acceptsDamage));
       }
     }
     for (NodeId other : volume.copies().nodes()) {
@@ -110,7 +130,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
     }
     // After an interrupted recovery the file is older than the record.
     Label label = storage.files().whole(volume);
-    Blocks.Content present = storage.files().content(volume, label).reporting(volume, task);
+    Blocks.Content present = storage.content(volume, label).reporting(volume, task);
     install(
         volume,
         next(volume, volume.sizeBytes()),
@@ -127,12 +147,12 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
     replication.exclusively(
         volume,
         () -> {
-          begin(volume, label, note);
+          begin(volume, label, note, false);
           storage.files().install(volume.id());
         });
   }
 
-  private void fromFile(VolumeRecord volume) {
+  private void fromFile(VolumeRecord volume, boolean acceptsDamage) {
     VolumeFiles files = storage.files();
     long length = files.length(volume.id());
     Optional<Label> stored = files.stored(volume.id());
@@ -158,7 +178,10 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
         stored.isEmpty() && length < volume.sizeBytes()
             ? ", with zeroes from byte %d on".formatted(length)
             : "";
-    begin(volume, label, "recovered from the copy on " + storage.self() + padding);
+    begin(volume, label, "recovered from the copy on " + storage.self() + padding, !acceptsDamage);
+    if (acceptsDamage) {
+      files.checksums().delete(volume.id());
+    }
     files.write(label);
   }
 
@@ -171,7 +194,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
   }
 
   /** If the file is not changed after this, it is too old to be served, and a repeat mends that. */
-  private void begin(VolumeRecord volume, Label label, String note) {
+  private void begin(VolumeRecord volume, Label label, String note, boolean keepsDamage) {
     History history =
         new History(
             label.generation(), List.of(new History.Branch(label.branch(), label.generation())));
@@ -184,7 +207,8 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
                   it.claim().requireFree(it.name());
                   Copies copies = it.copies().recoveredOn(storage.self(), history).noting(note);
                   return it.withSize(Math.max(it.sizeBytes(), label.sizeBytes()))
-                      .with(copies)
+                      .with(copies.with(it.copies().damage().scrubbed(Instant.EPOCH)))
+                      .withDamage(damage -> keepsDamage ? damage : damage.withLost(""))
                       .with(Claim.NONE);
                 });
     task.log(note);

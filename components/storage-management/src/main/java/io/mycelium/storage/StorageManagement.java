@@ -43,12 +43,12 @@ public final class StorageManagement implements Component {
 
   @Override
   public void start(ComponentContext context) throws IOException {
-    Storage opened = Storage.open(context);
+    Storage opened = Storage.open(context, InstantSource.system());
     csi = new MyceliumCSIDriver(context);
     WriteBarrier attachedFiles = csi.barrier();
     storage = opened;
     replication = new ReplicationManager(opened);
-    local = new LocalChanges(opened, attachedFiles, replication, InstantSource.system());
+    local = new LocalChanges(opened, attachedFiles, replication);
     var _ = context.timers().every(ADOPTION_INTERVAL, replication::adopt);
     var _ = context.http().route("GET", "/volumes", _ -> listed(opened));
     new Transfers(opened).register(context.http());

@@ -1,127 +1,35 @@
 package io.mycelium.storage;
 
-import static io.mycelium.storage.volume.VolumeException.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.json.Json;
-import io.mycelium.kit.harness.ComponentHarness;
-import io.mycelium.kit.harness.HarnessSlot;
 import io.mycelium.kit.harness.HarnessTask;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A volume with copies on two nodes, whose files and record are changed behind its back. */
 @Tag("storage")
-class ReplicaFaultsTest {
-  private static final NodeId A = new NodeId("1".repeat(64));
-  private static final NodeId B = new NodeId("2".repeat(64));
-  private static final NodeId C = new NodeId("3".repeat(64));
-  private static final int SIZE = 2 << 20;
-
-  @RegisterExtension
-  final ComponentHarness fleet =
-      ComponentHarness.of("io.mycelium.storage.AttachingComponent")
-          .withDataQuota(256 << 20)
-          .withSetting("daemon-memory-mib", "256");
-
-  private final Map<NodeId, HarnessSlot> slots = new HashMap<>();
-  private final Map<NodeId, HarnessTask> residents = new HashMap<>();
-
-  @BeforeEach
-  void create(@TempDir Path sockets) throws Exception {
-    fleet.settings().set("socket-folder", sockets.toString());
-    start(A, B);
-    assertThat(run(A, "create", "{'name':'data','size':'2MiB','replicas':2}")).contains("healthy");
-    assertThat(io(A, "write -P 1 0 2M")).isTrue();
-  }
-
-  @AfterEach
-  void stopAll() {
-    stop(residents.keySet().toArray(NodeId[]::new));
-  }
-
-  private HarnessSlot slot(NodeId node) {
-    return slots.computeIfAbsent(node, fleet::loadOn);
-  }
-
-  private void start(NodeId... nodes) {
-    for (NodeId node : nodes) {
-      HarnessTask resident = slot(node).submit("serve", "");
-      residents.put(node, resident);
-      resident.awaitProgress(0);
-    }
-  }
-
-  private void stop(NodeId... nodes) {
-    List<HarnessTask> stopped =
-        Stream.of(nodes).flatMap(it -> Stream.ofNullable(residents.remove(it))).toList();
-    stopped.forEach(HarnessTask::cancel);
-    stopped.forEach(HarnessTask::outcome);
-  }
-
-  private String run(NodeId node, String operation, String input) {
-    return slot(node).run(operation, input.replace('\'', '"'));
-  }
-
-  private void awaitList(String... parts) {
-    await()
-        .atMost(Duration.ofSeconds(40))
-        .untilAsserted(() -> assertThat(fleet.run("list", "")).contains(parts));
-  }
-
-  private ProcessBuilder client(NodeId node, String... options) {
-    String uri = FIELDS.read(run(node, "address", "{'name':'data'}").getBytes(UTF_8)).text("uri");
-    Stream<String> command =
-        Stream.of(List.of("qemu-io", "-f", "raw"), List.of(options), List.of(uri))
-            .flatMap(List::stream);
-    return new ProcessBuilder(command.toList()).redirectErrorStream(true);
-  }
-
-  /** Whether a command of qemu-io succeeds; returns when its claim has ended. */
-  private boolean io(NodeId node, String command) throws Exception {
-    boolean succeeded = client(node, "-c", command).start().waitFor() == 0;
-    awaitList("\"user\":\"\"");
-    return succeeded;
-  }
-
-  private List<Path> files(NodeId node, String ending) throws IOException {
-    try (Stream<Path> files = Files.list(Path.of(run(node, "folder", "")))) {
-      return files.filter(it -> it.toString().endsWith(ending)).toList();
-    }
-  }
-
-  private Path file(NodeId node) throws IOException {
-    return files(node, ".raw").getFirst();
-  }
-
-  private static void assertHolds(Path file, int value) throws IOException {
-    byte[] expected = new byte[SIZE];
-    Arrays.fill(expected, (byte) value);
-    assertThat(Arrays.mismatch(Files.readAllBytes(file), 0, SIZE, expected, 0, SIZE)).isEqualTo(-1);
+class ReplicaFaultsTest extends TwoCopies {
+  /** As if the file had been damaged before it had checksums. */
+  private void damageWithoutChecksums(NodeId node) throws IOException {
+    overwrite(file(node), SIZE - 1, 1, 0);
+    Files.delete(files(node, ".sums").getFirst());
   }
 
   private void restore(List<KeyValueStore.Entry> backup) {
@@ -153,10 +61,7 @@ class ReplicaFaultsTest {
   @Test
   void copies_thatDifferUnderOneLabel_areBothKeptUntilOneIsChosen() throws Exception {
     stop(A, B);
-    try (FileChannel channel = FileChannel.open(file(A), WRITE)) {
-      channel.write(ByteBuffer.allocate(1), SIZE - 1);
-    }
-
+    damageWithoutChecksums(A);
     start(B, A);
     awaitList("degraded", "differ in 1 blocks of 1 MiB, first at byte 1048576");
     assertHolds(file(B), 1);
@@ -171,12 +76,10 @@ class ReplicaFaultsTest {
 
   @Test
   void rebuild_fromADamagedFile_keepsTheGoodBlocks() throws Exception {
-    stop(B);
+    stop(A, B);
+    damageWithoutChecksums(A);
+    start(A);
     assertThat(io(A, "write -P 2 0 1M")).isTrue();
-    try (FileChannel channel = FileChannel.open(file(A), WRITE)) {
-      channel.write(ByteBuffer.allocate(1), SIZE - 1);
-    }
-
     start(B);
     awaitList("healthy", "--put-back' with the numbers [1]");
 
@@ -192,11 +95,11 @@ class ReplicaFaultsTest {
     fleet.settings().set("scrub-interval", "1s");
     start(B, A);
     awaitList("healthy");
-
-    try (FileChannel channel = FileChannel.open(file(B), WRITE)) {
-      channel.write(ByteBuffer.allocate(1), 0);
-    }
-
+    // The checksums go with the data, so neither copy can be told to be the damaged one.
+    Path sums = files(B, ".sums").getFirst();
+    overwrite(sums, 4096, 4, 0);
+    overwrite(sums, Files.size(sums) / 2 + 4096, 4, 0);
+    overwrite(file(B), 0, 4096, 0);
     awaitList("degraded", "first at byte 0");
   }
 
@@ -228,9 +131,9 @@ class ReplicaFaultsTest {
     run(A, "move", "{'name':'one','to':'%s'}".formatted(C.value()));
     String move = "{'name':'s','snapshot':true,'to':'%s'}".formatted(C.value());
     run(C, "move", move);
-    await().atMost(Duration.ofSeconds(10)).until(() -> files(A, "").size() == 1);
+    await().atMost(Duration.ofSeconds(10)).until(() -> files(A, "").size() == 2);
     List<String> ids =
-        files(C, "").stream().map(it -> it.toFile().getName().substring(0, 32)).toList();
+        files(C, "").stream().map(it -> it.toFile().getName().substring(0, 32)).distinct().toList();
     stop(A, B, C);
 
     restore(backup);

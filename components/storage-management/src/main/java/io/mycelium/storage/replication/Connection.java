@@ -17,6 +17,7 @@ final class Connection {
   private final ByteChannel channel;
   private final Session session;
   private final Executor executor;
+  private final boolean isPrimary;
   private final Semaphore budget = new Semaphore(MAX_BYTES_IN_FLIGHT);
 
   /** Tells the client that it is admitted. */
@@ -25,6 +26,18 @@ final class Connection {
   }
 
   Connection(ByteChannel channel, Session session, Executor executor) {
+    this(channel, session, executor, false);
+  }
+
+  /**
+   * A primary's requests are passed on as they are, since they also concern label and checksums.
+   */
+  static Connection ofPrimary(ByteChannel channel, Session copy, Executor executor) {
+    return new Connection(channel, copy, executor, true);
+  }
+
+  private Connection(ByteChannel channel, Session session, Executor executor, boolean isPrimary) {
+    this.isPrimary = isPrimary;
     this.channel = channel;
     this.session = session;
     this.executor = executor;
@@ -81,7 +94,7 @@ final class Connection {
 
   private void answer(long cookie, Request request, int cost) {
     try {
-      Reply reply = execute(request);
+      Reply reply = isPrimary ? session.execute(request) : execute(request);
       synchronized (this) {
         Wire.write(channel, reply.header(cookie), reply.payload());
       }

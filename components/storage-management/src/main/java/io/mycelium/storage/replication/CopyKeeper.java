@@ -13,13 +13,13 @@ import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 
 /** Keeps one other copy of a primary's volume: connects it, rebuilds it, or replaces its node. */
 final class CopyKeeper implements Runnable {
@@ -118,6 +118,9 @@ final class CopyKeeper implements Runnable {
       Optional<Label> label =
           Optional.of(primary.label().at(answer.number("branch"), answer.number("generation")))
               .filter(_ -> answer.has("generation"));
+      primary
+          .repairs()
+          .learn(node, Optional.of(answer.flag("checksums")).filter(_ -> answer.has("checksums")));
       boolean shouldBeEqual = primary.join(node, link, label);
       tried.countDown();
       boolean differs = !known().notes().difference().isEmpty();
@@ -149,12 +152,14 @@ final class CopyKeeper implements Runnable {
   private long rebuild(Link link, ReplacedBlocks replaced)
       throws IOException, InterruptedException {
     nextNote = Deadline.after(RETRY.multipliedBy(2));
-    LongConsumer progress =
+    Rebuild.Progress progress =
         done ->
             note(
                 "rebuilding the copy on %s: %d %%"
                     .formatted(node, 100 * done / volume.sizeBytes()));
-    var safeguard = new Rebuild.Safeguard(primary.missedBy(node), replaced::keep);
+    var safeguard =
+        new Rebuild.Safeguard(
+            primary.missedBy(node), replaced::keep, (offset, length) -> mend(link, offset, length));
     try {
       return scrub.comparing(node, link, it -> it.run(volume.sizeBytes(), safeguard, progress));
     } catch (IOException e) {
@@ -165,6 +170,17 @@ final class CopyKeeper implements Runnable {
     } finally {
       lacksRoom = replaced.hasFailed();
     }
+  }
+
+  /** A copy without checksums would serve a lost page as if it were good. */
+  private BitSet mend(Link link, long offset, int length) throws IOException, InterruptedException {
+    Disk target = primary.repairs().diskOf(node, link);
+    BitSet lost = primary.repairs().mendLocal(offset, length, Optional.of(target));
+    if (!lost.isEmpty() && !target.hasChecksums()) {
+      throw new IOException(
+          "it can't take damaged blocks without checksums; update its node, or make room");
+    }
+    return lost;
   }
 
   private void note(String text) {

@@ -2,27 +2,38 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Damage;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The background work of one primary: a keeper for each other copy, moves, labels and scrubs. */
+/**
+ * The background work of one primary: a keeper for each other copy, moves, labels, scrubs and
+ * reports.
+ */
 final class Keepers {
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
+
   private final Storage storage;
   private final Primary primary;
   private final Scrub scrub;
   private final Map<NodeId, CopyKeeper> keepers = new ConcurrentHashMap<>();
   private final AtomicBoolean isBusy = new AtomicBoolean();
+  private volatile Deadline nextReport = Deadline.now();
+  private final AtomicBoolean isReporting = new AtomicBoolean();
 
-  Keepers(Storage storage, Primary primary) {
+  Keepers(Storage storage, Primary primary, Semaphore scrubTurn) {
     this.storage = storage;
     this.primary = primary;
-    this.scrub = new Scrub(storage, primary);
+    this.scrub = new Scrub(storage, primary, scrubTurn);
   }
 
   Scrub scrub() {
@@ -58,7 +69,14 @@ final class Keepers {
         }
       }
     }
-    scrub.check();
+    if (haveTried()) {
+      scrub.check();
+    }
+    if (nextReport.isOver()
+        && !reported(copies).equals(copies)
+        && isReporting.compareAndSet(false, true)) {
+      storage.context().executor().execute(this::report);
+    }
     if ((primary.isDueForCleaning()
             || primary.isDueForFloor(copies)
             || departing(copies).isPresent())
@@ -71,6 +89,28 @@ final class Keepers {
     return storage.volumes().known(primary.volume().name()).orElse(primary.volume()).copies();
   }
 
+  private Copies reported(Copies copies) {
+    return copies.with(primary.repairs().reportedIn(copies, storage.clock().instant()));
+  }
+
+  private void report() {
+    try {
+      primary.settle(this::reported);
+      Damage damage = known().damage();
+      if (!damage.text().isEmpty()) {
+        storage
+            .context()
+            .log()
+            .warn("volume %s: %s".formatted(primary.volume().name(), damage.text()));
+      }
+    } catch (IOException | InterruptedException e) {
+      // The epoch is over, and the next one finds what is still damaged.
+    } finally {
+      nextReport = Deadline.after(REPORT_INTERVAL);
+      isReporting.set(false);
+    }
+  }
+
   private void keep(NodeId node, CopyKeeper keeper) {
     try {
       keeper.run();
@@ -79,14 +119,20 @@ final class Keepers {
     }
   }
 
-  /** A leaving node whose copy is not needed. While copies differ, each may be the good one. */
+  /**
+   * A leaving node whose copy is not needed. While copies differ, each may be the good one, and
+   * before a scrub the staying ones may have damage that nobody has seen.
+   */
   private Optional<NodeId> departing(Copies copies) {
     boolean isReplaced =
         copies.staying().stream().allMatch(primary::isEqual)
             && copies.notes().difference().isEmpty()
             && !scrub.isPending();
     return copies.leaving().stream()
-        .filter(node -> isReplaced || !copies.current().contains(node))
+        .filter(
+            node ->
+                !copies.current().contains(node)
+                    || (isReplaced && (node.equals(storage.self()) || scrub.hasCleared(node))))
         .findFirst();
   }
 

@@ -41,8 +41,8 @@ final class Link {
 
   CompletableFuture<Reply> send(Request request) {
     long cookie = cookies.incrementAndGet();
-    int readBytes = request.type() == Nbd.READ ? (int) request.length() : 0;
-    Pending sent = new Pending(readBytes, Deadline.after(ANSWER_LIMIT), new CompletableFuture<>());
+    Pending sent =
+        new Pending(request.replyBytes(), Deadline.after(ANSWER_LIMIT), new CompletableFuture<>());
     pending.put(cookie, sent);
     try {
       synchronized (writing) {
@@ -52,6 +52,11 @@ final class Link {
       close("the connection was lost");
     }
     return sent.reply();
+  }
+
+  /** Sends a request, and waits for its reply. */
+  Reply execute(Request request) {
+    return send(request).join();
   }
 
   private void readReplies() {

@@ -14,10 +14,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /** The copies on this node. Each has at most one session, which belongs to the newest primary. */
 final class LocalCopies {
-  private record Session(NodeId primary, long epoch, SocketChannel channel, long fileBytes) {}
+  private record Session(NodeId primary, long epoch, OpenCopy copy) {
+    boolean isOpen() {
+      return copy.link().isOpen();
+    }
+
+    void close() {
+      copy.link().close("the connection was lost");
+    }
+  }
 
   private final Storage storage;
   private final StorageDaemon daemon;
@@ -27,6 +36,7 @@ final class LocalCopies {
   /** The exports that are not removed yet, by the id of their volume. */
   private final Map<String, String> exports = new HashMap<>();
 
+  private final Semaphore turn = new Semaphore(1, true);
   private long count;
 
   LocalCopies(Storage storage, StorageDaemon daemon, Deadline headStart) {
@@ -35,16 +45,14 @@ final class LocalCopies {
     this.daemon = daemon;
   }
 
-  /** The NBD session with a copy, and the label that the copy had. */
-  record Opened(SocketChannel channel, Label label) {}
-
   /**
    * Opens a copy for the primary that the store names, once the previous session is over.
    *
    * @param newest the primary's generation; empty if its version keeps no labels
    * @throws VolumeException with {@code CONFLICT} if the copy is listed as current, but is not
    */
-  synchronized Opened open(String name, String id, NodeId primary, long epoch, OptionalLong newest)
+  synchronized OpenCopy open(
+      String name, String id, NodeId primary, long epoch, OptionalLong newest)
       throws IOException, InterruptedException {
     var _ = inEpoch(name, id, primary, epoch);
     end(id);
@@ -64,8 +72,12 @@ final class LocalCopies {
     exports.put(id, export);
     SocketChannel channel =
         daemon.export(export, storage.files().of(id), storage.context().timers());
-    sessions.put(id, new Session(primary, epoch, channel, label.sizeBytes() + Label.BYTES));
-    return new Opened(channel, label);
+    // If this fails, the sweep removes the export, which ends the link.
+    OpenCopy copy =
+        new OpenCopy(storage, label, Link.over(channel, storage.context().executor()), turn);
+    sessions.put(id, new Session(primary, epoch, copy));
+    copy.completeIfDue();
+    return copy;
   }
 
   private VolumeRecord inEpoch(String name, String id, NodeId primary, long epoch) {
@@ -119,30 +131,32 @@ final class LocalCopies {
   }
 
   private void end(String id) throws IOException, InterruptedException {
-    Session session = sessions.remove(id);
+    Session session = sessions.get(id);
     if (session != null) {
-      session.channel().close();
+      session.close();
     }
     String export = exports.get(id);
     if (export != null) {
       daemon.remove(export);
       exports.remove(id);
     }
+    if (session != null) {
+      session.copy().end();
+      sessions.remove(id);
+    }
   }
 
   /** Whether the primary of this record is connected. */
   boolean isConnected(VolumeRecord volume) {
     Session session = sessions.get(volume.id());
-    return session != null
-        && session.epoch() == volume.copies().epoch()
-        && session.channel().isOpen();
+    return session != null && session.epoch() == volume.copies().epoch() && session.isOpen();
   }
 
   /** Closes the sessions of nodes that have left the fleet; never waits. */
   void check() {
     sessions.values().stream()
         .filter(it -> !it.primary().equals(storage.self()) && !storage.isMember(it.primary()))
-        .forEach(it -> Wire.close(it.channel()));
+        .forEach(Session::close);
   }
 
   /**
@@ -153,14 +167,23 @@ final class LocalCopies {
     for (String id : Map.copyOf(exports).keySet()) {
       Session session = sessions.get(id);
       if (session == null
-          || !session.channel().isOpen()
-          || storage.files().length(id) < session.fileBytes()) {
+          || !session.isOpen()
+          || storage.files().length(id) < session.copy().label().sizeBytes() + Label.BYTES) {
         end(id);
+      } else {
+        session.copy().completeIfDue();
       }
     }
   }
 
   void close() {
-    sessions.values().forEach(it -> Wire.close(it.channel()));
+    sessions.values().forEach(Session::close);
+    try {
+      for (Session session : sessions.values()) {
+        session.copy().end();
+      }
+    } catch (InterruptedException | VolumeException e) {
+      storage.context().log().debug("the last writes get their checksums again: " + e);
+    }
   }
 }

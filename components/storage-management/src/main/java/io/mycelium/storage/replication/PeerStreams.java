@@ -3,7 +3,6 @@ package io.mycelium.storage.replication;
 import io.mycelium.api.Messaging;
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Blocks;
-import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
@@ -15,7 +14,6 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -73,14 +71,9 @@ record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
         request.has("generation")
             ? OptionalLong.of(request.number("generation"))
             : OptionalLong.empty();
-    LocalCopies.Opened opened =
-        copies.open(
-            request.text("name"), request.text("id"), from, request.number("epoch"), newest);
-    try (SocketChannel copy = opened.channel()) {
-      Label label = opened.label();
-      Wire.send(stream, Map.of("branch", label.branch(), "generation", label.generation()));
-      Wire.relay(stream, copy, storage.context().executor());
-    }
+    copies
+        .open(request.text("name"), request.text("id"), from, request.number("epoch"), newest)
+        .serve(stream);
   }
 
   private void client(NodeId from, Fields request, ByteChannel stream) throws InterruptedException {

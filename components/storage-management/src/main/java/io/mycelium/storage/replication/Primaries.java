@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 
 /** Starts the epochs of the volumes that this node serves, and takes over those of lost nodes. */
 final class Primaries {
@@ -41,15 +42,17 @@ final class Primaries {
   private final Map<String, Integer> takeovers = new ConcurrentHashMap<>();
   private final Map<String, Deadline> failed = new ConcurrentHashMap<>();
   private final Set<String> starting = ConcurrentHashMap.newKeySet();
+  private final Semaphore scrubTurn;
   private final Deadline headStart;
   private volatile boolean closed;
 
-  Primaries(Storage storage, LocalCopies copies, Deadline headStart) {
+  Primaries(Storage storage, LocalCopies copies, Deadline headStart, Semaphore scrubTurn) {
     var _ = CopyKeeper.replaceAfter(storage);
     var _ = Scrub.interval(storage);
     this.headStart = headStart;
     this.storage = storage;
     this.copies = copies;
+    this.scrubTurn = scrubTurn;
   }
 
   /** The clients of a volume whose primary is this node; starts an epoch if none is open. */
@@ -133,16 +136,16 @@ final class Primaries {
   }
 
   private Clients open(VolumeRecord volume) throws IOException, InterruptedException {
-    LocalCopies.Opened opened =
+    OpenCopy opened =
         copies.open(
             volume.name(),
             volume.id(),
             storage.self(),
             volume.copies().epoch(),
             OptionalLong.of(0));
-    Link local = Link.over(opened.channel(), storage.context().executor());
-    Primary primary = new Primary(storage.volumes(), volume, local, opened.label());
-    Keepers keepers = new Keepers(storage, primary);
+    Primary primary =
+        new Primary(storage.volumes(), volume, opened.link(), opened.disk(), opened.label());
+    Keepers keepers = new Keepers(storage, primary, scrubTurn);
     keepers.check();
     return new Clients(storage, primary, keepers);
   }
@@ -178,7 +181,8 @@ final class Primaries {
       return volume.ready()
           && (volume.isReplicated()
               || volume.claim().state() == Claim.State.CONNECTED
-              || !volume.copies().notes().fault().isEmpty());
+              || !volume.copies().notes().fault().isEmpty()
+              || (!volume.isAttachedDirectly() && Scrub.timeLeft(storage, volume).isZero()));
     }
     if (!volume.copies().current().contains(storage.self()) || copies.isConnected(volume)) {
       orphans.remove(volume.id());

@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
+import io.mycelium.storage.volume.Checksums;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.History;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,8 @@ final class Primary {
   private final NodeId self;
   private final VolumeRecord volume;
   private final Link local;
+  private final Disk disk;
+  private final Repairs repairs;
   private final RangeLock ranges = new RangeLock();
   private final Object placement = new Object();
   private final Map<NodeId, Link> links = new ConcurrentHashMap<>();
@@ -49,12 +53,17 @@ final class Primary {
 
   private final Labels labels;
 
-  /** The record is the one that has started the epoch, and the label that of the local copy. */
-  Primary(Records records, VolumeRecord volume, Link local, Label label) {
+  /**
+   * The record is the one that has started the epoch, and the label that of the local copy. The
+   * epoch lasts as long as the link, which the disk uses.
+   */
+  Primary(Records records, VolumeRecord volume, Link local, Disk disk, Label label) {
     this.records = records;
     this.self = volume.copies().primary();
     this.volume = volume;
     this.local = local;
+    this.disk = disk;
+    this.repairs = new Repairs(this, volume, disk);
     this.labels = new Labels(label, volume.copies().history().last().id(), this::writeLabel);
     current.addAll(volume.copies().current());
     current.remove(self);
@@ -81,6 +90,14 @@ final class Primary {
     return placement;
   }
 
+  Disk disk() {
+    return disk;
+  }
+
+  Repairs repairs() {
+    return repairs;
+  }
+
   RangeLock ranges() {
     return ranges;
   }
@@ -88,8 +105,7 @@ final class Primary {
   /** Throws if the request can't be answered in this epoch; the client then sends it again. */
   Reply execute(Request request) throws IOException, InterruptedException {
     if (request.type() == Nbd.READ) {
-      Reply reply = local.send(request).join();
-      return reply.error() == 0 ? reply : failedLocally(reply, Set.copyOf(links.keySet()));
+      return read(request.offset(), request.length());
     }
     if (request.type() == Nbd.FLUSH && label().isClean() && label().generation() > 0) {
       // Every current copy is flushed, also one that is away now.
@@ -109,6 +125,21 @@ final class Primary {
     }
   }
 
+  private Reply read(long offset, long length) throws IOException, InterruptedException {
+    Reply reply = disk.readChecked(offset, length);
+    if (reply.error() == Nbd.DAMAGED) {
+      int page = Checksums.PAGE_BYTES;
+      try (Registration _ = ranges.lock(offset - page, length + 2 * page)) {
+        reply = repairs.read(offset, length);
+      }
+    }
+    return switch (reply.error()) {
+      case 0 -> reply;
+      case Nbd.DAMAGED -> Reply.of(Nbd.EIO);
+      default -> failedLocally(reply, Set.copyOf(links.keySet()));
+    };
+  }
+
   private Reply writeLabel(Label label) throws IOException, InterruptedException {
     return write(Labels.request(label), it -> current.contains(it) && !unlabelled.contains(it));
   }
@@ -119,8 +150,8 @@ final class Primary {
     Map<NodeId, Link> targets = new HashMap<>(links);
     targets.keySet().removeIf(isChosen.negate());
     Map<NodeId, CompletableFuture<Reply>> replies = new HashMap<>();
-    CompletableFuture<Reply> own = local.send(request);
     targets.forEach((node, link) -> replies.put(node, link.send(request)));
+    Reply own = disk.execute(request);
     Set<NodeId> written = new HashSet<>();
     replies.forEach(
         (node, reply) -> {
@@ -128,12 +159,13 @@ final class Primary {
             written.add(node);
           }
         });
-    if (own.join().error() != 0) {
-      Reply failure = failedLocally(own.join(), written);
+    if (own.error() != 0) {
+      Reply failure = failedLocally(own, written);
       // The request may have had a part of its effect, so the copies must be compared again.
       targets.values().forEach(link -> link.close(failure.problem()));
       return failure;
     }
+    repairs.written(request.offset(), request.length());
     missed.forEach(
         (node, pages) -> {
           if (!written.contains(node) && request.offset() < volume.sizeBytes()) {
@@ -143,7 +175,7 @@ final class Primary {
     targets.forEach(
         (node, link) -> {
           if (!written.contains(node)) {
-            link.close(replies.getOrDefault(node, own).join().problem());
+            link.close(Objects.requireNonNull(replies.get(node)).join().problem());
           }
         });
     for (NodeId node : current) {
@@ -151,7 +183,7 @@ final class Primary {
         markStale(node, whyUnlinked(node));
       }
     }
-    return own.join();
+    return own;
   }
 
   private String whyUnlinked(NodeId node) {
@@ -210,8 +242,7 @@ final class Primary {
   }
 
   /** Hands the volume to a copy that works; without one, the client gets the error. */
-  private Reply failedLocally(Reply reply, Set<NodeId> working)
-      throws IOException, InterruptedException {
+  Reply failedLocally(Reply reply, Set<NodeId> working) throws IOException, InterruptedException {
     Optional<NodeId> next =
         working.stream().filter(node -> current.contains(node) && isLinked(node)).findFirst();
     if (reply.error() != Reply.LOST && next.isEmpty()) {

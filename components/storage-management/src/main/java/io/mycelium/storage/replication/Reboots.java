@@ -1,10 +1,13 @@
 package io.mycelium.storage.replication;
 
 import io.mycelium.api.ComponentContext;
+import io.mycelium.storage.volume.ChecksumFiles;
+import io.mycelium.storage.volume.Storage;
 import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 
 /** After a reboot, this node's copies may lack unflushed writes that the other copies have. */
@@ -20,9 +23,15 @@ final class Reboots {
   }
 
   /** Until when this node leaves its volumes to other current copies. */
-  static Deadline headStart(ComponentContext context) throws IOException {
+  static Deadline headStart(Storage storage) throws IOException {
+    ComponentContext context = storage.context();
     String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
-    Path seen = context.data().path().resolve("boot-id");
+    Path seen = context.data().path().resolve("boot");
+    Path earlier = seen.resolveSibling(ChecksumFiles.EARLIER_VERSION);
+    if (Files.exists(earlier)) {
+      storage.files().checksums().deleteOutdated();
+      Files.move(earlier, seen, StandardCopyOption.ATOMIC_MOVE);
+    }
     if (Files.notExists(seen)) {
       Files.writeString(seen, boot);
     }

@@ -3,6 +3,7 @@ package io.mycelium.storage.replication;
 import io.mycelium.api.Registration;
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
+import io.mycelium.storage.volume.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
@@ -11,27 +12,37 @@ import java.util.BitSet;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
  * Makes a copy equal to the primary's while both are written. It compares blocks of 1 MiB, narrows
  * the differences down to 4 KiB, and copies those. A page that differs for no known reason is kept
- * first, since the primary's may be the damaged one.
+ * first, since the primary's may have been damaged before it had a checksum. The primary's pages
+ * are checked and repaired before they are compared; one that stays damaged is copied as damaged.
  *
  * <p>The comparison needs no lock. The link already gets every write, so a byte either becomes
  * equal by a write, or does not change while it is compared.
  */
 final class Rebuild {
-  static final int PAGE_BYTES = 4096;
+  static final int PAGE_BYTES = Checksums.PAGE_BYTES;
 
   /** Stores blocks by their offsets before they are replaced. */
   interface Keeper {
     void keep(Map<Long, byte[]> blocks) throws IOException;
   }
 
-  /** The writes that the copy has missed, and the store for its other differing pages. */
-  record Safeguard(MissedWrites missed, Keeper keeper) {}
+  /** Repairs a range that the caller holds, and returns the local pages that stay damaged. */
+  interface Mender {
+    BitSet mend(long offset, int length) throws IOException, InterruptedException;
+  }
+
+  /** Learns how far a pass has come, and may hold it up or end it. */
+  interface Progress {
+    void at(long offset) throws IOException, InterruptedException;
+  }
+
+  /** The writes that the copy has missed, the store for its other differing pages, and repairs. */
+  record Safeguard(MissedWrites missed, Keeper keeper, Mender mender) {}
 
   private final Digests local;
   private final ByteChannel remote;
@@ -47,27 +58,33 @@ final class Rebuild {
   }
 
   /** Returns the bytes that it has moved in both directions, with digests and headers. */
-  long run(long sizeBytes, Safeguard safeguard, LongConsumer progress)
+  long run(long sizeBytes, Safeguard safeguard, Progress progress)
       throws IOException, InterruptedException {
     int block = Digests.MAX_BLOCK_BYTES;
     for (long offset = 0; offset < sizeBytes; offset += (long) block * Digests.FAN_OUT) {
       if (!link.isOpen()) {
         throw new IOException(link.whyClosed());
       }
-      compare(
-          offset, block, (int) Math.min(Digests.FAN_OUT, (sizeBytes - offset) / block), safeguard);
-      progress.accept(offset);
+      int count = (int) Math.min(Digests.FAN_OUT, (sizeBytes - offset) / block);
+      // Damage can also make two pages equal, as when it leaves zeroes.
+      for (long at = offset; at < offset + (long) count * block; at += block) {
+        try (Registration _ = ranges.lock(at, block)) {
+          var _ = copyLost(at, block, safeguard);
+        }
+      }
+      compare(offset, block, count, safeguard);
+      progress.at(offset);
     }
     send(Request.of(Nbd.FLUSH, 0, 0, 0));
     return movedBytes;
   }
 
   /**
-   * Finds the blocks of 1 MiB that differ, and changes nothing.
+   * Finds the blocks of 1 MiB that differ although no checksum tells which is damaged.
    *
    * @return their number, and the offset of the first
    */
-  LongSummaryStatistics differences(long sizeBytes, LongConsumer progress)
+  LongSummaryStatistics differences(long sizeBytes, Mender mender, Progress progress)
       throws IOException, InterruptedException {
     LongSummaryStatistics found = new LongSummaryStatistics();
     int block = Digests.MAX_BLOCK_BYTES;
@@ -77,7 +94,7 @@ final class Rebuild {
         for (long at = offset; at < offset + (long) count * block; at += block) {
           // A write under way may have reached only one of the copies.
           try (Registration _ = ranges.lock(at, block)) {
-            if (differs(at, 1)) {
+            if (differs(at, 1) && mender.mend(at, block).isEmpty() && differs(at, 1)) {
               found.accept(at);
             }
           }
@@ -86,7 +103,7 @@ final class Rebuild {
       if (!link.isOpen()) {
         throw new IOException(link.whyClosed());
       }
-      progress.accept(offset);
+      progress.at(offset);
     }
     return found;
   }
@@ -128,31 +145,54 @@ final class Rebuild {
     }
   }
 
-  /** Sends the runs of data, and those of zeroes unless the copy has them already. */
   private void copy(long offset, int length, boolean targetIsZero, Safeguard safeguard)
       throws IOException, InterruptedException {
     try (Registration _ = ranges.lock(offset, length)) {
-      byte[] data = local.read(offset, length);
-      if (!targetIsZero) {
-        keepUnexplained(offset, length, data, safeguard);
+      BitSet good = copyLost(offset, length, safeguard);
+      good.flip(0, length / PAGE_BYTES);
+      for (int first = good.nextSetBit(0); first >= 0; ) {
+        int end = good.nextClearBit(first);
+        long at = offset + (long) first * PAGE_BYTES;
+        copyGood(at, (end - first) * PAGE_BYTES, targetIsZero, safeguard);
+        first = good.nextSetBit(end);
       }
-      for (int start = 0, end; start < length; start = end) {
-        boolean isZero = Digests.isZero(data, start, PAGE_BYTES);
-        end = start + PAGE_BYTES;
-        while (end < length && Digests.isZero(data, end, PAGE_BYTES) == isZero) {
-          end += PAGE_BYTES;
-        }
-        if (!isZero) {
-          send(
-              new Request(
-                  Nbd.WRITE,
-                  0,
-                  offset + start,
-                  end - start,
-                  ByteBuffer.wrap(data, start, end - start)));
-        } else if (!targetIsZero) {
-          send(Request.of(Nbd.WRITE_ZEROES, 0, offset + start, end - start));
-        }
+    }
+  }
+
+  /** Sends the pages that can't be repaired, and returns them. */
+  private BitSet copyLost(long offset, int length, Safeguard safeguard)
+      throws IOException, InterruptedException {
+    BitSet lost = safeguard.mender().mend(offset, length);
+    for (int first = lost.nextSetBit(0); first >= 0; ) {
+      int end = lost.nextClearBit(first);
+      long at = offset + (long) first * PAGE_BYTES;
+      int bytes = (end - first) * PAGE_BYTES;
+      byte[] data = local.read(at, bytes);
+      keepUnexplained(at, bytes, data, safeguard);
+      send(new Request(Nbd.WRITE, Nbd.AS_DAMAGED, at, bytes, ByteBuffer.wrap(data, 0, bytes)));
+      first = lost.nextSetBit(end);
+    }
+    return lost;
+  }
+
+  /** Sends the runs of data, and those of zeroes unless the copy has them already. */
+  private void copyGood(long offset, int length, boolean targetIsZero, Safeguard safeguard)
+      throws IOException {
+    byte[] data = local.read(offset, length);
+    if (!targetIsZero) {
+      keepUnexplained(offset, length, data, safeguard);
+    }
+    for (int start = 0, end; start < length; start = end) {
+      boolean isZero = Digests.isZero(data, start, PAGE_BYTES);
+      end = start + PAGE_BYTES;
+      while (end < length && Digests.isZero(data, end, PAGE_BYTES) == isZero) {
+        end += PAGE_BYTES;
+      }
+      if (!isZero) {
+        ByteBuffer run = ByteBuffer.wrap(data, start, end - start);
+        send(new Request(Nbd.WRITE, 0, offset + start, end - start, run));
+      } else if (!targetIsZero) {
+        send(Request.of(Nbd.WRITE_ZEROES, 0, offset + start, end - start));
       }
     }
   }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +96,11 @@ public final class ReplicationManager {
 
   private void serve(TaskContext task, Sockets sockets, StorageDaemon daemon)
       throws IOException, InterruptedException {
-    Deadline headStart = Reboots.headStart(context);
+    Deadline headStart = Reboots.headStart(storage);
     LocalCopies copies = new LocalCopies(storage, daemon, headStart);
-    Primaries served = new Primaries(storage, copies, headStart);
+    Semaphore scrubTurn = new Semaphore(1);
+    Primaries served = new Primaries(storage, copies, headStart, scrubTurn);
+    SnapshotScrub snapshots = new SnapshotScrub(storage, scrubTurn);
     Gateway gateway = new Gateway(storage, served, sockets);
     try (Registration _ = storage.volumes().watch();
         Registration _ =
@@ -113,12 +116,14 @@ public final class ReplicationManager {
       while (!task.awaitCancelled(TICK)) {
         daemon.check();
         copies.check();
+        snapshots.check();
         served.check();
         gateway.check();
       }
     } finally {
       primaries = null;
       localCopies = null;
+      snapshots.close();
       gateway.close();
       served.cleanAndClose();
       copies.close();
@@ -223,28 +228,26 @@ public final class ReplicationManager {
     return volume;
   }
 
-  /** Holds back the writes of NBD clients. Closing the result throws if one may have passed. */
-  public Registration holdWrites(String name) throws InterruptedException {
+  /** Holds back the writes of NBD clients, and gives the content at the size of this record. */
+  public HeldContent holdWrites(VolumeRecord seen) throws InterruptedException {
     Primaries served = primaries;
+    String name = seen.name();
     VolumeRecord volume = storage.volume(name);
-    Claim.State use = volume.claim().state();
+    HeldContent.requireUnchanged(name, volume.id().equals(seen.id()));
     if (volume.isAttachedDirectly()) {
-      return () -> {};
+      return HeldContent.ofFile(storage, seen, () -> {});
     }
-    if (served == null) {
-      if (use != Claim.State.FREE) {
-        throw Wire.unavailable("volume %s is in use, and not served; %s".formatted(name, REMEDY));
-      }
-      return () ->
-          requireUnchanged(name, volume.copies().epoch() == storage.volume(name).copies().epoch());
+    if (served != null) {
+      return HeldContent.of(storage, clientsOf(served, name).primary(), seen.sizeBytes());
     }
-    Primary primary = clientsOf(served, name).primary();
-    Registration lock = primary.ranges().lockAll();
-    return () -> {
-      boolean isOpen = primary.isOpen();
-      lock.close();
-      requireUnchanged(name, isOpen);
-    };
+    if (volume.claim().state() != Claim.State.FREE) {
+      throw Wire.unavailable("volume %s is in use, and not served; %s".formatted(name, REMEDY));
+    }
+    long epoch = volume.copies().epoch();
+    return HeldContent.ofFile(
+        storage,
+        seen,
+        () -> HeldContent.requireUnchanged(name, epoch == storage.volume(name).copies().epoch()));
   }
 
   private Clients clientsOf(Primaries served, String name) throws InterruptedException {
@@ -268,22 +271,53 @@ public final class ReplicationManager {
   }
 
   /**
-   * Compares the copies of a volume whose primary is this node, and records the result.
+   * Scrubs a volume whose primary is this node, and records the result.
    *
    * @return the nodes whose copies were compared
    */
-  public List<NodeId> verify(String name, TaskContext task) throws InterruptedException {
+  public List<NodeId> verify(VolumeRecord volume, TaskContext task) throws InterruptedException {
     Primaries served = primaries;
-    if (served == null) {
+    if (served == null && volume.isReplicated()) {
       throw Wire.unavailable("node %s serves no volumes; %s".formatted(storage.self(), REMEDY));
     }
-    try {
-      return clientsOf(served, name).keepers().scrub().run(task::progress);
-    } catch (IOException e) {
-      throw Wire.unavailable(
-          "the copies of %s can't be compared now: %s; see 'mycelium volume list'"
-              .formatted(name, Wire.textOf(e)));
+    if (volume.isAttachedDirectly()) {
+      return List.of(storage.self());
     }
+    if (served == null) {
+      try (HeldContent held = holdWrites(volume)) {
+        held.content().reporting(volume, task).readInto((_, _) -> {});
+        return List.of(storage.self());
+      } catch (IOException e) {
+        throw unverified(volume, e);
+      }
+    }
+    Scrub scrub = clientsOf(served, volume.name()).keepers().scrub();
+    AtomicBoolean isWanted = new AtomicBoolean(true);
+    Scrub.Observer observer =
+        (fraction, message) -> {
+          if (!isWanted.get()) {
+            throw new InterruptedException();
+          }
+          task.progress(fraction, message);
+        };
+    try {
+      return uninterrupted(
+          () -> {
+            try {
+              return scrub.run(observer);
+            } catch (IOException e) {
+              throw unverified(volume, e);
+            }
+          });
+    } finally {
+      isWanted.set(false);
+    }
+  }
+
+  private static VolumeException unverified(VolumeRecord volume, IOException e) {
+    return Wire.unavailable(
+        "the copies of %s can't be compared now: %s; see 'mycelium volume list'"
+            .formatted(volume.name(), Wire.textOf(e)));
   }
 
   /** Changes the file of a volume while nothing serves or judges it. */
@@ -333,13 +367,6 @@ public final class ReplicationManager {
       throw Wire.unavailable(
           "node %s does not send snapshot %s: %s; %s"
               .formatted(from, snapshot.name(), Wire.textOf(e), REMEDY));
-    }
-  }
-
-  private static void requireUnchanged(String name, boolean unchanged) {
-    if (!unchanged) {
-      throw Wire.unavailable(
-          "volume %s was reopened while it was copied; try again".formatted(name));
     }
   }
 

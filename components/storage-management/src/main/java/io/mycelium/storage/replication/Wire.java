@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.util.Map;
-import java.util.concurrent.Executor;
 
 /** Whole reads and writes on blocking channels, and the JSON frames with which streams begin. */
 final class Wire {
@@ -67,26 +66,6 @@ final class Wire {
           VolumeException.Reason.valueOf(frame.text("reason")), frame.text("message"));
     }
     return frame;
-  }
-
-  /** Copies in both directions until one channel ends, and closes both. */
-  static void relay(ByteChannel one, ByteChannel other, Executor executor) {
-    executor.execute(() -> copy(other, one));
-    copy(one, other);
-  }
-
-  private static void copy(ByteChannel from, ByteChannel to) {
-    ByteBuffer buffer = ByteBuffer.allocate(Nbd.PREFERRED_REQUEST_BYTES);
-    try {
-      while (from.read(buffer.clear()) >= 0) {
-        write(to, buffer.flip());
-      }
-    } catch (IOException e) {
-      // Both ends see the closed connection.
-    } finally {
-      close(from);
-      close(to);
-    }
   }
 
   static void close(Closeable channel) {

@@ -17,6 +17,10 @@
  * <p>Every new link begins with the {@code Label} of its copy. A newer copy takes over, a doubtful
  * one is set aside, and one that is behind gets a {@code Rebuild}, which copies what differs. Two
  * that should be equal are only compared, by the {@code Scrub}.
+ *
+ * <p>Each node keeps the checksums of its own copy, in a {@code CheckedCopy} before the daemon. The
+ * primary's {@code Repairs} replace a damaged page when a client, a snapshot, a rebuild or a scrub
+ * meets it.
  */
 @NullMarked
 package io.mycelium.storage.replication;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.mycelium.api.TaskContext;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -70,6 +71,13 @@ public final class Blocks {
         }
       }
     };
+  }
+
+  /** The blocks of a part of a raw image, which is at this offset. */
+  public static Content ofImage(ByteBuffer part, long offset) {
+    int start = part.arrayOffset() + part.position();
+    return ofImage(
+        new ByteArrayInputStream(part.array(), start, part.remaining()), offset, part.remaining());
   }
 
   /** Reads the stored form; throws if it is damaged, or of another snapshot. */

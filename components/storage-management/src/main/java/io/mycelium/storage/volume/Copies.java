@@ -32,8 +32,11 @@ public record Copies(
    * @param last the last problem or rebuild
    * @param difference how copies differ that should be equal
    * @param fault why the primary can't serve its file
+   * @param damage what the checksums have shown
    */
-  public record Notes(String last, String difference, String fault) {}
+  public record Notes(String last, String difference, String fault, Damage damage) {
+    private static final Notes NONE = new Notes("", "", "", Damage.NONE);
+  }
 
   /** A new volume, whose other copies are still to be made. */
   public static Copies of(NodeId primary, List<NodeId> others) {
@@ -44,7 +47,7 @@ public record Copies(
         List.of(primary),
         List.of(),
         History.beginningAt(Label.cleanAfter(0)),
-        new Notes("", "", ""));
+        Notes.NONE);
   }
 
   /** The nodes that are to keep a copy. */
@@ -72,7 +75,7 @@ public record Copies(
             .distinct()
             .limit(staying().size())
             .toList();
-    return new Copies(node, epoch + 1, kept, List.of(node), List.of(), next, new Notes("", "", ""));
+    return new Copies(node, epoch + 1, kept, List.of(node), List.of(), next, Notes.NONE);
   }
 
   public Copies withCurrent(NodeId node) {
@@ -120,8 +123,19 @@ public record Copies(
   }
 
   private Copies withNotes(String last, String difference, String fault) {
-    return new Copies(
-        primary, epoch, nodes, current, leaving, history, new Notes(last, difference, fault));
+    return with(new Notes(last, difference, fault, damage()));
+  }
+
+  public Damage damage() {
+    return notes.damage();
+  }
+
+  public Copies with(Damage next) {
+    return with(new Notes(notes.last(), notes.difference(), notes.fault(), next));
+  }
+
+  private Copies with(Notes next) {
+    return new Copies(primary, epoch, nodes, current, leaving, history, next);
   }
 
   private Copies on(List<NodeId> all, List<NodeId> upToDate, List<NodeId> going) {
@@ -140,18 +154,31 @@ public record Copies(
     return nodes.stream().filter(each -> !each.equals(node)).toList();
   }
 
-  /** Version 0.1.0 drops the last four fields when it writes; their defaults lose no data. */
+  /**
+   * Version 0.1.0 drops the last five fields when it writes, and 0.2.0 the last; no data is lost.
+   */
   Map<String, Object> json() {
     return Map.of(
-        "primary", primary.value(),
-        "epoch", epoch,
-        "nodes", texts(nodes),
-        "current", texts(current),
-        "note", notes.last(),
-        "leaving", texts(leaving),
-        "history", history.json(),
-        "difference", notes.difference(),
-        "fault", notes.fault());
+        "primary",
+        primary.value(),
+        "epoch",
+        epoch,
+        "nodes",
+        texts(nodes),
+        "current",
+        texts(current),
+        "note",
+        notes.last(),
+        "leaving",
+        texts(leaving),
+        "history",
+        history.json(),
+        "difference",
+        notes.difference(),
+        "fault",
+        notes.fault(),
+        "damage",
+        damage().json());
   }
 
   static Copies parse(Fields json) {
@@ -162,7 +189,11 @@ public record Copies(
         ids(json, "current"),
         ids(json, "leaving"),
         History.of(json.object("history")),
-        new Notes(json.text("note"), json.text("difference"), json.text("fault")));
+        new Notes(
+            json.text("note"),
+            json.text("difference"),
+            json.text("fault"),
+            Damage.of(json.object("damage"))));
   }
 
   private static List<NodeId> ids(Fields json, String key) {

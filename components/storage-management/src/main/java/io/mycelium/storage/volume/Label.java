@@ -63,7 +63,8 @@ public record Label(String id, long sizeBytes, long branch, long generation) {
     return block.putInt(checksum(block)).clear();
   }
 
-  static Optional<Label> of(ByteBuffer block) {
+  /** Reads the stored form; empty if the block is no label. */
+  public static Optional<Label> of(ByteBuffer block) {
     if (block.getLong(0) != MAGIC || block.getInt(CHECKED_BYTES) != checksum(block)) {
       return Optional.empty();
     }

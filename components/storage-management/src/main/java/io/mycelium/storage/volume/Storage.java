@@ -3,6 +3,7 @@ package io.mycelium.storage.volume;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.NodeId;
 import java.io.IOException;
+import java.time.InstantSource;
 
 /** The records and files that the parts of one slot share. */
 public record Storage(
@@ -10,15 +11,17 @@ public record Storage(
     Records volumes,
     Records snapshots,
     VolumeFiles files,
-    NameLocks locks) {
+    NameLocks locks,
+    InstantSource clock) {
   /** Opens the data directory; reads nothing from the store. */
-  public static Storage open(ComponentContext context) throws IOException {
+  public static Storage open(ComponentContext context, InstantSource clock) throws IOException {
     return new Storage(
         context,
         new Records(context.keyValue(), "volumes/"),
         new Records(context.keyValue(), "snapshots/"),
         new VolumeFiles(context.data(), context.node(), context.log()),
-        new NameLocks());
+        new NameLocks(),
+        clock);
   }
 
   public NodeId self() {
@@ -69,5 +72,25 @@ public record Storage(
                     VolumeException.Reason.NOT_FOUND,
                     "there is no snapshot '%s'; see 'mycelium volume list --snapshots'"
                         .formatted(name)));
+  }
+
+  /** The content of this node's file, which nothing writes. Damage fails it, and is recorded. */
+  public Blocks.Content content(VolumeRecord volume, Label label) {
+    return files
+        .checksums()
+        .content(label, Math.min(label.sizeBytes(), volume.sizeBytes()), at -> lose(volume, at));
+  }
+
+  /** Records a damaged page of this node's file, and returns the refusal of its reader. */
+  public VolumeException lose(VolumeRecord volume, long offset) {
+    return volumes
+        .update(
+            volume,
+            it ->
+                it.withDamage(
+                    known -> known.lost().isEmpty() ? known.losing(1, false, offset) : known))
+        .copies()
+        .damage()
+        .refusal(volume.name(), self());
   }
 }

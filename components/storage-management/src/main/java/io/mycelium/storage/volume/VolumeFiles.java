@@ -9,7 +9,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.support.AtomicFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -52,12 +51,34 @@ public final class VolumeFiles {
 
   /** The largest new volume that fits. The quota counts whole files, the disk written blocks. */
   public long freeBytes() {
+    long free = Math.max(0, unusedBytes() - RESERVE_BYTES);
+    return Math.max(0, free - Checksums.fileBytes(free)) / Sizes.MIB * Sizes.MIB;
+  }
+
+  /** The checksums of a copy that is already there may take half of the reserve. */
+  long freeBytesForChecksums() {
+    return unusedBytes() - RESERVE_BYTES / 2;
+  }
+
+  private long unusedBytes() {
     try {
-      long free = Math.min(data.freeBytes(), Files.getFileStore(folder).getUsableSpace());
-      return Math.max(0, free - RESERVE_BYTES) / Sizes.MIB * Sizes.MIB;
+      return Math.min(data.freeBytes(), Files.getFileStore(folder).getUsableSpace());
     } catch (IOException e) {
       throw failure(e);
     }
+  }
+
+  boolean hasInDataDirectory(String name) {
+    return Files.exists(data.path().resolve(name));
+  }
+
+  ComponentLog log() {
+    return log;
+  }
+
+  /** The checksums of the copies. */
+  public ChecksumFiles checksums() {
+    return new ChecksumFiles(this);
   }
 
   /** Throws unless this many more bytes fit. */
@@ -139,13 +160,18 @@ public final class VolumeFiles {
   /** Writes a label, for which it creates the file or makes it larger. */
   public synchronized void write(Label label) {
     Optional<Label> before = stored(label.id());
-    requireRoom(label.sizeBytes() - Math.max(0, length(label.id())));
+    long length = length(label.id());
+    requireRoom(label.sizeBytes() - Math.max(0, length));
     try (FileChannel file = create(of(label.id()))) {
+      checksums().relabel(before, label);
       write(file, label.sizeBytes(), label.bytes());
       file.force(true);
       if (before.isPresent() && before.get().sizeBytes() < label.sizeBytes()) {
         write(file, before.get().sizeBytes(), ByteBuffer.allocate(Label.BYTES));
         file.force(true);
+      }
+      if (length <= 0) {
+        checksums().create(label);
       }
     } catch (IOException e) {
       throw failure(e);
@@ -173,26 +199,12 @@ public final class VolumeFiles {
 
   /** Leaves only the content, for a user that takes the whole file as its device. */
   public synchronized void removeLabel(VolumeRecord volume) {
+    checksums().delete(volume.id());
     try (FileChannel file = FileChannel.open(of(volume.id()), WRITE)) {
       file.truncate(usable(volume).sizeBytes()).force(true);
     } catch (IOException e) {
       throw failure(e);
     }
-  }
-
-  /** The content of a usable file. */
-  public Blocks.Content content(VolumeRecord volume) {
-    return content(volume, usable(volume));
-  }
-
-  /** The content of the file that has this label. */
-  public Blocks.Content content(VolumeRecord volume, Label label) {
-    long length = Math.min(label.sizeBytes(), volume.sizeBytes());
-    return sink -> {
-      try (InputStream in = Files.newInputStream(of(volume.id()))) {
-        Blocks.ofImage(in, 0, length).readInto(sink);
-      }
-    };
   }
 
   /** Writes a whole copy beside the present one, for {@link #install}. */
@@ -202,14 +214,18 @@ public final class VolumeFiles {
       Files.deleteIfExists(draft);
       requireRoom(label.sizeBytes());
       boolean isWhole = false;
-      try (FileChannel file = create(draft)) {
-        write(file, label.sizeBytes(), label.bytes());
-        content.readInto((offset, block) -> write(file, offset, ByteBuffer.wrap(block)));
-        file.force(true);
+      create(draft).close();
+      try (Medium file = FileMedium.open(draft, true);
+          Checksums sums = checksums().begin(path(label.id(), "new-sums"), label, true)) {
+        file.write(label.sizeBytes(), label.bytes());
+        content.readInto((offset, block) -> write(file, sums, offset, block));
+        file.force();
+        sums.force();
         isWhole = true;
       } finally {
         if (!isWhole) {
           Files.deleteIfExists(draft);
+          Files.deleteIfExists(path(label.id(), "new-sums"));
         }
       }
     } catch (IOException e) {
@@ -217,10 +233,20 @@ public final class VolumeFiles {
     }
   }
 
+  /** The blocks of an import need not be whole pages, so the pages are read back. */
+  private static void write(Medium file, Checksums sums, long offset, byte[] block)
+      throws IOException {
+    file.write(offset, ByteBuffer.wrap(block));
+    long start = offset - offset % Checksums.PAGE_BYTES;
+    int pages = (int) Math.ceilDiv(offset + block.length - start, Checksums.PAGE_BYTES);
+    sums.put(start, Checksums.of(file.read(start, pages * Checksums.PAGE_BYTES)), false);
+  }
+
   /** Makes the prepared file the copy, and sets the present one aside. */
   public synchronized void install(String id) {
     setAside(id);
     rename(path(id, "new"), of(id));
+    rename(path(id, "new-sums"), path(id, "sums"));
   }
 
   /** Whether the file, if any, holds nothing that the volume's current copies lack. */
@@ -239,7 +265,7 @@ public final class VolumeFiles {
   /** Removes the copy of a volume that has gone to other nodes. */
   public synchronized void discard(VolumeRecord volume) {
     if (isDispensable(volume, Long.MAX_VALUE)) {
-      remove(List.of(of(volume.id())));
+      remove(List.of(path(volume.id(), "sums"), of(volume.id())));
     } else {
       setAside(volume.id());
     }
@@ -247,6 +273,7 @@ public final class VolumeFiles {
 
   /** Renames a file, if there is one. Only the deletion of its volume deletes it. */
   public synchronized void setAside(String id) {
+    remove(List.of(path(id, "sums")));
     if (length(id) < 0) {
       return;
     }

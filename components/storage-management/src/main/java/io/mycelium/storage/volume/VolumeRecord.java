@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +29,10 @@ public record VolumeRecord(
 
   public VolumeRecord with(Copies next) {
     return new VolumeRecord(name, id, sizeBytes, source, created, ready, next, claim);
+  }
+
+  public VolumeRecord withDamage(UnaryOperator<Damage> change) {
+    return with(copies.with(change.apply(copies.damage())));
   }
 
   public VolumeRecord with(Claim next) {
@@ -71,9 +77,11 @@ public record VolumeRecord(
     List<NodeId> current =
         Stream.concat(Stream.of(copies.primary()), copies.current().stream()).distinct().toList();
     List<String> found = current.stream().map(problems).toList();
+    Damage damage = copies.damage();
     boolean isComplete =
         found.stream().filter(String::isEmpty).count() >= copies.staying().size()
-            && copies.notes().difference().isEmpty();
+            && copies.notes().difference().isEmpty()
+            && damage.lost().isEmpty();
     boolean isServed = found.getFirst().isEmpty();
     String cause =
         Stream.concat(found.stream(), Stream.of(copies.notes().difference()))
@@ -88,7 +96,11 @@ public record VolumeRecord(
         !isServed ? "unavailable" : !ready ? "creating" : isComplete ? "healthy" : "degraded",
         claim.state() == Claim.State.FREE ? "" : claim.user(),
         source,
-        !isServed || remark.isEmpty() ? cause : cause.isEmpty() ? remark : cause + "; " + remark);
+        !isServed
+            ? cause
+            : Stream.of(damage.text(), cause, remark)
+                .filter(it -> !it.isEmpty())
+                .collect(Collectors.joining("; ")));
   }
 
   public Snapshot snapshot() {

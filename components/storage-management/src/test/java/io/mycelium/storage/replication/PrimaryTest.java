@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
+import io.mycelium.distribution.bundle.Entry;
 import io.mycelium.storage.replication.Nbd.Request;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
@@ -75,7 +76,8 @@ class PrimaryTest {
   private final Records others = new Records(store, "");
   private final FakeCopy local = new FakeCopy(new byte[8 + Label.BYTES]);
   private final FakeCopy remote = new FakeCopy(new byte[8 + Label.BYTES]);
-  private final Primary primary = new Primary(new Records(store, ""), VOLUME, local.link, LABEL);
+  private final Primary primary =
+      new Primary(new Records(store, ""), VOLUME, local.link, local.link::execute, LABEL);
 
   PrimaryTest() throws Exception {
     var _ = others.change("data", _ -> Optional.of(VOLUME));

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RebuildTest {
   private static final int MIB = 1 << 20;
   private static final int PAGE = 4096;
+  private static final Rebuild.Mender UNDAMAGED = (_, _) -> new BitSet();
 
   @Test
   void run_makesTheCopyEqual_andMovesLittleMoreThanTheChanges(@TempDir Path folder)
@@ -35,7 +37,8 @@ class RebuildTest {
     Arrays.fill(now, 3 * MIB, 4 * MIB, (byte) 0);
     Map<Long, byte[]> kept = new HashMap<>();
 
-    long moved = rebuild(folder, now, new FakeCopy(old), new Safeguard(missed, kept::putAll));
+    long moved =
+        rebuild(folder, now, new FakeCopy(old), new Safeguard(missed, kept::putAll, UNDAMAGED));
 
     assertThat(Arrays.mismatch(old, now)).isEqualTo(-1);
     assertThat((double) moved / (changed.length * PAGE)).isBetween(1.0, 1.2);
@@ -53,7 +56,7 @@ class RebuildTest {
     missed.add(0, PAGE + 512);
     Map<Long, byte[]> kept = new HashMap<>();
 
-    var _ = rebuild(folder, now, new FakeCopy(old), new Safeguard(missed, kept::putAll));
+    var _ = rebuild(folder, now, new FakeCopy(old), new Safeguard(missed, kept::putAll, UNDAMAGED));
 
     assertThat(kept).containsOnlyKeys((long) PAGE, (long) MIB);
     assertThat(kept.values()).allSatisfy(it -> assertThat(it).hasSize(PAGE).containsOnly(1));
@@ -67,7 +70,7 @@ class RebuildTest {
         _ -> {
           throw new IOException("no room");
         };
-    Safeguard safeguard = new Safeguard(new MissedWrites(), full);
+    Safeguard safeguard = new Safeguard(new MissedWrites(), full, UNDAMAGED);
 
     assertThatIOException()
         .isThrownBy(() -> rebuild(folder, new byte[MIB], new FakeCopy(old), safeguard));
