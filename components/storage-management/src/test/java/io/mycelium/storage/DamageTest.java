@@ -186,6 +186,12 @@ class DamageTest extends TwoCopies {
     keepOneCopy();
     overwrite(file(A), LAST, 1, 7);
     run(A, "expand", "{'name':'data','size':'40MiB'}");
+    assertThat(run(A, "verify", DATA)).contains(LOST);
+    stop(A);
+    // A crash has interrupted the renaming of the larger file.
+    Path sums = files(A, ".sums").getFirst();
+    Files.move(sums, Path.of(sums.toString().replace(".sums", ".draft-sums")));
+    start(A);
     assertThat(io(A, "read -P 0 2M 30M")).isTrue();
     assertThat(run(A, "verify", DATA)).contains(LOST);
     assertThat(io(A, "write -P 1 0 2M")).isTrue();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.api.json.Json;
 import io.mycelium.kit.harness.HarnessSlot;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +61,7 @@ class ReleasedVersionTest extends TwoCopies {
     replace(() -> fleet.loadBeside(released));
   }
 
-  /** Streams connect only components of one name, so the copy gets that of the code under test. */
+  /** Streams connect only components of one name, so the copy gets the test's, and no commands. */
   private void copyRelease() throws Exception {
     Process build =
         new ProcessBuilder("../../compatibility/build-release", RELEASE_COMMIT)
@@ -73,10 +76,10 @@ class ReleasedVersionTest extends TwoCopies {
       }
     }
     Path declaration = released.resolve("declaration.json");
-    Files.writeString(
-        declaration,
-        Files.readString(declaration)
-            .replace("\"storage-management\"", "\"component-under-test\""));
+    Map<String, Object> fields = new HashMap<>(Json.object(Files.readAllBytes(declaration)));
+    fields.put("component", "component-under-test");
+    fields.remove("extension");
+    Files.write(declaration, Json.bytes(fields));
   }
 
   private Path ownFile() throws IOException {

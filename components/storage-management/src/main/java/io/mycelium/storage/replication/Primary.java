@@ -129,7 +129,7 @@ final class Primary {
     Reply reply = disk.readChecked(offset, length);
     if (reply.error() == Nbd.DAMAGED) {
       int page = Checksums.PAGE_BYTES;
-      try (Registration _ = ranges.lock(offset - page, length + 2 * page)) {
+      try (Registration _ = ranges.lock(offset - page, length + 2L * page)) {
         reply = repairs.read(offset, length);
       }
     }

@@ -30,7 +30,7 @@ final class Reboots {
     Path earlier = seen.resolveSibling(ChecksumFiles.EARLIER_VERSION);
     if (Files.exists(earlier)) {
       storage.files().checksums().deleteOutdated();
-      Files.move(earlier, seen, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(earlier, seen, StandardCopyOption.REPLACE_EXISTING);
     }
     if (Files.notExists(seen)) {
       Files.writeString(seen, boot);

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -78,6 +77,9 @@ public record ChecksumFiles(VolumeFiles files) {
 
   /** Empty unless the file can be read, and is that of this label. */
   private Optional<Checksums> existing(Label label, boolean isWritable) throws IOException {
+    if (isWritable && Files.notExists(of(label.id())) && Files.exists(draftOf(label.id()))) {
+      install(label.id());
+    }
     if (Files.notExists(of(label.id()))) {
       return Optional.empty();
     }
@@ -121,9 +123,10 @@ public record ChecksumFiles(VolumeFiles files) {
     install(label.id());
   }
 
+  /** If a crash leaves only the draft, {@link #existing} completes this. */
   private void install(String id) throws IOException {
-    Files.move(draftOf(id), of(id), StandardCopyOption.ATOMIC_MOVE);
-    AtomicFile.force(of(id).resolveSibling(""));
+    Files.deleteIfExists(of(id));
+    files.rename(draftOf(id), of(id));
   }
 
   /** Keeps the checksums valid through a change of the label that leaves the content as it is. */

@@ -322,7 +322,7 @@ public final class VolumeFiles {
     return FileChannel.open(file, WRITE);
   }
 
-  private void rename(Path from, Path to) {
+  void rename(Path from, Path to) {
     try {
       Files.move(from, to);
       AtomicFile.force(folder);
