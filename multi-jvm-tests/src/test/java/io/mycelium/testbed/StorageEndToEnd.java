@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -265,6 +268,42 @@ final class StorageEndToEnd {
     assertThat(refused("volume create x --size 1TiB"))
         .contains("has room for")
         .doesNotContain("Exception");
+  }
+
+  private static void damage(Path file, long offset) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.wrap(new byte[] {7}), offset);
+    }
+  }
+
+  private void awaitProblem(String text) {
+    Waiting.awaitTrue(text, LIMIT, () -> done("get problems -o json").contains(text));
+  }
+
+  @Test
+  @Order(3)
+  void damage_isRepairedOrRefused_andListedAsAProblem() throws IOException {
+    done("volume create worn --size 2MiB --replicas 2 --on node-1");
+    // A block of zeroes would be repaired even from a new, empty copy.
+    String address = "nbd+unix:///worn?socket=" + socket(fleet.node("node-1"));
+    Programs.done(
+        Programs.builder(List.of("qemu-io", "-f", "raw", "-c", "write -P 1 0 1M", address)));
+    await(fleet.node("node-1"), "worn", it -> it.path("user").asText().isEmpty());
+    damage(files().getFirst(), 0);
+    assertThat(done("volume verify worn")).contains("are equal; 1 damaged blocks or checksums");
+    awaitProblem("were repaired");
+
+    for (Path file : files()) {
+      damage(file, 4096);
+    }
+    assertThat(refused("volume verify worn")).contains("the first at byte 4096", "--accept-damage");
+    awaitProblem("have no good copy");
+    assertThat(done("volume list")).contains("degraded");
+    assertThat(done("volume recover worn --from node-1")).contains("degraded");
+    assertThat(done("volume recover worn --from node-1 --accept-damage")).contains("healthy");
+    done("volume replicate worn --replicas 1");
+    assertThat(done("volume verify worn")).contains("matches its checksums");
+    done("volume delete worn");
   }
 
   private void awaitConsole(String command, String answer) {

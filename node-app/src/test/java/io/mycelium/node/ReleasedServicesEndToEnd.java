@@ -69,6 +69,7 @@ final class ReleasedServicesEndToEnd {
     fleet.done("wait", "resident", "storage", "--for", "state=running");
 
     assertVolume("data", "read -P 7 0 1M", "read -P 9 1M 1M");
+    assertThat(fleet.done("volume", "verify", "data")).contains("matches its checksums");
     fleet.done("volume", "create", "restored", "--from-snapshot", "monday");
     assertVolume("restored", "read -P 7 0 2M");
   }

@@ -27,6 +27,8 @@ public enum ProblemCode {
   SCHEDULE_FAILING,
   /** A job has failed, or can't go on. */
   JOB_FAILED,
+  /** Blocks of a volume or a snapshot are damaged, or were repaired lately. */
+  VOLUME_DAMAGED,
   /** A node's disk is nearly full. */
   DISK_LOW,
   /** A bundle or a volume has fewer copies than it should. */

@@ -34,9 +34,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ProblemCode;
-import io.mycelium.fleet.routes.ViewsApi;
 import io.mycelium.node.problem.Caps;
-import io.mycelium.node.problem.CopyProblems;
 import io.mycelium.node.problem.Expiries;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.NodeProblems;
@@ -280,10 +278,8 @@ public final class EntityChecks {
     if (!asking.names(KeyValueActor.KEY).has(VolumeList.STORE)) {
       return List.of();
     }
-    return VolumeList.read(asking, parts.reachable().get().stream().map(NodeId::value).toList())
-        .stream()
-        .flatMap(volume -> CopyProblems.of(volume.as(ViewsApi.VolumeFacts.class)).stream())
-        .toList();
+    return VolumeList.problems(
+        asking, parts.reachable().get().stream().map(NodeId::value).toList(), clock.instant());
   }
 
   private List<Finding> tokens(List<ApiToken> tokens) {

@@ -8,10 +8,16 @@ import io.mycelium.actors.keyvalue.KeyValueReply;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ViewsApi.VolumeFacts;
+import io.mycelium.node.problem.CopyProblems;
+import io.mycelium.node.problem.DamageProblems;
+import io.mycelium.node.problem.Finding;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -22,6 +28,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class VolumeList {
   static final String STORE = "storage-management";
   private static final String PREFIX = "volumes/";
+  private static final String SNAPSHOTS = "snapshots/";
   private static final int FORMAT = 1;
 
   private VolumeList() {}
@@ -29,6 +36,42 @@ final class VolumeList {
   /** All volumes by name, given the ids of the nodes that are up. */
   static List<Resource> read(EntityClient asking, Collection<String> up) {
     List<Resource> volumes = new ArrayList<>();
+    records(asking, PREFIX)
+        .forEach((name, record) -> volumes.add(Resource.of(name, facts(name, record, up))));
+    return volumes;
+  }
+
+  /** The problems of volumes and snapshots. More copies are no remedy for lost blocks. */
+  static List<Finding> problems(EntityClient asking, Collection<String> up, Instant now) {
+    List<Finding> found = new ArrayList<>();
+    records(asking, PREFIX)
+        .forEach(
+            (name, record) -> {
+              DamageProblems.Damage damage = damage(record);
+              found.addAll(DamageProblems.of(name, damage, now));
+              VolumeFacts facts = facts(name, record, up);
+              if (damage.lost().isEmpty() || !facts.state().equals("degraded")) {
+                CopyProblems.of(facts).ifPresent(found::add);
+              }
+            });
+    records(asking, SNAPSHOTS)
+        .forEach(
+            (name, record) ->
+                DamageProblems.ofSnapshot(name, damage(record)).ifPresent(found::add));
+    return found;
+  }
+
+  private static DamageProblems.Damage damage(JsonNode record) {
+    JsonNode damage = record.at("/copies/damage");
+    return new DamageProblems.Damage(
+        damage.path("lost").asText(),
+        damage.path("repaired").asText(),
+        Instant.ofEpochSecond(damage.path("repaired-at").asLong()),
+        damage.path("unchecked").asText());
+  }
+
+  private static Map<String, JsonNode> records(EntityClient asking, String prefix) {
+    Map<String, JsonNode> volumes = new TreeMap<>();
     String after = "";
     while (true) {
       String from = after;
@@ -37,15 +80,12 @@ final class VolumeList {
               asking.untilAnswered(
                   KeyValueActor.KEY,
                   STORE,
-                  (ActorRef<KeyValueReply> to) -> new KeyValueCommand.Page(PREFIX, from, to));
+                  (ActorRef<KeyValueReply> to) -> new KeyValueCommand.Page(prefix, from, to));
       for (KeyValueEntry entry : page.entries()) {
-        Json.readObject(entry.value(), "the record " + entry.key())
-            .forEachEntry(
-                (name, record) -> volumes.add(Resource.of(name, facts(name, record, up))));
+        Json.readObject(entry.value(), "the record " + entry.key()).forEachEntry(volumes::put);
         after = entry.key();
       }
       if (!page.more() || page.entries().isEmpty()) {
-        volumes.sort(Comparator.comparing(Resource::name));
         return volumes;
       }
     }
@@ -65,8 +105,11 @@ final class VolumeList {
     int replicas = copies.path("nodes").size() - copies.path("leaving").size();
     String fault = copies.path("fault").asText();
     String difference = copies.path("difference").asText();
+    DamageProblems.Damage damage = damage(record);
     boolean complete =
-        current.stream().filter(up::contains).count() >= replicas && difference.isEmpty();
+        current.stream().filter(up::contains).count() >= replicas
+            && difference.isEmpty()
+            && damage.lost().isEmpty();
     String health =
         !record.path("ready").asBoolean() ? "creating" : complete ? "healthy" : "degraded";
     boolean free = record.at("/claim/state").asText().equals("FREE");
@@ -79,6 +122,12 @@ final class VolumeList {
         free ? "" : record.at("/claim/user").asText(),
         !fault.isEmpty()
             ? fault
-            : !difference.isEmpty() ? difference : copies.path("note").asText());
+            : Stream.of(
+                    damage.lost(),
+                    damage.unchecked(),
+                    damage.repaired(),
+                    !difference.isEmpty() ? difference : copies.path("note").asText())
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; ")));
   }
 }

@@ -11,6 +11,7 @@ import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.keyvalue.KeyValueEntry;
 import io.mycelium.actors.keyvalue.KeyValueReply;
 import io.mycelium.actors.node.NodeKind;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,16 @@ final class EntityChecksTest {
         public <M, R> CompletionStage<R> ask(
             EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
           Object answer = answers.get(key.name());
+          if (answer instanceof KeyValueReply.Entries all
+              && message.apply(TestInbox.<R>create().getRef())
+                  instanceof KeyValueCommand.Page page) {
+            answer =
+                new KeyValueReply.Entries(
+                    all.entries().stream()
+                        .filter(it -> it.key().startsWith(page.prefix()))
+                        .toList(),
+                    false);
+          }
           return answer == null
               ? CompletableFuture.failedStage(new TimeoutException())
               : CompletableFuture.completedStage((R) answer);
@@ -128,6 +140,42 @@ final class EntityChecksTest {
     now = now.plusSeconds(61);
     assertThat(listed(board, ProblemCode.COPIES_MISSING))
         .containsExactly("volume/gone: it is unavailable", "volume/half: it is degraded");
+  }
+
+  private static KeyValueEntry damaged(String prefix, String name, String damage) {
+    String whole = new String(volume(name, UP).value(), StandardCharsets.UTF_8);
+    String json =
+        whole.replace("\"nodes\"", "'damage': {%s}, 'nodes'".formatted(damage)).replace('\'', '"');
+    return new KeyValueEntry(prefix + name, json.getBytes(StandardCharsets.UTF_8), 1, 1, false);
+  }
+
+  @Test
+  void volume_withDamage_isListedAtOnce_andARepairForAWeek() {
+    Payload any = JobActor.EVENTS.encode(new JobEvent.Retried(new Submitter("ada", "ADMIN", "")));
+    journal.write(KeyValueActor.KEY.name() + "|" + VolumeList.STORE, 0, any);
+    answers.put(
+        KeyValueActor.KEY.name(),
+        new KeyValueReply.Entries(
+            List.of(
+                volume("whole", UP),
+                damaged("snapshots/", "old", "'lost': 'it is cut'"),
+                damaged("volumes/", "bad", "'lost': '2 are lost'"),
+                damaged("volumes/", "full", "'unchecked': 'no room'"),
+                damaged(
+                    "volumes/",
+                    "good",
+                    "'repaired': '3 were repaired', 'repaired-at': " + now.getEpochSecond())),
+            false));
+    ProblemBoard board = board();
+
+    assertThat(listed(board, ProblemCode.VOLUME_DAMAGED))
+        .containsExactlyInAnyOrder(
+            "volume/bad: 2 are lost", "volume/good: 3 were repaired", "snapshot/old: it is cut");
+    assertThat(listed(board, ProblemCode.CAP_NEAR)).containsExactly("volume/full: no room");
+    now = now.plus(Duration.ofDays(7));
+    assertThat(listed(board, ProblemCode.VOLUME_DAMAGED))
+        .containsExactlyInAnyOrder("volume/bad: 2 are lost", "snapshot/old: it is cut");
+    assertThat(listed(board, ProblemCode.COPIES_MISSING)).isEmpty();
   }
 
   /** Fills each count to four fifths of its cap, and then by this many more. */

@@ -1,0 +1,71 @@
+package io.mycelium.node.problem;
+
+import io.mycelium.fleet.api.ProblemCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds volumes whose checksums have shown damage, or have no room. */
+public final class DamageProblems {
+  /** A repair is listed this long, since its disk may be failing. */
+  private static final Duration REPAIR_LISTED = Duration.ofDays(7);
+
+  private DamageProblems() {}
+
+  /**
+   * What the record of a volume says of its checksums. Each text may be empty.
+   *
+   * @param lost which blocks no copy can supply
+   * @param repaired the last repair
+   * @param unchecked which copy has no room for checksums
+   */
+  public record Damage(String lost, String repaired, Instant repairedAt, String unchecked) {}
+
+  /** The problems of a volume. */
+  public static List<Finding> of(String volume, Damage damage, Instant now) {
+    String subject = "volume/" + volume;
+    List<Finding> found = new ArrayList<>();
+    if (!damage.lost().isEmpty()) {
+      found.add(
+          Finding.of(
+              ProblemCode.VOLUME_DAMAGED,
+              subject,
+              damage.lost(),
+              "start the nodes of its other copies; if that does not help, write those blocks again, or run 'mycelium volume recover %s' with --from-snapshot NAME, or with --from NODE --accept-damage"
+                  .formatted(volume)));
+    } else if (now.isBefore(damage.repairedAt().plus(REPAIR_LISTED))) {
+      found.add(
+          Finding.of(
+                  ProblemCode.VOLUME_DAMAGED,
+                  subject,
+                  damage.repaired(),
+                  "no data is lost, but check that node's disk; 'mycelium volume move' takes the copy away")
+              .since(damage.repairedAt()));
+    }
+    if (!damage.unchecked().isEmpty()) {
+      found.add(
+          Finding.of(
+              ProblemCode.CAP_NEAR,
+              subject,
+              damage.unchecked(),
+              "delete volumes or snapshots on that node, free its disk, or raise the quota in mycelium.storage.components; then restart the node"));
+    }
+    return found;
+  }
+
+  /** The problem of a snapshot, which has no other copy. */
+  public static Optional<Finding> ofSnapshot(String snapshot, Damage damage) {
+    return Optional.of(damage.lost())
+        .filter(lost -> !lost.isEmpty())
+        .map(
+            lost ->
+                Finding.of(
+                    ProblemCode.VOLUME_DAMAGED,
+                    "snapshot/" + snapshot,
+                    lost,
+                    "make or import another one, and run 'mycelium volume delete --snapshot %s'"
+                        .formatted(snapshot)));
+  }
+}
