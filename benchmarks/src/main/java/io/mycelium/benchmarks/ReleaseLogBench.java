@@ -12,6 +12,7 @@ import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
@@ -41,7 +42,7 @@ final class ReleaseLogBench implements Callable<Integer> {
   @Option(
       names = "--publications",
       paramLabel = "N",
-      description = "Publications by one key (default: 3000); 20000 need MYCELIUM_HEAP=3g.")
+      description = "Publications by one key (default: 3000).")
   private int publications = 3_000;
 
   private final SigningKey root = SigningKey.generate(new SecureRandom());
@@ -64,6 +65,7 @@ final class ReleaseLogBench implements Callable<Integer> {
         ReleaseLog.rootedIn(root.publicKeys())
             .replayed(SignedStatement.sign(delegation, root.id(), root));
     Path folder = Files.createTempDirectory("mycelium-release-log");
+    StatementStore store = StatementStore.open(folder);
     long heapBefore = usedHeap();
     long bytes = 0;
     long nanos = 0;
@@ -72,7 +74,7 @@ final class ReleaseLogBench implements Callable<Integer> {
         SignedStatement signed = publication(empty, i, folder.resolve("release.bundle"));
         bytes += signed.cose().length;
         long begun = System.nanoTime();
-        log = log.replayed(signed);
+        log = log.replayed(signed, store);
         nanos += System.nanoTime() - begun;
         if (i % 1_000 == 0) {
           progress.println("%d of %d publications".formatted(i, publications));

@@ -12,13 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("bench")
 final class ReleaseLogBenchEndToEnd {
   @Test
-  void releaseLog_withTheDocumentedHeap_holds20000Publications(@TempDir Path temp)
-      throws Exception {
-    List<Row> rows = new BenchRun(temp).withHeap("3g").rows("release-log --publications 20000");
+  void releaseLog_withTheDefaultHeap_holds20000Publications(@TempDir Path temp) throws Exception {
+    List<Row> rows = new BenchRun(temp).rows("release-log --publications 20000");
     System.out.println(Rows.table(rows));
 
     assertThat(rows.getFirst().value()).isEqualTo(20_000);
-    // A node may hold two copies.
-    assertThat(rows.get(1).ratio()).isLessThan(ReleaseLog.HEAP_PER_BYTE / 2.0);
+    assertThat(rows.get(1).value())
+        .isLessThan(20_000.0 * ReleaseLog.HEAP_PER_STATEMENT / (1 << 20));
   }
 }

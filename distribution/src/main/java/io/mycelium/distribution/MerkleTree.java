@@ -89,8 +89,18 @@ public final class MerkleTree {
 
   /** The tree with one more leaf. */
   public MerkleTree plus(byte[] leaf) {
+    return plusHashed(leafHash(leaf));
+  }
+
+  /** The hash that stands for a leaf in the tree. */
+  public static byte[] leafHash(byte[] leaf) {
+    return hash(LEAF, leaf, NOTHING);
+  }
+
+  /** The tree with one more leaf, given as its {@link #leafHash}, which must not be modified. */
+  public MerkleTree plusHashed(byte[] leafHash) {
     List<Subtree> next = new ArrayList<>(subtrees);
-    Subtree right = new Subtree(hash(LEAF, leaf, NOTHING), 1, null, null);
+    Subtree right = new Subtree(leafHash, 1, null, null);
     for (long rest = size; (rest & 1) == 1; rest >>= 1) {
       right = Subtree.of(next.removeLast(), right);
     }

@@ -1,7 +1,10 @@
 package io.mycelium.distribution;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +89,25 @@ public final class PersistentMap<K extends Comparable<? super K>, V> {
     List<V> values = new ArrayList<>();
     collect(root, from, values, max);
     return List.copyOf(values);
+  }
+
+  /** The values from the highest key down; only those that are consumed are visited. */
+  public Stream<V> descending() {
+    Deque<Node<K, V>> path = new ArrayDeque<>();
+    descend(root, path);
+    return Stream.generate(path::pop)
+        .limit(size())
+        .map(
+            node -> {
+              descend(node.left, path);
+              return node.value;
+            });
+  }
+
+  private static <K, V> void descend(@Nullable Node<K, V> from, Deque<Node<K, V>> path) {
+    for (Node<K, V> node = from; node != null; node = node.right) {
+      path.push(node);
+    }
   }
 
   /** The number of entries on the longest path from the root. */

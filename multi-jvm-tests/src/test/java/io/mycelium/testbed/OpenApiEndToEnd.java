@@ -246,6 +246,8 @@ final class OpenApiEndToEnd {
       call("get" + kind, call("list" + kind + "s").at("/items/0/name").asText());
     }
     check("listStatements", api.get("/v1/statements?after=0"));
+    check("listStatements", api.get("/v1/statements?after=0&about=*"));
+    check("listStatements", api.get("/v1/statements?after=0&outlines=true"));
     check("listTasks", api.get("/v1/tasks?limit=1"));
     check("diffFleet", api.get("/v1/audit/diff?from=-1s"));
     call("listResources", "tasks");

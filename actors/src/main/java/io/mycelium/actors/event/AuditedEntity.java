@@ -107,6 +107,14 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     return Optional.empty();
   }
 
+  /**
+   * The plug-in that gives an entity without {@link #states} a state to recover from. Nothing is
+   * saved there, so the entity needs all its events.
+   */
+  protected Optional<String> recoveryPlugin() {
+    return Optional.empty();
+  }
+
   /** The number of events between two snapshots. */
   protected int snapshotEvery() {
     return SNAPSHOT_EVERY;
@@ -238,12 +246,12 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   /** An entity without snapshots does not look for one when it recovers. */
   @Override
   public final String snapshotPluginId() {
-    return states().isPresent() ? super.snapshotPluginId() : NO_SNAPSHOTS;
+    return states().isPresent() ? super.snapshotPluginId() : recoveryPlugin().orElse(NO_SNAPSHOTS);
   }
 
   @Override
   public final Recovery recovery() {
-    return states().isPresent()
+    return states().isPresent() || recoveryPlugin().isPresent()
         ? super.recovery()
         : Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none());
   }

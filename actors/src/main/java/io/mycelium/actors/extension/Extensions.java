@@ -1,12 +1,10 @@
 package io.mycelium.actors.extension;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,13 +33,11 @@ public final class Extensions {
    * pre-release counts only if there is nothing else.
    */
   public static Optional<Extension> of(ReleaseLog log, ComponentId component) {
-    return log.releases(component).stream()
-        .filter(Release::isUsable)
-        .map(release -> release.verified().manifest())
-        .max(
-            Comparator.comparing((Manifest each) -> each.version().isRelease())
-                .thenComparing(Manifest::version))
-        .flatMap(manifest -> parsed(component, manifest.declaration().extras().extension()));
+    return log.newestFirst(component)
+        .filter(release -> release.isUsable() && release.version().isRelease())
+        .findFirst()
+        .or(() -> log.newestFirst(component).filter(Release::isUsable).findFirst())
+        .flatMap(release -> parsed(component, release.declaration().extras().extension()));
   }
 
   private static Optional<Extension> parsed(ComponentId component, String json) {

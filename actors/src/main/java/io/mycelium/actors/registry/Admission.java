@@ -6,8 +6,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -35,21 +34,17 @@ final class Admission {
     this.clock = clock;
   }
 
-  /**
-   * Judges logs of which each extends the previous one. Blocks.
-   *
-   * @param verified the logs by their last index, all longer than the one in use; at least one
-   */
-  Result judge(NavigableMap<Long, ReleaseLog> verified) {
+  /** Judges a log of which a part waits. Blocks. */
+  Result judge(WaitingLog verified) {
     SeenHead.Floor floor = seen.floor();
-    Map.Entry<Long, ReleaseLog> before = verified.floorEntry(floor.used().lastIndex());
-    if (before != null) {
-      return new Result.Use(before.getValue());
+    Optional<ReleaseLog> before = verified.upTo(floor.used().lastIndex());
+    if (before.isPresent()) {
+      return new Result.Use(before.get());
     }
-    return switch (recovering(verified.lastEntry().getValue(), floor)) {
+    return switch (recovering(verified.longest().orElseThrow(), floor)) {
       case HeadWitnesses.Verdict.Refused refused -> new Result.Wait(refused);
       case HeadWitnesses.Verdict.Vouched(long index, Instant at) -> {
-        Map.Entry<Long, ReleaseLog> vouched = verified.floorEntry(index);
+        ReleaseLog vouched = verified.upTo(index).orElse(null);
         if (vouched == null) {
           yield new Result.Wait(
               new HeadWitnesses.Verdict.Refused(
@@ -57,8 +52,8 @@ final class Admission {
                   "enough witnesses have signed the release log up to entry %d only"
                       .formatted(index)));
         }
-        keep(new SeenHead.Floor(floor.signed(), vouched.getValue().head(), at));
-        yield new Result.Use(vouched.getValue());
+        keep(new SeenHead.Floor(floor.signed(), vouched.head(), at));
+        yield new Result.Use(vouched);
       }
     };
   }

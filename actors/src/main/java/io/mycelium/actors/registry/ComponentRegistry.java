@@ -18,77 +18,117 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.MissingStatementException;
+import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.runtime.exec.HostOffer;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's verified copy of the release log. Thread-safe: only {@link ReleaseReader} changes it,
  * by replacing the whole log.
  */
 public final class ComponentRegistry implements Releases {
-  private static final Comparator<io.mycelium.distribution.release.Release> BY_VERSION =
-      Comparator.comparing(release -> release.verified().manifest().version());
+  private static final Logger LOG = LoggerFactory.getLogger(ComponentRegistry.class);
 
+  private final StatementStore store;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Known known;
   private volatile ReleaseLog verified;
   private volatile String waitsFor = "";
 
+  private volatile ReleaseLog witnessed;
+  private volatile ReleaseLog resumed;
+
   /** A log with an index of its publications by content root, in log order. */
   private record Known(
-      ReleaseLog log, PersistentMap<Digest, List<ReleaseStatement.Publish>> byRoot) {
-    Known(ReleaseLog log) {
-      this(log, contents(PersistentMap.empty(), log, 1));
-    }
-
+      ReleaseLog log, PersistentMap<Digest, PersistentMap<Long, LogEntry>> byRoot) {
     /** Extends the index to a log that continues this one, scanning only the new entries. */
     Known grown(ReleaseLog longer) {
-      return new Known(longer, contents(byRoot, longer, log.head().lastIndex() + 1));
-    }
-
-    private static PersistentMap<Digest, List<ReleaseStatement.Publish>> contents(
-        PersistentMap<Digest, List<ReleaseStatement.Publish>> before, ReleaseLog log, long from) {
-      PersistentMap<Digest, List<ReleaseStatement.Publish>> byRoot = before;
-      for (LogEntry entry : log.entriesFrom(from)) {
-        if (entry.statement() instanceof ReleaseStatement.Publish publish) {
-          List<ReleaseStatement.Publish> known = byRoot.get(publish.root());
-          byRoot =
-              byRoot.with(
-                  publish.root(),
-                  known == null
-                      ? List.of(publish)
-                      : Stream.concat(known.stream(), Stream.of(publish)).toList());
+      PersistentMap<Digest, PersistentMap<Long, LogEntry>> more = byRoot;
+      for (LogEntry entry : longer.entriesFrom(log.lastIndex() + 1)) {
+        Digest root = entry.publication().map(Publication::root).orElse(null);
+        if (root != null) {
+          PersistentMap<Long, LogEntry> known = more.get(root);
+          more =
+              more.with(
+                  root,
+                  (known == null ? PersistentMap.<Long, LogEntry>empty() : known)
+                      .with(entry.index(), entry));
         }
       }
-      return byRoot;
+      return new Known(longer, more);
     }
 
-    /** The current state of the releases with this content root. */
-    Stream<io.mycelium.distribution.release.Release> releases(Digest root) {
-      List<ReleaseStatement.Publish> published = byRoot.get(root);
+    /** The current state of the first so many bundles with this content root. */
+    Stream<io.mycelium.distribution.release.Release> releases(Digest root, int max) {
+      PersistentMap<Long, LogEntry> published = byRoot.get(root);
       return published == null
           ? Stream.empty()
-          : published.stream()
-              .map(publish -> log.release(publish.component(), publish.version()).orElseThrow())
-              .flatMap(io.mycelium.distribution.release.Release::bundles)
-              .filter(bundle -> bundle.verified().manifest().root().equals(root))
-              .sorted(Comparator.comparingLong(io.mycelium.distribution.release.Release::index))
-              .distinct();
+          : published.valuesFrom(0L, max).stream().flatMap(this::bundleOf);
+    }
+
+    private Stream<io.mycelium.distribution.release.Release> bundleOf(LogEntry entry) {
+      return entry.publication().flatMap(is -> log.release(is.component(), is.version())).stream()
+          .flatMap(io.mycelium.distribution.release.Release::bundles)
+          .filter(bundle -> bundle.index() == entry.index());
     }
   }
 
-  /** Creates a registry from a log; at startup, the empty log of the fleet's root key. */
+  /** Creates a registry from a log, with no files of its own. */
   public ComponentRegistry(ReleaseLog log) {
-    this.known = new Known(log);
+    this(log, StatementStore.temporary());
+  }
+
+  /** Creates a registry from a log; at startup, the empty log of the fleet's root key. */
+  public ComponentRegistry(ReleaseLog log, StatementStore store) {
+    this.store = store;
+    this.known = new Known(ReleaseLog.rootedIn(log.firstKey()), PersistentMap.empty()).grown(log);
     this.verified = log;
+    this.witnessed = log;
+    this.resumed = log;
+  }
+
+  /** The place of the signed statements. */
+  public StatementStore store() {
+    return store;
+  }
+
+  /**
+   * Takes the log that this node used before from its store, before the reader starts. It takes
+   * effect once the reader has found its last statement in the fleet's log.
+   */
+  public void resume(TreeHead used) {
+    store
+        .resume(log().firstKey(), used)
+        .ifPresent(
+            stored -> {
+              resumed = stored.before();
+              witnessed = stored.log();
+            });
+  }
+
+  ReleaseLog resumed() {
+    return resumed;
+  }
+
+  /** The longest log that the witnesses have signed, without later withdrawals. */
+  public ReleaseLog witnessed() {
+    return witnessed;
+  }
+
+  void witnessed(ReleaseLog longer) {
+    witnessed = longer;
   }
 
   /** The log that is in effect on this node. */
@@ -114,13 +154,26 @@ public final class ComponentRegistry implements Releases {
   public boolean obeys(long index) {
     return index <= lastIndex()
         || verified().entriesFrom(index, 1).stream()
-            .map(LogEntry::statement)
+            .flatMap(entry -> entry.other().stream())
             .anyMatch(is -> is.withdrawsReleases() || is instanceof ReleaseStatement.RevokeNode);
   }
 
-  /** The manifest of a release, yanked or not: this node's, unless the version names a platform. */
+  /**
+   * The manifest of a release, yanked or not: this node's, unless the version names a platform. The
+   * first call may block; empty also while the manifest can't be fetched.
+   */
   public Optional<VerifiedManifest> manifest(ComponentId component, Version version) {
-    return log().bundle(component, version).map(release -> own(release).verified());
+    return log().bundle(component, version).flatMap(release -> manifestOf(own(release)));
+  }
+
+  private static Optional<VerifiedManifest> manifestOf(
+      io.mycelium.distribution.release.Release release) {
+    try {
+      return Optional.of(release.verified());
+    } catch (MissingStatementException e) {
+      LOG.warn("{} {}: {}", release.component(), release.version(), e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /**
@@ -129,10 +182,14 @@ public final class ComponentRegistry implements Releases {
    */
   public List<ContentRelease> releases(Digest root) {
     return known
-        .releases(root)
+        .releases(root, Integer.MAX_VALUE)
         .map(
             release ->
-                ContentRelease.of(release.verified().manifest(), release.withdrawn().isPresent()))
+                new ContentRelease(
+                    release.component(),
+                    release.publication().versionOn(Platform.HERE),
+                    release.traits().retention(),
+                    release.withdrawn().isPresent()))
         .toList();
   }
 
@@ -142,7 +199,12 @@ public final class ComponentRegistry implements Releases {
    * which must neither grant nor deny access to the original.
    */
   public Optional<VerifiedManifest> firstManifest(Digest root) {
-    return known.releases(root).findFirst().map(release -> release.verified());
+    return known.releases(root, 1).findFirst().flatMap(ComponentRegistry::manifestOf);
+  }
+
+  /** Whether the {@link #firstManifest} of a content lets every node have it. */
+  public boolean isOpen(Digest root) {
+    return known.releases(root, 1).anyMatch(release -> !release.traits().restricted());
   }
 
   /** Whether all releases with this root are yanked or revoked; false if none is known. */
@@ -159,7 +221,7 @@ public final class ComponentRegistry implements Releases {
         .flatMap(component -> log().releases(component).stream())
         .filter(io.mycelium.distribution.release.Release::isRevoked)
         .flatMap(io.mycelium.distribution.release.Release::bundles)
-        .anyMatch(release -> held.test(release.verified().manifest().root()));
+        .anyMatch(release -> held.test(release.publication().root()));
   }
 
   /** The digest of a chunk in the root's manifest; empty if there is no such chunk. */
@@ -195,8 +257,9 @@ public final class ComponentRegistry implements Releases {
   public Optional<FleetView.ReleaseFacts> resolve(ComponentId component, VersionRange range) {
     return inRange(component, range)
         .filter(io.mycelium.distribution.release.Release::isUsable)
-        .max(BY_VERSION)
-        .map(release -> released(release.verified().manifest()));
+        .findFirst()
+        .flatMap(ComponentRegistry::manifestOf)
+        .map(verified -> released(verified.manifest()));
   }
 
   /**
@@ -208,17 +271,14 @@ public final class ComponentRegistry implements Releases {
         .flatMap(
             best ->
                 best.whyUnusable()
-                    .map(
-                        why ->
-                            "%s can't be used: %s"
-                                .formatted(best.verified().manifest().version(), why)));
+                    .map(why -> "%s can't be used: %s".formatted(best.version(), why)));
   }
 
   /** Whether all releases of a component are images. No update rule applies to those. */
   boolean hasOnlyImages(ComponentId component) {
-    var releases = log().releases(component);
-    return !releases.isEmpty()
-        && releases.stream().allMatch(release -> release.verified().manifest().image().isPresent());
+    ReleaseLog log = log();
+    return log.newestFirst(component).findAny().isPresent()
+        && log.newestFirst(component).allMatch(release -> release.traits().image());
   }
 
   /** Extracts the facts that placement needs from a manifest. */
@@ -240,12 +300,12 @@ public final class ComponentRegistry implements Releases {
     return log.components().stream()
         .flatMap(each -> log.releases(each).stream())
         .filter(io.mycelium.distribution.release.Release::isUsable)
-        .map(release -> released(release.verified().manifest()))
-        .filter(FleetView.ReleaseFacts::keepsData)
+        .filter(release -> release.traits().drains())
         .anyMatch(keeper -> keeper.component().equals(component) || needs(log, keeper, component));
   }
 
-  private static boolean needs(ReleaseLog log, FleetView.ReleaseFacts release, ComponentId other) {
+  private static boolean needs(
+      ReleaseLog log, io.mycelium.distribution.release.Release release, ComponentId other) {
     var resolver =
         new DependencyResolver(
             ComponentVersionRegistry.of(log),
@@ -283,15 +343,14 @@ public final class ComponentRegistry implements Releases {
   private Optional<io.mycelium.distribution.release.Release> best(
       ComponentId component, VersionRange range) {
     return inRange(component, range)
-        .max(
-            Comparator.comparing(io.mycelium.distribution.release.Release::isUsable)
-                .thenComparing(BY_VERSION));
+        .filter(io.mycelium.distribution.release.Release::isUsable)
+        .findFirst()
+        .or(() -> inRange(component, range).findFirst());
   }
 
   private Stream<io.mycelium.distribution.release.Release> inRange(
       ComponentId component, VersionRange range) {
-    return known.log().releases(component).stream()
-        .filter(release -> range.contains(release.verified().manifest().version()));
+    return known.log().newestFirst(component).filter(release -> range.contains(release.version()));
   }
 
   private static io.mycelium.distribution.release.Release own(
@@ -301,19 +360,19 @@ public final class ComponentRegistry implements Releases {
 
   private static Release facts(io.mycelium.distribution.release.Release all) {
     var release = own(all);
-    Manifest manifest = release.verified().manifest();
+    Publication published = release.publication();
     return new Release(
-        manifest.component(),
-        manifest.declaration().versionOn(Platform.HERE),
-        manifest.root(),
-        release.verified().envelopeDigest(),
+        published.component(),
+        published.versionOn(Platform.HERE),
+        published.root(),
+        published.envelopeDigest(),
         release.index(),
         !release.isUsable(),
         release.isRevoked(),
-        manifest.declaration().runsOn(Platform.HERE)
+        published.traits().runsOn(Platform.HERE)
             ? ""
             : Platform.mismatch(
-                manifest.component() + " " + manifest.version(), all.platforms(), Platform.HERE));
+                published.component() + " " + published.version(), all.platforms(), Platform.HERE));
   }
 
   /** The registration of a listener; closing it removes the listener. */

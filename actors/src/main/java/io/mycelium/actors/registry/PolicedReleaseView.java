@@ -100,7 +100,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
   public Map<String, ReleaseFacts> bundles(ReleaseFacts release) {
     Map<String, ReleaseFacts> bundles = new TreeMap<>();
     registry.log().release(release.component(), release.version()).stream()
-        .filter(is -> !is.declaration().platform().equals(Declaration.ANY_PLATFORM))
+        .filter(is -> !is.traits().platform().equals(Declaration.ANY_PLATFORM))
         .flatMap(Release::bundles)
         .forEach(
             is ->
@@ -112,7 +112,9 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
 
   @Override
   public boolean runsOn(ComponentId component, String platform) {
-    return registry.log().releases(component).stream()
+    return registry
+        .log()
+        .newestFirst(component)
         .anyMatch(is -> is.isUsable() && is.bundleFor(platform).isPresent());
   }
 

@@ -29,9 +29,21 @@ public final class ReleaseLogReads implements ReleaseReads {
     return answer.thenApply(ReleaseLogReads::page);
   }
 
+  @Override
+  public CompletionStage<byte[]> outlines(long fromIndex) {
+    CompletionStage<ReleaseLogReply> answer =
+        entities.ask(
+            ReleaseLogActor.KEY,
+            ReleaseLogActor.ID,
+            replyTo -> new ReleaseLogCommand.ReadOutlines(fromIndex, replyTo),
+            ANSWER_LIMIT);
+    return answer.thenApply(reply -> ((ReleaseLogReply.Outlines) reply).page());
+  }
+
   private static Page page(ReleaseLogReply reply) {
-    if (reply instanceof ReleaseLogReply.Statements(var from, var statements, var head)) {
-      return new Page(statements, head.lastIndex(), head.root());
+    if (reply
+        instanceof ReleaseLogReply.Statements(var from, var statements, var head, long summary)) {
+      return new Page(statements, head.lastIndex(), head.root(), summary);
     }
     throw new IllegalStateException("the release log answered a read with " + reply);
   }

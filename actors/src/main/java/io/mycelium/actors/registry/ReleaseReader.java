@@ -5,16 +5,18 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.RevokedNode;
+import io.mycelium.distribution.release.SummaryReader;
 import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.distribution.store.StatementStore;
+import io.mycelium.distribution.trust.VerificationException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,6 +38,9 @@ public final class ReleaseReader {
 
   /** How many statements are asked for at once. */
   static final int PAGE = 32;
+
+  /** After so many failures to read a summary, the statements are read one by one. */
+  private static final int SUMMARY_TRIES = 3;
 
   /** The backoff after the first failure. */
   static final Duration FIRST_RETRY = Duration.ofMillis(200);
@@ -95,8 +100,13 @@ public final class ReleaseReader {
   /** The log as far as enough witnesses have vouched for it. */
   private ReleaseLog used;
 
-  /** The log after each statement that was verified and is not used yet, by its last index. */
-  private final NavigableMap<Long, ReleaseLog> verified = new TreeMap<>();
+  /** The log from which reading begins while a shorter one is used. */
+  private final ReleaseLog resumed;
+
+  private WaitingLog verified;
+
+  /** The failed tries to read a summary; only the running read uses it. */
+  private volatile int summaryFailures;
 
   private boolean admitting;
 
@@ -114,6 +124,8 @@ public final class ReleaseReader {
     this.ports = ports;
     this.admission = new Admission(ports.seen(), ports.witnesses(), ports.clock());
     this.used = ports.registry().log();
+    this.resumed = ports.registry().resumed();
+    this.verified = WaitingLog.after(used.lastIndex());
   }
 
   /** Creates a reader, which starts reading at once. */
@@ -183,9 +195,15 @@ public final class ReleaseReader {
         add(steps);
         read();
       }
+      case CatchUp.Verdict.Summarized(var log, var steps) -> {
+        context.getLog().info("read the release log by its summary, up to {}", log.lastIndex());
+        verified = verified.plus(steps).summarized(steps.getLast().lastIndex(), log);
+        add(List.of(log));
+        read();
+      }
       case CatchUp.Verdict.Current(var log, var steps) -> {
         add(steps);
-        if (verified.isEmpty()) {
+        if (verified.longest().isEmpty()) {
           ports.registry().await("");
         }
         ports.caughtUp().run();
@@ -204,7 +222,7 @@ public final class ReleaseReader {
       }
       case CatchUp.Verdict.Refused(var fault, var reason) -> {
         // The unwitnessed entries that this node holds may themselves be the fork.
-        verified.clear();
+        verified = WaitingLog.after(used.lastIndex());
         ports.registry().verified(used);
         String why = fault + ": the release log that was received is refused: " + reason;
         ports.registry().await(why);
@@ -215,7 +233,7 @@ public final class ReleaseReader {
 
   private void add(List<ReleaseLog> steps) {
     if (!steps.isEmpty()) {
-      steps.forEach(log -> verified.put(log.head().lastIndex(), log));
+      verified = verified.plus(steps);
       ports.registry().verified(known());
       obey();
       admit();
@@ -231,19 +249,19 @@ public final class ReleaseReader {
   }
 
   private ReleaseLog known() {
-    return verified.isEmpty() ? used : verified.lastEntry().getValue();
+    return verified.longest().orElse(resumed.lastIndex() > used.lastIndex() ? resumed : used);
   }
 
   /** Checks which entries may be used, unless the log is behind this node's saved position. */
   private void admit() {
     admitAgain = admitting;
     if (admitting
-        || verified.isEmpty()
-        || verified.lastKey() < ports.seen().floor().used().lastIndex()) {
+        || verified.longest().isEmpty()
+        || known().lastIndex() < ports.seen().floor().used().lastIndex()) {
       return;
     }
     admitting = true;
-    NavigableMap<Long, ReleaseLog> now = new TreeMap<>(verified);
+    WaitingLog now = verified;
     context.pipeToSelf(
         CompletableFuture.supplyAsync(() -> admission.judge(now), ports.verifying()),
         (result, failure) ->
@@ -254,16 +272,17 @@ public final class ReleaseReader {
     switch (result) {
       case Admission.Result.Use(var log) -> {
         // The result may belong to a log that was refused meanwhile.
-        if (verified.containsValue(log)) {
-          verified.headMap(log.head().lastIndex(), true).clear();
+        if (verified.has(log)) {
+          verified = verified.usedUpTo(log.lastIndex());
           used = log;
+          ports.registry().witnessed(log);
           ports.registry().accept(log.withdrawnAs(known()));
         }
         admit();
       }
       case Admission.Result.Wait(var why) -> {
         // The log was refused meanwhile; keep that reason visible instead of this late result.
-        if (verified.isEmpty()) {
+        if (verified.longest().isEmpty()) {
           return;
         }
         if (!ports.registry().waitsFor().equals(why.toString())) {
@@ -298,10 +317,11 @@ public final class ReleaseReader {
    */
   private CatchUp.Verdict judge(ReleaseLog known, ReleaseReads.Page page) {
     SeenHead.Floor floor = ports.seen().floor();
-    CatchUp.Verdict verdict = CatchUp.judge(known, page, floor.used());
+    CatchUp.Verdict verdict = catchUp(known, page, floor.used());
     ReleaseLog log =
         switch (verdict) {
           case CatchUp.Verdict.Behind(var longer, _) -> longer;
+          case CatchUp.Verdict.Summarized(var longer, _) -> longer;
           case CatchUp.Verdict.Current(var same, _) -> same;
           case CatchUp.Verdict.Refused refused -> known;
         };
@@ -320,6 +340,39 @@ public final class ReleaseReader {
       }
     }
     return verdict;
+  }
+
+  private CatchUp.Verdict catchUp(ReleaseLog known, ReleaseReads.Page page, TreeHead seen) {
+    StatementStore store = ports.registry().store();
+    CatchUp.Verdict verdict = CatchUp.judge(known, page, seen, store);
+    if (!(verdict instanceof CatchUp.Verdict.Behind behind)) {
+      summaryFailures = 0;
+      return verdict;
+    }
+    int failed = summaryFailures;
+    if (page.summary() <= behind.log().lastIndex() + SummaryReader.MIN_GAIN
+        || failed >= SUMMARY_TRIES) {
+      return verdict;
+    }
+    try {
+      return CatchUp.summarized(behind, page.summary(), seen, new Blocking(ports.reads()), store);
+    } catch (VerificationException | CompletionException e) {
+      summaryFailures = failed + 1;
+      LOG.warn("the summary of the release log can't be used now: {}", e.getMessage());
+      return verdict;
+    }
+  }
+
+  private record Blocking(ReleaseReads reads) implements SummaryReader.Source {
+    @Override
+    public List<byte[]> statements(long from) {
+      return reads.read(from, PAGE).toCompletableFuture().join().statements();
+    }
+
+    @Override
+    public byte[] outlines(long from) {
+      return reads.outlines(from).toCompletableFuture().join();
+    }
   }
 
   private static Command result(CatchUp.@Nullable Verdict verdict, @Nullable Throwable failure) {

@@ -1,37 +1,46 @@
 package io.mycelium.actors.registry;
 
-import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.distribution.trust.VerificationException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A node's verified release log, in a form that it can store.
+ * How far a node has verified the release log, for a start without the fleet.
  *
+ * @param statements the whole log, as version 0.2.0 stored it; now the node's store has it
  * @param used how many of the statements are in effect; the others await their witnesses
+ * @param verified the head of the log in the store
  */
-public record StoredReleases(List<byte[]> statements, long used) {
-  /** The log of a registry now. */
+public record StoredReleases(List<byte[]> statements, long used, @Nullable TreeHead verified) {
+  /** The log of a registry now; its store must be forced before this is saved. */
   public static StoredReleases of(ComponentRegistry registry) {
     long used = registry.lastIndex();
-    return new StoredReleases(
-        registry.verified().entriesFrom(1).stream().map(entry -> entry.signed().cose()).toList(),
-        used);
+    return new StoredReleases(List.of(), used, registry.verified().head());
   }
 
-  /** Verifies the statements again, and puts them into effect in a registry that has none yet. */
+  /** Puts the log into effect in a registry that has none yet. */
   public void restore(ComponentRegistry registry) {
     ReleaseLog all = registry.log();
-    ReleaseLog inEffect = all;
-    for (byte[] statement : statements) {
-      if (!(all.append(new SignedStatement(statement)) instanceof AppendResult.Appended next)) {
-        throw new IllegalArgumentException(
-            "statement %d of the stored release log is not valid"
-                .formatted(all.head().lastIndex() + 1));
+    try {
+      for (byte[] statement : statements) {
+        all = all.replayed(new SignedStatement(statement), registry.store());
       }
-      all = next.log();
-      inEffect = all.head().lastIndex() <= used ? all : inEffect;
+    } catch (VerificationException e) {
+      throw new IllegalArgumentException(
+          "the stored release log is not valid: " + e.getMessage(), e);
     }
-    registry.accept(inEffect.withdrawnAs(all));
+    if (verified != null && verified.lastIndex() > 0) {
+      all =
+          registry
+              .store()
+              .resume(all.firstKey(), verified)
+              .orElseThrow(
+                  () -> new IllegalArgumentException("the stored release log is incomplete"))
+              .log();
+    }
+    registry.accept(all.upTo(used).withdrawnAs(all));
   }
 }

@@ -5,8 +5,10 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.StatementKeeper;
 import io.mycelium.distribution.trust.PublicKeySet;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -14,8 +16,9 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The event-sourced entity that orders all signed release statements. It validates a statement,
- * stores it and then replies; a statement counts only once it is stored. The statements themselves
- * are the state, so the entity takes no snapshots.
+ * stores it and then replies; a statement counts only once it is stored. The entity saves no
+ * snapshots, so the journal keeps every statement. On a node, {@link ReleaseLogRecovery} spares it
+ * the replay, and applying an event writes the statement to the node's {@link StatementKeeper}.
  */
 public final class ReleaseLogActor
     extends AuditedEntity<ReleaseLogCommand, ReleaseLogEvent, ReleaseLogState> {
@@ -34,18 +37,33 @@ public final class ReleaseLogActor
   private final ReleaseLog empty;
   private final long maxBytes;
 
-  private ReleaseLogActor(PublicKeySet root, long maxBytes, InstantSource clock) {
+  private final Optional<StatementKeeper> store;
+
+  private ReleaseLogActor(
+      PublicKeySet root, long maxBytes, InstantSource clock, Optional<StatementKeeper> store) {
     super(PersistenceId.of(KEY.name(), ID), EVENTS, clock);
     this.empty = ReleaseLog.rootedIn(root);
     this.maxBytes = maxBytes;
+    this.store = store;
   }
 
-  /** Creates the entity for the fleet with this root key. */
+  /** Creates the entity for the fleet with this root key; it verifies all events at a recovery. */
   public static Behavior<ReleaseLogCommand> create(PublicKeySet root, InstantSource clock) {
+    return create(root, clock, Optional.empty());
+  }
+
+  /** Creates the entity on a node, which shares its verified statements with it. */
+  public static Behavior<ReleaseLogCommand> create(
+      PublicKeySet root, InstantSource clock, Optional<StatementKeeper> store) {
     return Behaviors.setup(
         context ->
             new ReleaseLogActor(
-                root, ReleaseLogLimit.from(context.getSystem().settings().config()), clock));
+                root, ReleaseLogLimit.from(context.getSystem().settings().config()), clock, store));
+  }
+
+  @Override
+  protected Optional<String> recoveryPlugin() {
+    return store.map(_ -> ReleaseLogRecovery.PLUGIN);
   }
 
   @Override
@@ -55,7 +73,7 @@ public final class ReleaseLogActor
 
   @Override
   protected ReleaseLogState after(ReleaseLogState state, ReleaseLogEvent event) {
-    return state.after(event);
+    return store.map(own -> state.after(event, own)).orElseGet(() -> state.after(event));
   }
 
   @Override
@@ -63,6 +81,7 @@ public final class ReleaseLogActor
     return switch (command) {
       case ReleaseLogCommand.Append append -> append.cause();
       case ReleaseLogCommand.Read ignored -> CAUSE;
+      case ReleaseLogCommand.ReadOutlines ignored -> CAUSE;
       case ReleaseLogCommand.Head ignored -> CAUSE;
       case ReleaseLogCommand.Stop ignored -> CAUSE;
     };
@@ -82,6 +101,9 @@ public final class ReleaseLogActor
           };
       case ReleaseLogCommand.Read(long fromIndex, int max, var replyTo) ->
           Decision.reply(replyTo::tell, ReleaseLogDecisions.read(state, fromIndex, max));
+      case ReleaseLogCommand.ReadOutlines(long fromIndex, var replyTo) ->
+          Decision.reply(
+              replyTo::tell, new ReleaseLogReply.Outlines(state.log().outlinesFrom(fromIndex)));
       case ReleaseLogCommand.Head(var replyTo) ->
           Decision.reply(replyTo::tell, ReleaseLogDecisions.head(state.log()));
       case ReleaseLogCommand.Stop() -> Decision.stop();

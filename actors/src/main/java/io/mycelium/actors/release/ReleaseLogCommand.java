@@ -24,6 +24,10 @@ public sealed interface ReleaseLogCommand extends WireMessage {
   record Read(long fromIndex, int max, ActorRef<ReleaseLogReply> replyTo)
       implements ReleaseLogCommand {}
 
+  /** Asks for a page of outlines; only once the log has a summary. */
+  record ReadOutlines(long fromIndex, ActorRef<ReleaseLogReply> replyTo)
+      implements ReleaseLogCommand {}
+
   /** Asks for the head of the log. */
   record Head(ActorRef<ReleaseLogReply> replyTo) implements ReleaseLogCommand {}
 

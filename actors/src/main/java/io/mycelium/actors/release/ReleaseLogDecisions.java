@@ -2,6 +2,7 @@ package io.mycelium.actors.release;
 
 import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.MissingStatementException;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
 import java.util.ArrayList;
@@ -32,7 +33,13 @@ final class ReleaseLogDecisions {
                       + "put small files of the bundle into one archive, or split the component")
                   .formatted(statement.length, SignedStatement.MAX_BYTES)));
     }
-    return switch (state.log().append(new SignedStatement(statement), maxBytes)) {
+    AppendResult result;
+    try {
+      result = state.log().append(new SignedStatement(statement), maxBytes);
+    } catch (MissingStatementException e) {
+      return new Verdict.Unchanged(unavailable(e));
+    }
+    return switch (result) {
       case AppendResult.Appended(ReleaseLog log, long index, var head, boolean fresh) -> {
         ReleaseLogReply.Appended reply = new ReleaseLogReply.Appended(index, head(log), fresh);
         yield fresh
@@ -50,14 +57,24 @@ final class ReleaseLogDecisions {
     List<byte[]> statements = new ArrayList<>();
     long totalBytes = 0;
     for (LogEntry entry : state.log().entriesFrom(from, Math.clamp(max, 1, MAX_READ))) {
-      byte[] statement = entry.signed().cose();
+      byte[] statement;
+      try {
+        statement = entry.signed().cose();
+      } catch (MissingStatementException e) {
+        return unavailable(e);
+      }
       totalBytes += statement.length;
       if (!statements.isEmpty() && totalBytes > SignedStatement.MAX_BYTES) {
         break;
       }
       statements.add(statement);
     }
-    return new ReleaseLogReply.Statements(from, statements, head(state.log()));
+    return new ReleaseLogReply.Statements(
+        from, statements, head(state.log()), state.log().summarized().index());
+  }
+
+  private static ReleaseLogReply unavailable(MissingStatementException e) {
+    return new ReleaseLogReply.Refused("UNAVAILABLE", String.valueOf(e.getMessage()));
   }
 
   static ReleaseLogReply.TreeHead head(ReleaseLog log) {

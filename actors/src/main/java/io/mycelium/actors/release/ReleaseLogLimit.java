@@ -9,23 +9,16 @@ public final class ReleaseLogLimit {
 
   private ReleaseLogLimit() {}
 
-  /** The limit in bytes; refuses one that this JVM's heap could not hold. */
+  /** The limit in bytes. */
   public static long from(Config config) {
-    return checked(config.getBytes(KEY), ReleaseLog.READABLE_BYTES);
+    return checked(config.getBytes(KEY));
   }
 
-  static long checked(long bytes, long readableBytes) {
-    if (bytes < ReleaseLog.MAX_BYTES || bytes > ReleaseLog.CEILING_BYTES) {
+  static long checked(long bytes) {
+    if (bytes < ReleaseLog.MIN_BYTES || bytes > ReleaseLog.CEILING_BYTES) {
       throw new IllegalArgumentException(
           "%s is %d bytes; set it to between %d and %d MiB"
-              .formatted(KEY, bytes, ReleaseLog.MAX_BYTES >> 20, ReleaseLog.CEILING_BYTES >> 20));
-    }
-    if (bytes > readableBytes) {
-      // The collector keeps a part of -Xmx for itself.
-      long heapMiB = (bytes >> 20) * (ReleaseLog.HEAP_PER_BYTE + 1);
-      throw new IllegalArgumentException(
-          "%s is %d MiB, and this heap holds a log of %d MiB; start the fleet with MYCELIUM_HEAP=%dm"
-              .formatted(KEY, bytes >> 20, readableBytes >> 20, heapMiB));
+              .formatted(KEY, bytes, ReleaseLog.MIN_BYTES >> 20, ReleaseLog.CEILING_BYTES >> 20));
     }
     return bytes;
   }

@@ -35,12 +35,16 @@ public sealed interface ReleaseLogReply extends WireMessage {
    * A page of statements in order; a reader continues from the next index.
    *
    * @param statements signed bytes, to be verified by the reader
+   * @param summary the index of the latest summary; 0 for none
    */
-  record Statements(long fromIndex, List<byte[]> statements, TreeHead head)
+  record Statements(long fromIndex, List<byte[]> statements, TreeHead head, long summary)
       implements ReleaseLogReply {
     /** Copies the list. */
     public Statements {
       statements = List.copyOf(statements);
     }
   }
+
+  /** A page of outlines, to be checked against a summary by the reader. */
+  record Outlines(byte[] page) implements ReleaseLogReply {}
 }

@@ -4,21 +4,34 @@ import io.mycelium.actors.event.Folding;
 import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.release.StatementKeeper;
+import java.util.function.Function;
 
 /**
  * The state of {@link ReleaseLogActor}. The journal is not trusted: a replay verifies every
- * signature again, against the root key that this node was installed with.
+ * signature that this node has not verified before, from the root key that it was installed with.
  */
 public record ReleaseLogState(ReleaseLog log) implements Folding<ReleaseLogEvent, ReleaseLogState> {
   @Override
   public ReleaseLogState after(ReleaseLogEvent event) {
+    return after(event, log::append);
+  }
+
+  /** The same with the statement in a store. */
+  public ReleaseLogState after(ReleaseLogEvent event, StatementKeeper store) {
+    return after(event, statement -> log.follow(statement, store));
+  }
+
+  private static ReleaseLogState after(
+      ReleaseLogEvent event, Function<SignedStatement, AppendResult> append) {
     return switch (event) {
-      case ReleaseLogEvent.Appended appended -> new ReleaseLogState(replayed(appended));
+      case ReleaseLogEvent.Appended appended -> new ReleaseLogState(replayed(appended, append));
     };
   }
 
-  private ReleaseLog replayed(ReleaseLogEvent.Appended event) {
-    return switch (log.append(new SignedStatement(event.statement()))) {
+  private static ReleaseLog replayed(
+      ReleaseLogEvent.Appended event, Function<SignedStatement, AppendResult> append) {
+    return switch (append.apply(new SignedStatement(event.statement()))) {
       case AppendResult.Appended result
           when result.fresh()
               && result.index() == event.index()

@@ -38,7 +38,7 @@ public final class RanReleases {
 
   private Optional<Release> of(Held held) {
     return log.bundle(held.component(), held.version())
-        .flatMap(bundle -> log.release(held.component(), bundle.declaration().version()));
+        .flatMap(bundle -> log.release(held.component(), bundle.version()));
   }
 
   /** See {@link Recipe#contentOf}. */

@@ -37,8 +37,9 @@ public final class ReuseDecisions {
     }
     if (!(task.state() instanceof TaskState.Ended end)) {
       NetworkTask.Need need = task.first().body().loads().getFirst();
-      return ran.log().releases(need.component()).stream()
-              .anyMatch(is -> is.isUsable() && need.range().contains(is.declaration().version()))
+      return ran.log()
+              .newestFirst(need.component())
+              .anyMatch(is -> is.isUsable() && need.range().contains(is.version()))
           ? Optional.empty()
           : Optional.of("the release of the earlier task is withdrawn");
     }

@@ -9,6 +9,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.release.Traits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -265,7 +266,7 @@ public record FleetView(
       List<String> capabilities,
       boolean runsSteps) {
     /** The operation by which a component says that it keeps data on nodes. */
-    public static final String DRAIN = "mycelium.drain";
+    public static final String DRAIN = Traits.DRAIN;
 
     /** A release that needs no capability. */
     public ReleaseFacts(

@@ -2,6 +2,7 @@ package io.mycelium.actors.version;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.util.List;
@@ -31,6 +32,13 @@ record LogVersions(ReleaseLog log, ReleaseLog verified) implements ComponentVers
   }
 
   @Override
+  public VersionRange rangeForTask(ComponentId component, VersionRange asked) {
+    return log.newestFirst(component).anyMatch(release -> release.version().isRelease())
+        ? asked
+        : ComponentVersionRegistry.super.rangeForTask(component, asked);
+  }
+
+  @Override
   public boolean isTakenBack(ComponentId component, Version version) {
     return Stream.of(log, verified)
         .allMatch(
@@ -46,7 +54,7 @@ record LogVersions(ReleaseLog log, ReleaseLog verified) implements ComponentVers
         .flatMap(component -> log.releases(component).stream())
         .filter(
             release ->
-                release.verified().manifest().provides().stream()
+                release.traits().provides().stream()
                     .anyMatch(service -> service.contract().equals(contract)))
         .map(PublishedVersion::of)
         .toList();

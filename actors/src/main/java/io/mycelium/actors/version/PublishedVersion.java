@@ -4,9 +4,9 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Dependency;
-import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.Traits;
 import java.util.List;
 
 /**
@@ -58,16 +58,16 @@ public record PublishedVersion(
 
   /** The facts of a release in the log. */
   static PublishedVersion of(Release release) {
-    Manifest manifest = release.verified().manifest();
+    Traits traits = release.traits();
     return new PublishedVersion(
-        manifest.component(),
-        manifest.version(),
+        release.component(),
+        release.version(),
         release.index(),
         release.isUsable(),
-        manifest.api(),
-        manifest.dependencies(),
-        manifest.provides(),
-        manifest.requires(),
+        traits.api(),
+        traits.dependencies(),
+        traits.provides(),
+        traits.requires(),
         release.isRevoked());
   }
 

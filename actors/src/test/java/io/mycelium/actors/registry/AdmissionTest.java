@@ -70,7 +70,7 @@ class AdmissionTest {
             seen,
             log -> List.of(members, HeadWitnesses.outside(named, List.of(heard))),
             InstantSource.fixed(NOW))
-        .judge(verified);
+        .judge(WaitingLog.after(verified.firstKey() - 1).plus(List.copyOf(verified.values())));
   }
 
   private WitnessedHead signed(long index, Duration ago) {

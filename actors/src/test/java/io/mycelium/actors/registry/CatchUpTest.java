@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.distribution.store.StatementStore;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +27,7 @@ final class CatchUpTest {
 
   @Test
   void judge_wholeLog_isCurrent() {
-    assertThat(CatchUp.judge(published.empty(), published.page(1, 100), NOTHING))
+    assertThat(judge(published.empty(), published.page(1, 100), NOTHING))
         .isInstanceOfSatisfying(
             CatchUp.Verdict.Current.class,
             current -> assertThat(current.log().head()).isEqualTo(published.log().head()));
@@ -34,7 +35,7 @@ final class CatchUpTest {
 
   @Test
   void judge_partOfLog_isBehind() {
-    assertThat(CatchUp.judge(published.empty(), published.page(1, 2), NOTHING))
+    assertThat(judge(published.empty(), published.page(1, 2), NOTHING))
         .isInstanceOfSatisfying(
             CatchUp.Verdict.Behind.class,
             behind -> assertThat(behind.log().head().lastIndex()).isEqualTo(2));
@@ -74,7 +75,7 @@ final class CatchUpTest {
   @Test
   void judge_shorterLog_isRefused() {
     refused(
-        CatchUp.judge(
+        judge(
             published.log(),
             new ReleaseReads.Page(List.of(), 2, published.log().head().root()),
             NOTHING),
@@ -85,7 +86,7 @@ final class CatchUpTest {
   @Test
   void judge_logThatEndsBeforeWhatWasSeen_isRefusedAsRolledBack() {
     refused(
-        CatchUp.judge(
+        judge(
             published.empty(), published.page(1, 100), new TreeHead(4, Digest.of(new byte[] {4}))),
         LogFault.LOG_ROLLED_BACK,
         "has seen 4 statements, returned=3");
@@ -96,7 +97,7 @@ final class CatchUpTest {
     TreeHead other = new TreeHead(2, Digest.of(new byte[] {2}));
 
     refused(
-        CatchUp.judge(published.empty(), published.page(1, 100), other),
+        judge(published.empty(), published.page(1, 100), other),
         LogFault.LOG_FORKED,
         "differs from the one this node has seen: tree head at 2 was " + other.root());
   }
@@ -106,7 +107,7 @@ final class CatchUpTest {
     TreeHead seen = published.log().head();
     published.publish("1.2.0");
 
-    assertThat(CatchUp.judge(published.empty(), published.page(1, 100), seen))
+    assertThat(judge(published.empty(), published.page(1, 100), seen))
         .isInstanceOf(CatchUp.Verdict.Current.class);
   }
 
@@ -117,10 +118,10 @@ final class CatchUpTest {
     published.rotate();
 
     refused(
-        CatchUp.judge(known, published.page(5, 1), NOTHING),
+        judge(known, published.page(5, 1), NOTHING),
         LogFault.LOG_REFUSED,
         "statement 4: UNKNOWN_KEY");
-    assertThat(CatchUp.judge(known, published.page(4, 2), NOTHING))
+    assertThat(judge(known, published.page(4, 2), NOTHING))
         .isInstanceOfSatisfying(
             CatchUp.Verdict.Current.class,
             current ->
@@ -130,7 +131,7 @@ final class CatchUpTest {
   }
 
   private void refused(ReleaseReads.Page page, LogFault fault, String reason) {
-    refused(CatchUp.judge(published.empty(), page, NOTHING), fault, reason);
+    refused(judge(published.empty(), page, NOTHING), fault, reason);
   }
 
   private static void refused(CatchUp.Verdict verdict, LogFault fault, String reason) {
@@ -141,5 +142,9 @@ final class CatchUpTest {
               assertThat(refused.fault()).isEqualTo(fault);
               assertThat(refused.reason()).contains(reason);
             });
+  }
+
+  private static CatchUp.Verdict judge(ReleaseLog known, ReleaseReads.Page page, TreeHead seen) {
+    return CatchUp.judge(known, page, seen, StatementStore.temporary());
   }
 }

@@ -173,6 +173,10 @@ public final class Published {
     append(new ReleaseStatement.RevokeNode(node, "its disk was stolen"), root);
   }
 
+  void summarize() {
+    append(log.summary(), root);
+  }
+
   /** A page as the owner of the log hands it out. */
   ReleaseReads.Page page(long fromIndex, int max) {
     return page(log, fromIndex, max);
@@ -187,7 +191,8 @@ public final class Published {
     return new ReleaseReads.Page(
         log.entriesFrom(fromIndex).stream().limit(max).map(entry -> entry.signed().cose()).toList(),
         log.head().lastIndex(),
-        log.head().root());
+        log.head().root(),
+        log.summarized().index());
   }
 
   private void append(ReleaseStatement statement, SigningKey... keys) {

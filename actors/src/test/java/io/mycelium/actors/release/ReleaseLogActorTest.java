@@ -25,6 +25,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
@@ -38,6 +39,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
@@ -131,6 +133,24 @@ class ReleaseLogActorTest {
   }
 
   @Test
+  void recovery_fromTheNodesLog_needsTheJournalToHaveItsHead() {
+    byte[] statement = delegation("acme.*");
+    Envelope event =
+        log.<ReleaseLogReply>runCommand(
+                reply -> new ReleaseLogCommand.Append(statement, CAUSE, reply))
+            .event();
+    ReleaseLog same = log.getState().state().log();
+    ReleaseLog forked =
+        ReleaseLog.rootedIn(ROOT.publicKeys()).replayed(new SignedStatement(delegation("beta.*")));
+
+    assertThat(new ReleaseLogRecovery.Sources(() -> same, _ -> Optional.of(event)).state())
+        .contains(log.getState());
+    assertThat(new ReleaseLogRecovery.Sources(() -> forked, _ -> Optional.of(event)).state())
+        .isEmpty();
+    assertThat(new ReleaseLogRecovery.Sources(() -> same, _ -> Optional.empty()).state()).isEmpty();
+  }
+
+  @Test
   void append_ofTheSameBytes_isTheSamePlace() {
     byte[] statement = delegation("acme.*");
     append(statement);
@@ -161,7 +181,7 @@ class ReleaseLogActorTest {
         List.of(
             new ReleaseLogCommand.Append(
                 largest, CAUSE, ACTORS.createTestProbe(ReleaseLogReply.class).ref()),
-            new ReleaseLogReply.Statements(1, List.of(largest), head))) {
+            new ReleaseLogReply.Statements(1, List.of(largest), head, 0))) {
       // 64 KiB are left for addresses and whatever sharding and remoting put around it.
       assertThat(wire.serialize(message).get()).hasSizeLessThan(MAX_FRAME_BYTES - (64 << 10) + 512);
     }
@@ -251,6 +271,7 @@ class ReleaseLogActorTest {
         List.of(
             new ReleaseLogCommand.Append(new byte[] {1}, CAUSE, logReply),
             new ReleaseLogCommand.Read(1, 2, logReply),
+            new ReleaseLogCommand.ReadOutlines(1, logReply),
             new ReleaseLogCommand.Head(logReply),
             new ReleaseLogCommand.Stop()));
     RoundTrips.verify(
@@ -260,7 +281,8 @@ class ReleaseLogActorTest {
             head,
             new ReleaseLogReply.Appended(1, head, true),
             new ReleaseLogReply.Refused("MALFORMED", "no"),
-            new ReleaseLogReply.Statements(1, List.of(new byte[] {1}), head)));
+            new ReleaseLogReply.Outlines(new byte[] {1}),
+            new ReleaseLogReply.Statements(1, List.of(new byte[] {1}), head, 1)));
     RoundTrips.verify(
         ACTORS.system(),
         ReleaseCommand.class,

@@ -276,7 +276,7 @@ final class FileTrail {
     String publishers =
         releases.log().bundle(lease.component(), lease.version()).stream()
             .flatMap(release -> release.bundles())
-            .map(bundle -> "key " + bundle.verified().manifest().publisher().hex())
+            .map(bundle -> "key " + bundle.traits().publisher().hex())
             .distinct()
             .collect(Collectors.joining(" and "));
     return ", which ran %s@%s%s on %s"

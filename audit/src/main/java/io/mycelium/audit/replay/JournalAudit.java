@@ -215,9 +215,14 @@ public final class JournalAudit implements FleetAudit {
     List<Resource> changes = new ArrayList<>();
     for (ResourceKind kind : AuditQuery.KINDS) {
       changes.addAll(
-          kind == ResourceKind.TASKS
-              ? Changes.between(kind, before.tasks(tasks), after.tasks(tasks))
-              : Changes.between(kind, before.list(kind), after.list(kind)));
+          switch (kind) {
+            case TASKS -> Changes.between(kind, before.tasks(tasks), after.tasks(tasks));
+            case RELEASES -> {
+              var changed = after.releasesChangedSince(before);
+              yield Changes.between(kind, before.shown(changed), after.shown(changed));
+            }
+            default -> Changes.between(kind, before.list(kind), after.list(kind));
+          });
     }
     return new Diff(query.from(), query.to(), changes, List.copyOf(notes));
   }

@@ -9,7 +9,10 @@ import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.audit.views.ReleaseView;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.InstanceFacts;
@@ -27,6 +30,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes, instances, tasks and releases at one time. */
@@ -60,7 +64,7 @@ final class PastFleet {
       case NODES -> nodes();
       case INSTANCES -> instanceIds().stream().map(this::instance).toList();
       case TASKS -> tasks(taskIds(false));
-      case RELEASES -> releases().shown();
+      case RELEASES -> shown(newestReleases(_ -> true));
       default -> throw new IllegalArgumentException("the log has no past " + kind.path());
     };
   }
@@ -76,9 +80,35 @@ final class PastFleet {
               .filter(each -> !Set.of("", "none", "unloaded").contains(each.text("slot")))
               .toList();
       case NODES -> list(kind).stream().filter(each -> !each.text("state").equals("lost")).toList();
-      default ->
-          list(kind).stream().filter(each -> each.text("state").equals("published")).toList();
+      case RELEASES -> shown(newestReleases(Release::isUsable));
+      default -> list(kind);
     };
+  }
+
+  /** The releases that were published, withdrawn or barred since an earlier time. */
+  List<Release> releasesChangedSince(PastFleet before) {
+    ReleaseLog log = before.releases().log();
+    return newestReleases(
+        is -> log.release(is.component(), is.version()).filter(is::equals).isEmpty());
+  }
+
+  /** Those of these releases that existed, as they were. */
+  List<Resource> shown(List<Release> wanted) {
+    PastReleases past = releases();
+    return wanted.stream()
+        .flatMap(is -> past.log().release(is.component(), is.version()).stream())
+        .map(past::shown)
+        .toList();
+  }
+
+  private List<Release> newestReleases(Predicate<Release> wanted) {
+    List<Release> all = ReleaseView.inOrder(releases().log()).stream().filter(wanted).toList();
+    if (all.size() > ListQuery.MAX_LIMIT) {
+      notes.add(
+          "Only the last %d of %d releases are shown; name an earlier one to see it."
+              .formatted(ListQuery.MAX_LIMIT, all.size()));
+    }
+    return all.subList(Math.max(0, all.size() - ListQuery.MAX_LIMIT), all.size());
   }
 
   private PastReleases releases() {
@@ -97,6 +127,11 @@ final class PastFleet {
     if (kind == ResourceKind.INSTANCES) {
       List<String> ids = instanceIds().stream().map(InstanceId::toString).toList();
       return instance(InstanceId.parse(Lookup.one(kind, ids, name, time)));
+    }
+    if (kind == ResourceKind.RELEASES) {
+      List<Release> all = ReleaseView.inOrder(releases().log());
+      List<String> names = all.stream().map(is -> is.component() + "@" + is.version()).toList();
+      return releases().shown(all.get(names.indexOf(Lookup.one(kind, names, name, time))));
     }
     List<Resource> all = list(kind);
     List<String> names = all.stream().map(Resource::name).toList();

@@ -65,7 +65,7 @@ final class PastTask implements Consumer<History.Recorded<TaskEvent, TaskState>>
             ? null
             : releases.get().bundle(lease.component(), lease.version()).stream()
                 .flatMap(Release::bundles)
-                .flatMap(bundle -> bundle.verified().signers().stream())
+                .flatMap(bundle -> bundle.publication().signers().stream())
                 .map(KeyId::hex)
                 .distinct()
                 .collect(Collectors.joining(", "));

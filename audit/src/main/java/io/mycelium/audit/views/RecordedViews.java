@@ -11,7 +11,6 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.time.Instant;
@@ -99,11 +98,6 @@ public final class RecordedViews {
             submission.components().getFirst(),
             Instant.ofEpochMilli(submission.timeMs()))
         .with(new TaskStatusFacts.Listed(submission.operation(), ended));
-  }
-
-  /** The releases of a log; {@code times} says when each statement was appended. */
-  public static List<Resource> releases(ReleaseLog log, Map<Long, Instant> times) {
-    return ReleaseView.releases(log, log, times);
   }
 
   /** Leaves out the fields that no view shows, which are most of a busy instance's state. */

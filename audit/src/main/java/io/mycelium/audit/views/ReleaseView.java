@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Releases and components as they are shown, from the release log that was verified here. */
@@ -35,14 +36,20 @@ public final class ReleaseView {
    */
   public static List<Resource> releases(
       ReleaseLog log, ReleaseLog verified, Map<Long, Instant> times) {
+    return inOrder(log).stream().map(release -> of(release, verified, times::get)).toList();
+  }
+
+  /** All releases in the order of the log, not yet as they are shown. */
+  public static List<Release> inOrder(ReleaseLog log) {
     return log.components().stream()
         .flatMap(component -> log.releases(component).stream())
         .sorted(Comparator.comparingLong(Release::index))
-        .map(release -> of(release, verified, times))
         .toList();
   }
 
-  private static Resource of(Release release, ReleaseLog verified, Map<Long, Instant> times) {
+  /** One release. Blocks, to read its manifest. */
+  public static Resource of(
+      Release release, ReleaseLog verified, LongFunction<@Nullable Instant> times) {
     Manifest manifest = release.verified().manifest();
     String name = manifest.component() + "@" + manifest.version();
     Resource shown =
@@ -51,7 +58,7 @@ public final class ReleaseView {
             new ReleaseFacts.Summary(
                 name,
                 release.index(),
-                times.get(release.index()),
+                times.apply(release.index()),
                 manifest.publisher().hex(),
                 StatementView.names(release.verified().signers()),
                 manifest.contentBytes(),
@@ -63,7 +70,7 @@ public final class ReleaseView {
                 is ->
                     new ReleaseFacts.Withdrawal(
                         is.index(),
-                        times.get(is.index()),
+                        times.apply(is.index()),
                         signers(verified, is.index()),
                         is.reason()))
             .or(() -> release.barredBy().map(bound -> new ReleaseFacts.Barred(bound.toString())));
@@ -91,9 +98,7 @@ public final class ReleaseView {
     Map<String, String> roots = new LinkedHashMap<>();
     release
         .bundles()
-        .forEach(
-            each ->
-                roots.put(each.platforms().getFirst(), each.verified().manifest().root().hex()));
+        .forEach(each -> roots.put(each.platforms().getFirst(), each.publication().root().hex()));
     return roots;
   }
 
@@ -104,7 +109,8 @@ public final class ReleaseView {
         .orElse(null);
   }
 
-  private static String state(Release release) {
+  /** The word for the state of a release. */
+  public static String state(Release release) {
     if (release.isUsable()) {
       return "published";
     }
@@ -128,9 +134,7 @@ public final class ReleaseView {
             latest.map(manifest -> manifest.version().toString()).orElse("none"),
             releases.size(),
             instances.size(),
-            releases.stream()
-                .map(release -> release.verified().manifest().version().toString())
-                .toList(),
+            releases.stream().map(release -> release.version().toString()).toList(),
             log.bounds().stream()
                 .filter(bound -> bound.pattern().matches(component))
                 .map(Release.Bound::toString)

@@ -1,11 +1,16 @@
 package io.mycelium.audit.views;
 
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.RootOfTrust;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Puts a statement of the release log in words, for its signers and its readers. */
 public final class StatementMeaning {
@@ -23,8 +28,10 @@ public final class StatementMeaning {
       case ReleaseStatement.Rotate(var next) -> of(next);
       case ReleaseStatement.Bound bound -> of(bound);
       case ReleaseStatement.Publish publish ->
-          "%s %s is published with the content %s."
-              .formatted(publish.component(), publish.version(), publish.root());
+          published(publish.component(), publish.version(), publish.root(), publish.replaces());
+      case ReleaseStatement.Summary(long last, var outlines) ->
+          "Nodes may take the statements up to %d unverified, by outlines with the digest %s."
+              .formatted(last, outlines);
       case ReleaseStatement.Yank(var component, var version, var reason) ->
           "%s %s gets no new tasks; running tasks have a few minutes to finish. Reason: %s"
               .formatted(component, version, reason);
@@ -41,6 +48,20 @@ public final class StatementMeaning {
           "From now on the nodes %s witness the release log, in place of all before them."
               .formatted(appoint.nodes());
     };
+  }
+
+  /** The same for a statement of a log, without reading its bytes. */
+  static String of(LogEntry entry) {
+    return entry
+        .publication()
+        .map(is -> published(is.component(), is.version(), is.root(), is.replaces()))
+        .orElseGet(() -> of(entry.statement()));
+  }
+
+  private static String published(
+      ComponentId component, Version version, Digest root, @Nullable Version replaces) {
+    return "%s %s is published with the content %s%s."
+        .formatted(component, version, root, replaces == null ? "" : ", and yanks " + replaces);
   }
 
   private static String of(ReleaseStatement.Bound bound) {

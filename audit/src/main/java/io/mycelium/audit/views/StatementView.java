@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Shows the statements of the release log that was verified here. */
 public final class StatementView {
@@ -20,17 +21,15 @@ public final class StatementView {
    * @param times when they came into the log, as far as that is known
    */
   public static List<Resource> statements(ReleaseLog log, Map<Long, Instant> times) {
-    return log.entriesFrom(1).stream().map(entry -> of(entry, times)).toList();
+    return log.entriesFrom(1).stream().map(entry -> of(entry, times.get(entry.index()))).toList();
   }
 
-  private static Resource of(LogEntry entry, Map<Long, Instant> times) {
+  /** One statement in words. */
+  public static Resource of(LogEntry entry, @Nullable Instant time) {
     return Resource.of(
         Long.toString(entry.index()),
         new StatementFacts(
-            entry.index(),
-            times.get(entry.index()),
-            names(entry.signers()),
-            StatementMeaning.of(entry.statement())));
+            entry.index(), time, names(entry.signers()), StatementMeaning.of(entry)));
   }
 
   /** A statement as it was signed, for independent verification. */

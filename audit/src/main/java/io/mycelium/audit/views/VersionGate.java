@@ -39,6 +39,12 @@ public final class VersionGate {
    */
   private static final Version ARCHIVES = Version.parse("0.3.0");
 
+  /**
+   * The first version that reads a release log of any size, its summaries, and publications that
+   * replace a version.
+   */
+  public static final Version LONG_LOGS = Version.parse("0.3.0");
+
   /** For each version of the component API, the first version of the program that has it. */
   static final Map<Version, Version> APIS =
       Map.of(
@@ -108,7 +114,10 @@ public final class VersionGate {
   private Version since(ReleaseStatement statement) {
     return switch (statement) {
       case ReleaseStatement.Publish publish ->
-          since(ComponentSignatureVerifier.claim(publish.envelope()));
+          publish.replaces() == null
+              ? since(ComponentSignatureVerifier.claim(publish.envelope()))
+              : LONG_LOGS;
+      case ReleaseStatement.Summary _ -> LONG_LOGS;
       case ReleaseStatement.Delegate _,
           ReleaseStatement.Rotate _,
           ReleaseStatement.Bound _,

@@ -1,10 +1,10 @@
 package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cli.output.ProgressBar;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.BundleCopy;
 import io.mycelium.distribution.bundle.ContentLayout;
@@ -20,7 +20,6 @@ import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
@@ -28,7 +27,6 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
-import io.mycelium.fleet.routes.ResourcesApi.StatementFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
@@ -71,28 +69,18 @@ public final class FleetReleases {
   /** The release log as a node has it, verified again in this process. */
   public ReleaseLog log() {
     status.accept("reading the release log");
-    return log(client, root);
+    return new FleetLog(client, root, status).summarized();
+  }
+
+  /** The same with all statements at hand. */
+  public ReleaseLog wholeLog() {
+    status.accept("reading the release log");
+    return new FleetLog(client, root, status).verified();
   }
 
   /** The release log as a node has it, verified again from the fleet's first root key. */
   public static ReleaseLog log(ApiClient client, PublicKeySet first) {
-    ReleaseLog log = ReleaseLog.replay(first.id(), first, List.of());
-    try {
-      while (true) {
-        JsonNode items =
-            Answers.items(
-                client.json(
-                    ResourcesApi.LIST_STATEMENTS.at().query("after", log.head().lastIndex())));
-        if (items.isEmpty()) {
-          return log;
-        }
-        for (JsonNode item : items) {
-          log = log.replayed(new SignedStatement(bytes(Answers.facts(item, StatementFacts.class))));
-        }
-      }
-    } catch (IOException e) {
-      throw new UndecidedException("the node did not answer with statements: " + e, e);
-    }
+    return new FleetLog(client, first, _ -> {}).summarized();
   }
 
   /**
@@ -112,14 +100,6 @@ public final class FleetReleases {
   public static VersionGate gate(ApiClient client) {
     return new VersionGate(
         () -> client.send(ResourcesApi.all(ResourceKind.NODES)).items(), () -> NodeNames.NONE);
-  }
-
-  private static byte[] bytes(StatementFacts facts) throws IOException {
-    if (facts.statement() instanceof String base64) {
-      return TextNode.valueOf(base64).binaryValue();
-    }
-    JsonNode other = Json.MAPPER.valueToTree(facts.statement());
-    throw new IOException("a statement has the JSON type %s".formatted(other.getNodeType()));
   }
 
   /**
@@ -257,9 +237,9 @@ public final class FleetReleases {
     BundleTransfer transfer = new BundleTransfer(client, status);
     int added = 0;
     for (Release release : log.bundles().toList()) {
-      Manifest manifest = release.verified().manifest();
-      ContentLayout layout = ContentLayout.of(manifest);
-      if (release.withdrawn().isEmpty() && !source.has(manifest.root())) {
+      if (release.withdrawn().isEmpty() && !source.has(release.publication().root())) {
+        Manifest manifest = release.verified().manifest();
+        ContentLayout layout = ContentLayout.of(manifest);
         status.accept("fetching %s, %d bytes".formatted(layout.name(), layout.contentBytes()));
         try {
           added +=
@@ -333,12 +313,13 @@ public final class FleetReleases {
    * @return the number of accepted statements
    */
   public int append(ReleaseLog log, BiConsumer<Long, String> refused) {
-    Set<SignedStatement> known =
-        Set.copyOf(log().entriesFrom(1).stream().map(entry -> entry.signed()).toList());
+    Set<Digest> known = Set.copyOf(log().entriesFrom(1).stream().map(LogEntry::leaf).toList());
     Deque<LogEntry> bounds = new ArrayDeque<>();
     int added = 0;
     for (LogEntry entry : log.entriesFrom(1)) {
-      if (known.contains(entry.signed())) {
+      // A summary fits only a log with the same order, and changes nothing that runs.
+      if (known.contains(entry.leaf())
+          || entry.other().orElse(null) instanceof ReleaseStatement.Summary) {
         continue;
       }
       Optional<String> refusal = refusal(entry);

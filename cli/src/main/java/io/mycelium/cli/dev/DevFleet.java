@@ -2,17 +2,19 @@ package io.mycelium.cli.dev;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.image.ImageReleases;
 import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.publish.LocalKey;
 import io.mycelium.cli.publish.NextVersion;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyId;
@@ -32,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -61,7 +64,7 @@ final class DevFleet {
   Version publish(PreparedBundle build, boolean replace) throws IOException {
     startUnlessRunning();
     ComponentId component = build.declaration().component();
-    ReleaseLog log = Statements.log(fleet);
+    ReleaseLog log = Statements.about(fleet, LogExcerpt.newest(component));
     List<Release> earlier = log.releases(component);
     SigningKey key = own.key();
     if (!log.trust().allows(key.id(), component)) {
@@ -69,19 +72,31 @@ final class DevFleet {
     }
     Version version =
         NextVersion.next(
-            build.declaration().version(),
-            earlier.stream().map(release -> release.verified().manifest().version()).toList());
+            build.declaration().version(), earlier.stream().map(Release::version).toList());
+    List<Release> builds =
+        earlier.stream()
+            .filter(is -> is.isUsable() && is.publication().signers().contains(key.id()))
+            .toList();
     Path file = Files.createTempFile("mycelium-dev", ".bundle");
     try {
       build.withVersion(version).sign(key, file);
-      run("release", "publish", file.toString(), "--key", own.file().toString());
+      List<String> verb =
+          new ArrayList<>(
+              List.of("release", "publish", file.toString(), "--key", own.file().toString()));
+      if (!builds.isEmpty()
+          && FleetReleases.gate(fleet.client()).refusal("", VersionGate.LONG_LOGS).isEmpty()) {
+        verb.addAll(List.of("--replaces", builds.getLast().version().toString()));
+      }
+      run(verb.toArray(String[]::new));
     } finally {
       Files.deleteIfExists(file);
     }
     for (var node : fleet.nodes().each().entrySet()) {
       awaitKnown(node.getKey(), node.getValue(), component, version);
     }
-    withdraw(earlier, key.id());
+    for (Release old : builds) {
+      withdraw(old);
+    }
     lines.accept("published %s %s".formatted(component, version));
     reportHold(component, version);
     return version;
@@ -153,14 +168,11 @@ final class DevFleet {
             .formatted(component, version, name, MAX_POLLS * POLL_MS / 1000, component));
   }
 
-  /** Yanks the earlier development builds, and deletes their bundles from the fleet's source. */
-  private void withdraw(List<Release> earlier, KeyId key) throws IOException {
-    List<Manifest> builds =
-        earlier.stream()
-            .filter(release -> release.isUsable() && release.verified().signers().contains(key))
-            .map(release -> release.verified().manifest())
-            .toList();
-    for (Manifest build : builds) {
+  /** Yanks an earlier build unless the publication has, and deletes its bundle from the source. */
+  private void withdraw(Release build) throws IOException {
+    ReleaseLog log =
+        Statements.about(fleet, LogExcerpt.version(build.component(), build.version()));
+    if (log.release(build.component(), build.version()).filter(Release::isUsable).isPresent()) {
       run(
           "release",
           "yank",
@@ -172,17 +184,11 @@ final class DevFleet {
           own.file().toString());
     }
     // Releases with equal content share one file.
-    ReleaseLog log = Statements.log(fleet);
-    List<Digest> needed =
-        log.bundles()
-            .filter(Release::isUsable)
-            .map(release -> release.verified().manifest().root())
-            .toList();
-    FleetSource source = new FleetSource(FleetDirectory.open(fleet.data()).orElseThrow().source());
-    for (Manifest build : builds) {
-      if (!needed.contains(build.root())) {
-        source.delete(build.root());
-      }
+    Digest root = build.publication().root();
+    if (log.bundles()
+        .filter(other -> other.isUsable() && other.index() != build.index())
+        .noneMatch(other -> other.publication().root().equals(root))) {
+      new FleetSource(FleetDirectory.open(fleet.data()).orElseThrow().source()).delete(root);
     }
   }
 

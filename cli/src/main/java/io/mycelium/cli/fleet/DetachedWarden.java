@@ -1,11 +1,14 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenProgram;
 import io.mycelium.machine.warden.WardenState;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** Starts a warden in a process of its own and waits until all its nodes are ready. */
 final class DetachedWarden {
@@ -131,6 +135,7 @@ final class DetachedWarden {
       throws InterruptedException {
     long end = System.nanoTime() + READY_LIMIT.toNanos();
     long ready = 0;
+    long read = 0;
     while (System.nanoTime() - end < 0) {
       Optional<WardenState> state =
           WardenClient.find(data)
@@ -139,8 +144,11 @@ final class DetachedWarden {
       if (state.isPresent()) {
         report.show(state.get());
         long now = state.get().nodes().stream().filter(WardenState.NodeState::isReady).count();
-        if (now > ready) {
-          // Nodes start a few at a time, so each ready node restarts the time limit.
+        long readNow = releasesRead();
+        if (now > ready || readNow > read) {
+          // Nodes start a few at a time, and a long release log takes minutes to verify, so
+          // progress with either restarts the time limit.
+          read = readNow;
           ready = now;
           end = System.nanoTime() + READY_LIMIT.toNanos();
         }
@@ -160,6 +168,15 @@ final class DetachedWarden {
         process,
         "no further node became ready within %d s; see %s/nodes/*/node.log"
             .formatted(READY_LIMIT.toSeconds(), data));
+  }
+
+  /** A number that rises while the nodes read the release log. */
+  private long releasesRead() {
+    File[] nodes = data.resolve("nodes").toFile().listFiles();
+    return Stream.of(nodes == null ? new File[0] : nodes)
+        .map(node -> new NodeFolders(node.toPath()).releases().resolve(StatementStore.INDEX))
+        .mapToLong(index -> index.toFile().length())
+        .sum();
   }
 
   private void fail(Process process, String why) throws InterruptedException {

@@ -3,7 +3,7 @@ package io.mycelium.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Answers;
-import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.client.FleetLog;
 import io.mycelium.cli.client.ListedNode;
 import io.mycelium.cli.client.LocalNodes;
 import io.mycelium.cli.client.UnconfinedNodes;
@@ -11,6 +11,7 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.statement.LoneKeys;
 import io.mycelium.cli.statement.ReleaseAdvice;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.Resource;
@@ -191,7 +192,9 @@ public final class DoctorCommand extends FleetCommand {
       FleetDirectory directory = found.get();
       List<String> alone =
           LoneKeys.in(
-              FleetReleases.log(fleet.client(), directory.rootPublicKey()), directory.rootKey());
+              new FleetLog(fleet.client(), directory.rootPublicKey(), _ -> {})
+                  .about(List.of(LogExcerpt.KEYS)),
+              directory.rootKey());
       return alone.isEmpty()
           ? new Check("keys", true, "no single key can make nodes run code")
           : new Check("keys", Finding.HINT, String.join("; ", alone));

@@ -5,11 +5,13 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.keys.Statements;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.SourceException;
@@ -53,10 +55,11 @@ public record ImageReleases(
     List<Dependency> images = new ArrayList<>();
     for (ImageSource source : sources) {
       FleetReleases releases = new FleetReleases(fleet, status);
-      ReleaseLog log = releases.log();
-      requireUnpacker(log);
       Declaration declared = program.declaration();
       ComponentId name = source.image().componentFor(declared.component());
+      ReleaseLog log =
+          Statements.about(fleet, LogExcerpt.all(name), LogExcerpt.all(UNPACKER.component()));
+      requireUnpacker(log);
       Optional<Release> newest =
           signedBy(key, log.releases(name)).reversed().stream()
               .findFirst()
@@ -96,7 +99,8 @@ public record ImageReleases(
   /** The releases of which a key has signed every bundle. */
   public static List<Release> signedBy(KeyId key, List<Release> releases) {
     return releases.stream()
-        .filter(release -> release.bundles().allMatch(is -> is.verified().signers().contains(key)))
+        .filter(
+            release -> release.bundles().allMatch(is -> is.publication().signers().contains(key)))
         .toList();
   }
 

@@ -29,7 +29,8 @@ record WithdrawnImages(List<Release> bundles) {
                         .map(
                             statement ->
                                 statement instanceof ReleaseStatement.Revoke
-                                    || (statement instanceof ReleaseStatement.Yank
+                                    || ((statement instanceof ReleaseStatement.Yank
+                                            || statement instanceof ReleaseStatement.Publish)
                                         && !isDevelopment.test(release)))
                         .orElse(release.barredBy().isPresent()))
             .flatMap(Release::bundles)

@@ -156,7 +156,7 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
       @Mixin WitnessOptions witnesses) {
     try {
       List<PublicKeySet> people = root.stream().map(PublicKeys::read).toList();
-      ReleaseLog log = Statements.log(verb.fleet);
+      ReleaseLog log = Statements.keys(verb.fleet);
       RootOfTrust now = log.root();
       KeyGroup next = NextGroup.of(THRESHOLD, threshold, now.root().threshold(), people);
       RootOfTrust named =

@@ -2,6 +2,7 @@ package io.mycelium.cli.keys;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyId;
 import java.io.IOException;
@@ -17,7 +18,10 @@ public final class PublisherKeys {
 
   /** The file of a private key that the release log allows to sign for the component. */
   public static Optional<Path> of(FleetOptions fleet, ComponentId component) {
-    return find(fleet.data(), key -> Statements.log(fleet).trust().allows(key, component));
+    return find(
+        fleet.data(),
+        key ->
+            Statements.about(fleet, LogExcerpt.newest(component)).trust().allows(key, component));
   }
 
   /** The file of a private key whose id passes the test. */

@@ -87,7 +87,7 @@ public final class SigningOptions {
     FleetOptions fleet = command.fleet;
     if (draft != null) {
       return drafted(
-          command.output, Statements.draft(Statements.log(fleet), statement, draft), draft);
+          command.output, Statements.draft(Statements.keys(fleet), statement, draft), draft);
     }
     Path signing = key == null ? usual : key;
     if (signing == null) {
@@ -160,7 +160,7 @@ public final class SigningOptions {
   private RefusedException advised(
       FleetOptions fleet, ReleaseStatement statement, RefusedException refused) {
     try {
-      return advice(StatementDraft.of(statement, Statements.log(fleet)), key == null)
+      return advice(StatementDraft.of(statement, Statements.keys(fleet)), key == null)
           .map(advice -> new RefusedException(advice, refused))
           .orElse(refused);
     } catch (RefusedException | VerificationException e) {

@@ -1,9 +1,11 @@
 package io.mycelium.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetLog;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 
 /** Signs and sends statements of the release log, or writes drafts for several signers. */
 public final class Statements {
@@ -58,7 +61,17 @@ public final class Statements {
     return FleetReleases.send(fleet.client(), signed);
   }
 
-  /** The release log as a node has it, verified again here; it names the required signers. */
+  /** The statements about some subjects of {@link LogExcerpt}, verified again here. */
+  public static ReleaseLog about(FleetOptions fleet, String... subjects) {
+    return new FleetLog(fleet.client(), fleet.root(), _ -> {}).about(List.of(subjects));
+  }
+
+  /** The statements that name the required signers. */
+  public static ReleaseLog keys(FleetOptions fleet) {
+    return about(fleet, LogExcerpt.KEYS);
+  }
+
+  /** The whole release log as a node has it, verified again here. */
   public static ReleaseLog log(FleetOptions fleet) {
     return FleetReleases.log(fleet.client(), fleet.root());
   }

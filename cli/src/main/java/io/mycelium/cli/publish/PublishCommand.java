@@ -22,16 +22,17 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.extension.Step;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.ComponentFacts;
-import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ReleasesApi.AppendedStatementFacts;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,7 +117,7 @@ public final class PublishCommand extends FleetCommand {
             status ->
                 ProgramFolder.read(
                     folder, chosen, new ProgramFolder.ImageAccess(registry, status)))) {
-      ReleaseLog log = Statements.log(fleet);
+      ReleaseLog log = logAbout(program.bundle().declaration(), program.images());
       program.notes().forEach(this::note);
       Layout layout = layout(program.bundle());
       SigningKey publisher = publisher(log, program.bundle().declaration().component());
@@ -180,15 +182,25 @@ public final class PublishCommand extends FleetCommand {
           "--platform is for programs; a Maven module names its platform in pom.xml");
     }
     // A fleet that can't be reached is reported before the build.
-    var _ = Statements.log(fleet);
+    var _ = fleet.client().json(ReleasesApi.LIST_WITNESSES.at());
     MavenBuild build = new MavenBuild(folder.toAbsolutePath().normalize(), List.of(), this::note);
     Runtime.getRuntime().addShutdownHook(new Thread(build::cancel));
     PreparedBundle bundle = build.run();
-    ReleaseLog log = Statements.log(fleet);
+    ReleaseLog log = logAbout(bundle.declaration(), List.of());
     publish(
         new Build(bundle, layout(bundle), bundle.files().size(), "pom.xml"),
         publisher(log, bundle.declaration().component()),
         log);
+  }
+
+  private ReleaseLog logAbout(Declaration declared, List<ImageSource> images) {
+    ComponentId component = declared.component();
+    return Statements.about(
+        fleet,
+        Stream.concat(
+                Stream.of(LogExcerpt.version(component, declared.version())),
+                images.stream().map(is -> LogExcerpt.all(is.image().componentFor(component))))
+            .toArray(String[]::new));
   }
 
   private Layout layout(PreparedBundle bundle) {
@@ -228,7 +240,7 @@ public final class PublishCommand extends FleetCommand {
               .formatted(name));
     }
     JsonNode answer = during("signing", status -> send(bundle, publisher, status));
-    awaitKnown(declared);
+    awaitKnown(Answers.facts(answer, AppendedStatementFacts.class).index());
     Answers.editable(answer).put("release", declared.component() + "@" + declared.version());
     String sentence =
         "%s is published%s, with %d %s."
@@ -248,7 +260,11 @@ public final class PublishCommand extends FleetCommand {
     try {
       var _ = bundle.sign(publisher, file);
       return ReleaseCommand.publish(
-          fleet, file, file, publisher, status, warning -> note("warning: " + warning));
+          fleet,
+          file,
+          new ReleaseCommand.Publisher(file, publisher, null),
+          status,
+          warning -> note("warning: " + warning));
     } finally {
       Files.deleteIfExists(file);
     }
@@ -301,11 +317,11 @@ public final class PublishCommand extends FleetCommand {
   }
 
   /** Gives the nodes a moment to read the statement, so that the next task gets this version. */
-  private void awaitKnown(Declaration release) {
+  private void awaitKnown(long index) {
     int polls = 0;
     try {
       for (ApiClient node : fleet.nodes().each().values()) {
-        while (polls < MAX_POLLS && !knows(node, release)) {
+        while (polls < MAX_POLLS && !knows(node, index)) {
           polls++;
           Polling.pause(POLL);
         }
@@ -315,13 +331,9 @@ public final class PublishCommand extends FleetCommand {
     }
   }
 
-  private static boolean knows(ApiClient node, Declaration release) {
-    return node.send(ResourcesApi.all(ResourceKind.COMPONENTS)).items().stream()
-        .map(item -> item.as(ComponentFacts.Summary.class))
-        .anyMatch(
-            is ->
-                is.component().equals(release.component().value())
-                    && is.versions().contains(release.version().toString()));
+  private static boolean knows(ApiClient node, long index) {
+    JsonNode report = node.json(ReleasesApi.LIST_WITNESSES.at());
+    return Answers.facts(report, WitnessReportFacts.class).used() >= index;
   }
 
   /** Work that reads files and reports its progress. */

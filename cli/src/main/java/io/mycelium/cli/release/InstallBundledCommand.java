@@ -6,6 +6,7 @@ import io.mycelium.cli.client.BundledComponents;
 import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
@@ -64,7 +65,13 @@ final class InstallBundledCommand extends FleetCommand {
   public Integer call() {
     try {
       List<PreparedBundle> bundles = prepared();
-      ReleaseLog log = Statements.log(fleet);
+      ReleaseLog log =
+          Statements.about(
+              fleet,
+              bundles.stream()
+                  .map(PreparedBundle::declaration)
+                  .map(each -> LogExcerpt.version(each.component(), each.version()))
+                  .toArray(String[]::new));
       List<PreparedBundle> missing =
           bundles.stream().filter(each -> published(log, each).isEmpty()).toList();
       missing.forEach(each -> requireOneSigner(log, each));
@@ -143,7 +150,14 @@ final class InstallBundledCommand extends FleetCommand {
       // A warning is for the author, and the operator can do nothing about these components.
       var _ =
           Ticker.during(
-              step -> ReleaseCommand.publish(fleet, file, file, publisher, step, _ -> {}), status);
+              step ->
+                  ReleaseCommand.publish(
+                      fleet,
+                      file,
+                      new ReleaseCommand.Publisher(file, publisher, null),
+                      step,
+                      _ -> {}),
+              status);
     } finally {
       Files.deleteIfExists(file);
     }

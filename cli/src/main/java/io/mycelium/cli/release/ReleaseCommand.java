@@ -9,6 +9,7 @@ import io.mycelium.cli.bundle.SignedBy;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.client.BundleTransfer;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.PublicKeys;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.keys.PublisherKeys;
@@ -21,6 +22,8 @@ import io.mycelium.cli.statement.PublishedPins;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.release.LogExcerpt;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
@@ -56,7 +59,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   public ReleaseCommand(PrivateKeys keys) {
     super(
         "publish, yank, revoke, delegate, bound, policy, pin, unpin,"
-            + " check, preheat, mirror, export, import, proof, witness or install-bundled");
+            + " check, preheat, mirror, export, import, proof, witness, summarize or install-bundled");
     this.keys = keys;
   }
 
@@ -112,6 +115,19 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
   }
 
   @Command(
+      name = "summarize",
+      description =
+          "Vouches for the release log as it is, so that new nodes and commands need not verify"
+              + " each statement. Nothing is removed. Signed by the fleet's root.")
+  int summarize(@Mixin FleetCommand verb, @Mixin SigningOptions by) {
+    ReleaseLog log = withProgress("", status -> new FleetReleases(verb.fleet, status).log());
+    if (log.root().witnesses() != null) {
+      note("new nodes use the releases of a summary once the external witnesses have signed it");
+    }
+    return by.tellAsRoot(verb, keys, log::summary);
+  }
+
+  @Command(
       name = "publish",
       description = "Publishes a bundle and copies or uploads it to the fleet.")
   int publish(
@@ -121,7 +137,13 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
               names = "--key",
               paramLabel = "KEY",
               description = "A key that has signed the bundle (default: that of 'publish').")
-          @Nullable Path named) {
+          @Nullable Path named,
+      @Option(
+              names = "--replaces",
+              paramLabel = "VERSION",
+              description = "Yanks this version of the component with the same statement.")
+          @Nullable String replaces) {
+    Version earlier = replaces == null ? null : Refusals.ofIllegal(() -> Version.parse(replaces));
     Path key = named != null ? named : usualKey(verb.fleet);
     SigningKey publisher = keys.read(key);
     JsonNode answer =
@@ -131,8 +153,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
                 publish(
                     verb.fleet,
                     file,
-                    key,
-                    publisher,
+                    new Publisher(key, publisher, earlier),
                     status,
                     warning -> note("warning: " + warning)));
     int machines = Math.max(1, Answers.facts(answer, BundleCopiesFacts.class).machines());
@@ -154,22 +175,43 @@ public final class ReleaseCommand extends ReleaseRulesCommand {
     return keys;
   }
 
+  /**
+   * The signer of a publication.
+   *
+   * @param source names the key in messages
+   * @param replaces the version that the publication yanks
+   */
+  public record Publisher(Path source, SigningKey key, @Nullable Version replaces) {
+    SignedStatement sign(FleetOptions fleet, VerifiedManifest manifest) {
+      ComponentId component = manifest.manifest().component();
+      if (replaces != null
+          && Statements.about(fleet, LogExcerpt.version(component, replaces))
+              .release(component, replaces)
+              .isEmpty()) {
+        throw new RefusedException(
+            "%s %s was never published, so it can't be replaced; see 'mycelium get releases'"
+                .formatted(component, replaces));
+      }
+      ReleaseStatement statement =
+          Refusals.ofIllegal(() -> ReleaseStatement.Publish.of(manifest).replacing(replaces));
+      return SignedStatement.sign(statement, Statements.fleetOf(fleet), key);
+    }
+  }
+
   /** Verifies a bundle file, stores it in the fleet, and returns the release log's answer. */
   public static JsonNode publish(
       FleetOptions fleet,
       Path file,
-      Path key,
-      SigningKey publisher,
+      Publisher publisher,
       Consumer<String> status,
       Consumer<String> warnings) {
     status.accept("checking " + file);
     try (BundleReader bundle = BundleReader.open(file)) {
-      VerifiedManifest manifest = new SignedBy(key, publisher.publicKeys()).verified(file, bundle);
+      VerifiedManifest manifest =
+          new SignedBy(publisher.source(), publisher.key().publicKeys()).verified(file, bundle);
       bundle.verifyContent(manifest);
       PublishedPins.check(file, bundle, manifest).ifPresent(warnings);
-      SignedStatement signed =
-          SignedStatement.sign(
-              ReleaseStatement.Publish.of(manifest), Statements.fleetOf(fleet), publisher);
+      SignedStatement signed = publisher.sign(fleet, manifest);
       if (fleet.sharedDirectory().isEmpty()) {
         return new BundleTransfer(fleet.client(), status)
             .publish(file, manifest.manifest(), signed);

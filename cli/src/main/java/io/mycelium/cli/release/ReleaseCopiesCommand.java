@@ -102,7 +102,7 @@ public abstract sealed class ReleaseCopiesCommand extends CommandGroup permits R
     with(
         verb,
         releases -> {
-          ReleaseLog log = releases.log();
+          ReleaseLog log = releases.wholeLog();
           List<Release> chosen =
               FleetReleases.usable(log, chosen(components)).stream()
                   .filter(release -> releases.has(release, missing::add))

@@ -1,6 +1,7 @@
 package io.mycelium.cli.release;
 
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.FleetLog;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.Refusals;
@@ -68,7 +69,8 @@ public final class ReleaseWitnessCommand extends FleetCommand {
   public Integer call() {
     SigningKey witness = keys.read(key);
     PublicKeySet first = FleetReleases.firstKey(fleet, root);
-    ReleaseLog log = FleetReleases.log(fleet.client(), first);
+    ReleaseLog log =
+        withProgress("", status -> new FleetLog(fleet.client(), first, status).verified());
     Instant now = InstantSource.system().instant();
     if (Files.exists(file)) {
       requireContinued(log, before(first.id(), witness));

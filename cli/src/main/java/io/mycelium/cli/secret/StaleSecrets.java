@@ -3,6 +3,7 @@ package io.mycelium.cli.secret;
 import io.mycelium.api.ComponentId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.Statements;
+import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -52,7 +53,7 @@ final class StaleSecrets {
   }
 
   private static boolean isProgram(FleetOptions fleet, ComponentId component) {
-    return Statements.log(fleet).releases(component).stream()
-        .anyMatch(release -> release.declaration().extras().program() != null);
+    return Statements.about(fleet, LogExcerpt.newest(component)).releases(component).stream()
+        .anyMatch(release -> release.traits().program());
   }
 }

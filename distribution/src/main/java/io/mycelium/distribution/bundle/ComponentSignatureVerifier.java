@@ -58,6 +58,15 @@ public final class ComponentSignatureVerifier {
     return verified(envelope, message, new TreeSet<>(Set.of(key.id())));
   }
 
+  /**
+   * Opens an envelope without checking its signatures. Only for bytes whose digest shows that they
+   * are those of a release which was verified before.
+   */
+  public static VerifiedManifest verifiedBefore(byte[] envelope) {
+    CoseSign message = parse(envelope);
+    return verified(envelope, message, message.claimedSigners());
+  }
+
   private static CoseSign parse(byte[] envelope) {
     return CoseSign.parse(envelope, ManifestCodec.CONTENT_TYPE, BundleLimits.MAX_MANIFEST_BYTES);
   }

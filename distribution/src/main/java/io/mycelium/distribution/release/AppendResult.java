@@ -41,7 +41,7 @@ public sealed interface AppendResult {
     WRONG_ROOT_VERSION,
     /** A bound that was signed before the current one. */
     OUTDATED,
-    /** A bound that refers to an index beyond the end of the log. */
+    /** A statement that refers to an index beyond the end of the log. */
     FROM_THE_FUTURE,
     /** The root can't publish; it only delegates. */
     ROOT_CANNOT_PUBLISH,
@@ -55,6 +55,8 @@ public sealed interface AppendResult {
     VERSION_TAKEN,
     /** The release to withdraw was never published. */
     UNKNOWN_RELEASE,
+    /** A summary that differs from the statements of this log. */
+    WRONG_SUMMARY,
     /** The log, or its signers' quota, has no room for the statement. */
     LOG_FULL
   }

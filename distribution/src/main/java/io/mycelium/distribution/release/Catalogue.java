@@ -4,8 +4,6 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.PersistentMap;
 import io.mycelium.distribution.bundle.Declaration;
-import io.mycelium.distribution.bundle.Manifest;
-import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.trust.NamePattern;
 import java.util.Comparator;
 import java.util.Objects;
@@ -41,15 +39,22 @@ record Catalogue(
             find(component, new Version(name.major(), name.minor(), name.patch(), rest)))
         .stream()
         .flatMap(Release::bundles)
-        .filter(each -> each.declaration().bundleVersion().equals(name))
+        .filter(each -> each.publication().bundleVersion().equals(name))
         .findFirst();
   }
 
-  /** With a bundle that was published at this index: a new release, or a further platform. */
-  Catalogue published(long index, VerifiedManifest verified) {
-    Release earlier = find(verified.manifest().component(), verified.manifest().version());
-    Release bundle = Release.published(index, verified);
-    return with(earlier == null ? bundle : earlier.plus(bundle));
+  /** With a published bundle: a new release, or a further platform. */
+  Catalogue published(LogEntry entry) {
+    Release bundle = Release.published(entry);
+    Release earlier = find(bundle.component(), bundle.version());
+    Catalogue next = with(earlier == null ? bundle : earlier.plus(bundle));
+    Version replaces = bundle.publication().replaces();
+    Release replaced = replaces == null ? null : find(bundle.component(), replaces);
+    return replaced == null || replaced.withdrawn().isPresent()
+        ? next
+        : next.with(
+            replaced.with(
+                new Release.Withdrawn(entry.index(), false, "replaced by " + bundle.version())));
   }
 
   /** The releases of a component. */
@@ -60,11 +65,10 @@ record Catalogue(
 
   /** A copy with a new or changed release, which is checked against the bounds here. */
   Catalogue with(Release release) {
-    Manifest manifest = release.verified().manifest();
-    Release placed = release.within(barrier(manifest));
+    Release placed = release.within(barrier(release));
     return new Catalogue(
         releases.with(
-            manifest.component(), versions(manifest.component()).with(manifest.version(), placed)),
+            release.component(), versions(release.component()).with(release.version(), placed)),
         bounds);
   }
 
@@ -72,15 +76,17 @@ record Catalogue(
   Catalogue with(Release.Bound bound) {
     Catalogue next = new Catalogue(releases, bounds.with(bound.pattern(), bound));
     return next.changed(
-        release -> bound.pattern().matches(release.verified().manifest().component()),
+        bound.pattern()::matches,
+        release -> !next.barrier(release).equals(release.barredBy()),
         UnaryOperator.identity());
   }
 
   /** With some releases changed. */
-  Catalogue changed(Predicate<Release> which, UnaryOperator<Release> change) {
+  Catalogue changed(
+      Predicate<ComponentId> of, Predicate<Release> which, UnaryOperator<Release> change) {
     Catalogue next = this;
-    for (PersistentMap<Version, Release> versions : releases.values()) {
-      for (Release release : versions.values()) {
+    for (ComponentId component : releases.keys().stream().filter(of).toList()) {
+      for (Release release : versions(component).values()) {
         if (which.test(release)) {
           next = next.with(change.apply(release));
         }
@@ -92,21 +98,25 @@ record Catalogue(
   /** A copy that also has the withdrawals of a later catalogue. */
   Catalogue withdrawnAs(Catalogue later) {
     return changed(
+        // The map of an unchanged component is usually the same object.
+        component -> !versions(component).equals(later.versions(component)),
         release -> !later.same(release).withdrawn().equals(release.withdrawn()),
         release -> release.with(later.same(release).withdrawn().orElseThrow()));
   }
 
   private Release same(Release earlier) {
-    Manifest manifest = earlier.verified().manifest();
-    return Objects.requireNonNull(find(manifest.component(), manifest.version()));
+    return Objects.requireNonNull(find(earlier.component(), earlier.version()));
   }
 
   /** The newest bound that a release is outside of. */
-  private Optional<Release.Bound> barrier(Manifest manifest) {
-    return NamePattern.matching(manifest.component())
+  private Optional<Release.Bound> barrier(Release release) {
+    if (bounds.size() == 0) {
+      return Optional.empty();
+    }
+    return NamePattern.matching(release.component())
         .map(bounds::get)
         .filter(Objects::nonNull)
-        .filter(bound -> !bound.allows(manifest.version()))
+        .filter(bound -> !bound.allows(release.version()))
         .max(Comparator.comparingLong(Release.Bound::index));
   }
 }

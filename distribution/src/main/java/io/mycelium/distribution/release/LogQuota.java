@@ -23,7 +23,17 @@ public record LogQuota(Kind kind, Optional<KeyId> key, long usedBytes, long maxB
     /** The publications of one key. */
     PUBLICATIONS,
     /** The withdrawals and bounds of one key. */
-    WITHDRAWALS
+    WITHDRAWALS;
+
+    /** The quota of a statement's signers; {@link #LOG} for the root's, which has none. */
+    static Kind of(LogEntry entry) {
+      return switch (entry.other().orElse(null)) {
+        case null -> PUBLICATIONS;
+        case ReleaseStatement.Yank _, ReleaseStatement.Revoke _, ReleaseStatement.Bound _ ->
+            WITHDRAWALS;
+        default -> LOG;
+      };
+    }
   }
 
   private record Id(Kind kind, Optional<KeyId> key) {}
@@ -50,13 +60,9 @@ public record LogQuota(Kind kind, Optional<KeyId> key, long usedBytes, long maxB
   }
 
   private static List<Id> ofSigners(LogEntry entry, Map<String, List<Id>> current) {
-    return switch (entry.statement()) {
-      case ReleaseStatement.Publish publish ->
-          noted(current, Kind.PUBLICATIONS, publish.component().value(), entry);
-      case ReleaseStatement.Yank _, ReleaseStatement.Revoke _, ReleaseStatement.Bound _ ->
-          noted(current, Kind.WITHDRAWALS, "", entry);
-      default -> List.of();
-    };
+    Kind kind = Kind.of(entry);
+    String component = entry.publication().map(is -> is.component().value()).orElse("");
+    return kind == Kind.LOG ? List.of() : noted(current, kind, component, entry);
   }
 
   private static List<Id> noted(
@@ -72,10 +78,10 @@ public record LogQuota(Kind kind, Optional<KeyId> key, long usedBytes, long maxB
         switch (id.kind()) {
           case LOG -> LogUsage.publishable(logBytes);
           case PUBLICATIONS -> LogUsage.publishableByKey(logBytes);
-          case WITHDRAWALS -> LogUsage.MAX_OTHER_BYTES;
+          case WITHDRAWALS -> LogUsage.withdrawableByKey(logBytes);
         };
     LogQuota before = all.getOrDefault(id, new LogQuota(id.kind(), id.key(), 0, max, 0));
-    long used = before.usedBytes + entry.signed().length();
+    long used = before.usedBytes + entry.measure().cost;
     long since = before.since == 0 && used * 100 > max * percent ? entry.index() : before.since;
     all.put(id, new LogQuota(id.kind(), id.key(), used, max, since));
   }

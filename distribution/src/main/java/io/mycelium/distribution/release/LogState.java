@@ -25,17 +25,26 @@ import java.util.SortedSet;
  */
 record LogState(History history, Authority authority, Catalogue catalogue) {
 
+  private static final int FREE_TRAIT_BYTES = 256;
+  private static final int COST_OF_A_TRAIT_BYTE = 32;
+
   /** The state of an empty log. */
   static LogState rootedIn(PublicKeySet firstKey) {
     return new LogState(History.beginningWith(firstKey), Authority.of(firstKey), Catalogue.EMPTY);
   }
 
-  /** Verifies an untrusted statement, and decides whether the log accepts it. */
-  Verdict judge(SignedStatement signed, long maxBytes) {
+  /**
+   * Verifies an untrusted statement, and decides whether the log accepts it.
+   *
+   * @param verified whether the signatures of these very bytes were verified before
+   */
+  Verdict judge(SignedStatement signed, long maxBytes, boolean verified) {
     try {
       CoseSign message =
           CoseSign.parse(signed.cose(), StatementCodec.CONTENT_TYPE, StatementCodec.MAX_BYTES);
-      SortedSet<KeyId> signers = message.verify(id -> keyOf(id, message));
+      SortedSet<KeyId> signers =
+          verified ? message.claimedSigners() : message.verify(id -> keyOf(id, message));
+      signers.forEach(id -> keyOf(id, message));
       StatementCodec.Decoded decoded = StatementCodec.decode(message.payload());
       if (!decoded.fleet().equals(authority.fleet())) {
         return refused(
@@ -43,7 +52,8 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
             "the statement is for the fleet with root %s; this is %s"
                 .formatted(decoded.fleet(), authority.fleet()));
       }
-      return judge(new Told(signers, decoded.statement(), signed), maxBytes);
+      LogEntry entry = LogEntry.of(history.lastIndex() + 1, signers, decoded.statement(), signed);
+      return judge(new Told(entry, verified), maxBytes);
     } catch (VerificationException e) {
       return refused(reasonOf(e), String.valueOf(e.getMessage()));
     }
@@ -71,40 +81,42 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   /** Decides whether the log accepts a statement whose signatures were verified. */
   Verdict judge(Told told, long maxBytes) {
     Verdict verdict = judgeSaid(told);
+    if (verdict instanceof Verdict.Added && history.lastIndex() >= ReleaseLog.MAX_STATEMENTS) {
+      return refused(
+          Reason.LOG_FULL, "a log has at most %d statements".formatted(ReleaseLog.MAX_STATEMENTS));
+    }
     return verdict instanceof Verdict.Added(LogState next)
         ? next.history()
             .taken()
-            .excess(told, authority.root().root(), maxBytes)
+            .excess(next.last(), authority.root().root(), maxBytes)
             .map(why -> refused(Reason.LOG_FULL, why + "; " + ReleaseLog.REMEDY))
             .orElse(verdict)
         : verdict;
   }
 
-  /** The state after the first statements of this one. */
-  LogState upTo(long index) {
-    LogState past = rootedIn(authority.firstKey());
-    for (LogEntry entry : history.entries().valuesFrom(1L, Math.toIntExact(index))) {
-      Told told = new Told(entry.signers(), entry.statement(), entry.signed());
-      if (entry.statement() instanceof ReleaseStatement.Publish publish) {
-        Release release =
-            Objects.requireNonNull(catalogue.find(publish.component(), publish.version()));
-        VerifiedManifest verified =
-            release
-                .bundles()
-                .filter(each -> each.index() == entry.index())
-                .findFirst()
-                .orElseThrow()
-                .verified();
-        past =
-            new LogState(
-                past.after(told),
-                past.authority,
-                past.catalogue.published(entry.index(), verified));
-      } else {
-        past = ((Verdict.Added) past.judgeSaid(told)).next();
-      }
+  /** The last statement of a log that has one. */
+  LogEntry last() {
+    return Objects.requireNonNull(history.entries().get(history.lastIndex()));
+  }
+
+  /**
+   * The state after an entry that a log has accepted before.
+   *
+   * @throws VerificationException if it can't follow this state
+   */
+  LogState with(LogEntry entry) {
+    if (entry.publication().isPresent()) {
+      return new LogState(history.plus(entry), authority, catalogue.published(entry));
     }
-    return past;
+    if (entry.statement() instanceof ReleaseStatement.Summary) {
+      return new LogState(history.plus(entry), authority, catalogue);
+    }
+    if (judgeSaid(new Told(entry, true)) instanceof Verdict.Added(LogState next)) {
+      return next;
+    }
+    throw new VerificationException(
+        VerificationException.Reason.MALFORMED_ENVELOPE,
+        "statement %d does not follow from those before it".formatted(entry.index()));
   }
 
   private Verdict judgeSaid(Told told) {
@@ -115,6 +127,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
       case ReleaseStatement.AppointWitnesses appoint -> RootJudge.appoint(this, told, appoint);
       case ReleaseStatement.Rotate rotate -> RootJudge.rotate(this, told, rotate);
       case ReleaseStatement.Bound bound -> RootJudge.bound(this, told, bound);
+      case ReleaseStatement.Summary summary -> RootJudge.summary(this, told, summary);
       case ReleaseStatement.Publish publish -> publish(told, publish);
       case ReleaseStatement.Yank(var component, var version, var reason) ->
           withdraw(told, new Withdrawal(component, version, false, reason));
@@ -131,11 +144,11 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
     told.signers().forEach(key -> authority.trust().requireAllowed(key, publish.component()));
     VerifiedManifest verified;
     try {
-      verified = ComponentSignatureVerifier.verify(publish.envelope(), authority.trust());
+      verified = manifestOf(publish, told.verified());
     } catch (VerificationException e) {
       return refused(Reason.BAD_MANIFEST, e.reason() + ": " + e.getMessage());
     }
-    if (!publish.equals(ReleaseStatement.Publish.of(verified))
+    if (!publish.equals(ReleaseStatement.Publish.of(verified).replacing(publish.replaces()))
         || !verified.signers().containsAll(told.signers())) {
       return refused(
           Reason.MANIFEST_MISMATCH,
@@ -158,8 +171,33 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
               .formatted(
                   publish.component(), publish.version(), declaration.platform(), conflict.get()));
     }
-    History next = after(told);
-    return added(next, catalogue.published(next.lastIndex(), verified));
+    Optional<Verdict> lacking =
+        publish.replaces() == null ? Optional.empty() : lacking(told, publish.component());
+    Publication publication = Publication.of(verified, publish.replaces());
+    return lacking.orElseGet(
+        () ->
+            new Verdict.Added(with(told.entry().publishing(publication, surcharge(publication)))));
+  }
+
+  private VerifiedManifest manifestOf(ReleaseStatement.Publish publish, boolean verified) {
+    if (!verified) {
+      return ComponentSignatureVerifier.verify(publish.envelope(), authority.trust());
+    }
+    VerifiedManifest manifest = ComponentSignatureVerifier.verifiedBefore(publish.envelope());
+    authority.trust().requireEnough(manifest.signers(), manifest.manifest().component());
+    return manifest;
+  }
+
+  /** New traits take heap on every node, so large ones count more towards the quotas. */
+  private int surcharge(Publication publication) {
+    Traits traits = publication.traits();
+    return catalogue
+            .versions(publication.component())
+            .descending()
+            .limit(1)
+            .anyMatch(newest -> newest.traits().equals(traits))
+        ? 0
+        : Math.max(0, traits.encoded().length - FREE_TRAIT_BYTES) * COST_OF_A_TRAIT_BYTE;
   }
 
   private static Optional<String> conflict(Release earlier, Declaration further) {
@@ -244,7 +282,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   }
 
   History after(Told told) {
-    return history.plus(told);
+    return history.plus(told.entry());
   }
 
   private Verdict added(History next, Catalogue now) {
@@ -266,8 +304,20 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
     return new Verdict.Refused(new AppendResult.Refused(reason, message));
   }
 
-  /** A statement whose signatures were verified. */
-  record Told(SortedSet<KeyId> signers, ReleaseStatement statement, SignedStatement signed) {}
+  /**
+   * A statement whose signatures were verified.
+   *
+   * @param verified whether those of its manifest were too
+   */
+  record Told(LogEntry entry, boolean verified) {
+    SortedSet<KeyId> signers() {
+      return entry.signers();
+    }
+
+    ReleaseStatement statement() {
+      return entry.statement();
+    }
+  }
 
   private record Withdrawal(
       ComponentId component, Version version, boolean revoked, String reason) {}

@@ -1,7 +1,6 @@
 package io.mycelium.distribution.release;
 
 import io.mycelium.distribution.PersistentMap;
-import io.mycelium.distribution.release.LogState.Told;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.KeyId;
 import java.util.Collection;
@@ -21,26 +20,13 @@ record LogUsage(
     long bytes, PersistentMap<KeyId, Long> published, PersistentMap<KeyId, Long> other) {
   static final LogUsage NOTHING = new LogUsage(0, PersistentMap.empty(), PersistentMap.empty());
 
-  /**
-   * The most bytes of the withdrawals and bounds of one key: some 1,000. With its publications they
-   * leave room for those of others, and alone for the withdrawals of others.
-   */
-  static final long MAX_OTHER_BYTES = ReleaseLog.RESERVED_BYTES / 2;
-
-  LogUsage plus(Told told) {
-    long length = told.signed().length();
-    return switch (told.statement()) {
-      case ReleaseStatement.Publish _ ->
-          new LogUsage(bytes + length, plus(published, told.signers(), length), other);
-      case ReleaseStatement.Yank _, ReleaseStatement.Revoke _, ReleaseStatement.Bound _ ->
-          new LogUsage(bytes + length, published, plus(other, told.signers(), length));
-      // Only the root signs these statements, and it has no quota.
-      case ReleaseStatement.Delegate _,
-          ReleaseStatement.AppointWitnesses _,
-          ReleaseStatement.Rotate _,
-          ReleaseStatement.RevokeKey _,
-          ReleaseStatement.RevokeNode _ ->
-          new LogUsage(bytes + length, published, other);
+  LogUsage plus(LogEntry entry) {
+    long cost = entry.measure().cost;
+    return switch (LogQuota.Kind.of(entry)) {
+      case PUBLICATIONS ->
+          new LogUsage(bytes + cost, plus(published, entry.signers(), cost), other);
+      case WITHDRAWALS -> new LogUsage(bytes + cost, published, plus(other, entry.signers(), cost));
+      case LOG -> new LogUsage(bytes + cost, published, other);
     };
   }
 
@@ -63,16 +49,22 @@ record LogUsage(
    * @param root the keys that may fill the log completely
    * @param maxBytes the size of a full log
    */
-  Optional<String> excess(Told last, KeyGroup root, long maxBytes) {
+  Optional<String> excess(LogEntry last, KeyGroup root, long maxBytes) {
     if (root.isSatisfiedBy(last.signers())) {
       return over("the log", bytes, maxBytes);
     }
-    if (!(last.statement() instanceof ReleaseStatement.Publish)) {
+    if (last.publication().isEmpty()) {
       return over(
               "the log, excluding the space reserved for the root,",
               bytes,
-              maxBytes - ReleaseLog.RESERVED_BYTES)
-          .or(() -> over("the withdrawals and bounds of key ", other, last, MAX_OTHER_BYTES));
+              maxBytes - reserve(maxBytes))
+          .or(
+              () ->
+                  over(
+                      "the withdrawals and bounds of key ",
+                      other,
+                      last,
+                      withdrawableByKey(maxBytes)));
     }
     return over(
             "the log, excluding the space reserved for withdrawals,", bytes, publishable(maxBytes))
@@ -81,7 +73,23 @@ record LogUsage(
 
   /** The size up to which a log takes publications. */
   static long publishable(long maxBytes) {
-    return maxBytes - 2 * ReleaseLog.RESERVED_BYTES;
+    return maxBytes - 2 * reserve(maxBytes);
+  }
+
+  /**
+   * The size of each of two reserves: one that publications leave for withdrawals and bounds, and
+   * one that all three leave for the root's statements.
+   */
+  static long reserve(long maxBytes) {
+    return (8 << 20) + Math.max(0, maxBytes - (1L << 30)) / 8;
+  }
+
+  /**
+   * The most bytes of the withdrawals and bounds of one key. With its publications they leave room
+   * for those of others, and alone for the withdrawals of others.
+   */
+  static long withdrawableByKey(long maxBytes) {
+    return reserve(maxBytes) / 2;
   }
 
   /** The most bytes of the publications of one key. */
@@ -90,7 +98,7 @@ record LogUsage(
   }
 
   private static Optional<String> over(
-      String what, PersistentMap<KeyId, Long> shares, Told last, long max) {
+      String what, PersistentMap<KeyId, Long> shares, LogEntry last, long max) {
     return last.signers().stream()
         .flatMap(key -> over(what + key, of(key, shares), max).stream())
         .findFirst();

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.release;
 
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Declaration;
@@ -13,56 +14,82 @@ import java.util.stream.Stream;
 /**
  * A release of a component, as recorded in the release log.
  *
- * @param index the log index of its publication
- * @param verified its manifest
+ * @param entry its publication
  * @param withdrawn the yank or revocation, if any
  * @param barredBy the directors' version bound that excludes this release, if any
  * @param others the bundles that were added for further platforms; they share the state of this one
  */
 public record Release(
-    long index,
-    VerifiedManifest verified,
-    Optional<Withdrawn> withdrawn,
-    Optional<Bound> barredBy,
-    List<Release> others) {
+    LogEntry entry, Optional<Withdrawn> withdrawn, Optional<Bound> barredBy, List<Release> others) {
   /** Copies the list. */
   public Release {
     others = List.copyOf(others);
   }
 
   /** A newly published release, neither withdrawn nor barred. */
-  static Release published(long index, VerifiedManifest verified) {
-    return new Release(index, verified, Optional.empty(), Optional.empty(), List.of());
+  static Release published(LogEntry entry) {
+    return new Release(entry, Optional.empty(), Optional.empty(), List.of());
+  }
+
+  /** The log index of its publication. */
+  public long index() {
+    return entry.index();
+  }
+
+  /** The facts of its first bundle that are in memory. */
+  public Publication publication() {
+    return entry.publication().orElseThrow();
+  }
+
+  /** The name of its component. */
+  public ComponentId component() {
+    return publication().component();
+  }
+
+  /** Its version. */
+  public Version version() {
+    return publication().version();
+  }
+
+  /** The traits of its first bundle. */
+  public Traits traits() {
+    return publication().traits();
+  }
+
+  /**
+   * The manifest of its first bundle. It may have to be read or fetched, as {@link LogEntry} says,
+   * so a search through releases uses {@link #publication}.
+   */
+  public VerifiedManifest verified() {
+    return RecentManifests.of(entry);
   }
 
   /** The release once for each of its bundles, in the order of the log. */
   public Stream<Release> bundles() {
-    return Stream.concat(Stream.of(this), others.stream())
-        .map(each -> new Release(each.index, each.verified, withdrawn, barredBy, List.of()));
+    return others.isEmpty()
+        ? Stream.of(this)
+        : Stream.concat(Stream.of(this), others.stream())
+            .map(each -> new Release(each.entry, withdrawn, barredBy, List.of()));
   }
 
   /** The bundle that runs on a platform. */
   public Optional<Release> bundleFor(String platform) {
-    return bundles().filter(each -> each.declaration().runsOn(platform)).findFirst();
+    return bundles().filter(each -> each.traits().runsOn(platform)).findFirst();
   }
 
   /** The platforms of its bundles. */
   public List<String> platforms() {
-    return bundles().map(each -> Platform.canonical(each.declaration().platform())).toList();
+    return bundles().map(each -> Platform.canonical(each.traits().platform())).toList();
   }
 
-  /** The declaration of its first bundle. */
+  /** The declaration of its first bundle, from the {@link #verified} manifest. */
   public Declaration declaration() {
-    return verified.manifest().declaration();
+    return verified().manifest().declaration();
   }
 
   Release plus(Release bundle) {
     return new Release(
-        index,
-        verified,
-        withdrawn,
-        barredBy,
-        Stream.concat(others.stream(), Stream.of(bundle)).toList());
+        entry, withdrawn, barredBy, Stream.concat(others.stream(), Stream.of(bundle)).toList());
   }
 
   /** Whether a new use may begin: the release is neither withdrawn nor barred by the directors. */
@@ -81,11 +108,11 @@ public record Release(
   }
 
   Release with(Withdrawn withdrawal) {
-    return new Release(index, verified, Optional.of(withdrawal), barredBy, others);
+    return new Release(entry, Optional.of(withdrawal), barredBy, others);
   }
 
   Release within(Optional<Bound> barrier) {
-    return new Release(index, verified, withdrawn, barrier, others);
+    return new Release(entry, withdrawn, barrier, others);
   }
 
   /**

@@ -24,35 +24,29 @@ import java.util.stream.Stream;
  */
 public final class ReleaseLog {
   /**
-   * The default size limit of the log. Every node keeps the statements in its heap, publications up
-   * to four times.
+   * The smallest size limit. Nodes before version 0.3.0 read no log beyond the quotas of this size,
+   * unless they have a larger heap.
    */
-  public static final long MAX_BYTES = 64 << 20;
+  public static final long MIN_BYTES = 64 << 20;
 
   /**
-   * The size of each of two reserves, enough for about 2,000 statements: one that publications
-   * leave for withdrawals and bounds, and one that all three leave for the root's statements.
+   * The largest size limit. Readers apply this one, so that they follow a log whatever the members
+   * have configured.
    */
-  static final long RESERVED_BYTES = 8 << 20;
+  public static final long CEILING_BYTES = 4L << 30;
 
-  /** The largest log that can be configured. */
-  public static final long CEILING_BYTES = 1L << 30;
+  /** The most statements. */
+  public static final int MAX_STATEMENTS = 1 << 21;
 
-  /** The heap bytes needed per byte of log, on a node that hosts the log's entity and a copy. */
-  public static final int HEAP_PER_BYTE = 8;
+  /** About the heap that a statement takes on a node. */
+  public static final int HEAP_PER_STATEMENT = 800;
 
-  /**
-   * The largest log that this JVM reads. It is independent of the configured limit, so that
-   * lowering that limit hides no stored statement.
-   */
-  public static final long READABLE_BYTES =
-      Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE, MAX_BYTES, CEILING_BYTES);
+  static final String REMEDY = "raise mycelium.release-log.max-bytes on all members";
 
-  /** An upper bound on the statement count: so many signatures exceed {@link #CEILING_BYTES}. */
-  public static final int MAX_STATEMENTS = 1 << 20;
+  /** A page of outlines fits into one frame of the control plane. */
+  private static final int OUTLINE_PAGE_BYTES = 160 << 10;
 
-  static final String REMEDY =
-      "a larger log needs mycelium.release-log.max-bytes, and a heap (MYCELIUM_HEAP) of 9 times that";
+  private static final int OUTLINE_PAGE = 1_024;
 
   private final LogState state;
 
@@ -94,29 +88,81 @@ public final class ReleaseLog {
    * @throws VerificationException if the statement is refused or repeated
    */
   public ReleaseLog replayed(SignedStatement statement) {
-    long index = state.history().lastIndex() + 1;
-    return switch (state.judge(statement, READABLE_BYTES)) {
-      case LogState.Verdict.Refused(Refused refused) ->
+    return extended(append(statement));
+  }
+
+  /** The same with the statement in a store. */
+  public ReleaseLog replayed(SignedStatement statement, StatementKeeper store) {
+    return extended(follow(statement, store));
+  }
+
+  private ReleaseLog extended(AppendResult result) {
+    long index = lastIndex() + 1;
+    return switch (result) {
+      case Refused refused ->
           throw new VerificationException(
               Reason.MALFORMED_ENVELOPE,
               "statement %d of the log: %s, %s"
                   .formatted(index, refused.reason(), refused.message()));
-      case LogState.Verdict.Known(long first) ->
+      case Appended appended when !appended.fresh() ->
           throw new VerificationException(
               Reason.MALFORMED_ENVELOPE,
-              "statement %d of the log repeats statement %d".formatted(index, first));
-      case LogState.Verdict.Added(LogState next) -> new ReleaseLog(next);
+              "statement %d of the log repeats statement %d".formatted(index, appended.index()));
+      case Appended appended -> appended.log();
     };
+  }
+
+  /**
+   * Verifies the next statement of a {@link LogExcerpt}. The result answers only for the excerpt's
+   * subjects, and its head and proofs mean nothing.
+   *
+   * @throws VerificationException if the statement is refused, repeated or out of order
+   */
+  public ReleaseLog excerpted(long index, SignedStatement statement) {
+    if (index <= lastIndex()) {
+      throw new VerificationException(
+          Reason.MALFORMED_ENVELOPE, "statement %d follows %d".formatted(index, lastIndex()));
+    }
+    History skipped = state.history().skippedTo(index - 1);
+    return new ReleaseLog(new LogState(skipped, state.authority(), state.catalogue()))
+        .replayed(statement);
   }
 
   /** Returns the log with the statement appended, or the refusal. This log does not change. */
   public AppendResult append(SignedStatement statement) {
-    return append(statement, READABLE_BYTES);
+    return append(statement, CEILING_BYTES);
   }
 
   /** Appends a statement, with {@code maxBytes} as the size limit of the log. */
   public AppendResult append(SignedStatement statement, long maxBytes) {
-    return switch (state.judge(statement, maxBytes)) {
+    return result(state.judge(statement, maxBytes, false));
+  }
+
+  /**
+   * Whether nodes before version 0.3.0 would stop reading at this statement. If they have read past
+   * {@link #MIN_BYTES} already, only publications count, so that withdrawals stay possible.
+   */
+  public boolean outgrowsOlderNodes(SignedStatement statement) {
+    return append(statement, MIN_BYTES) instanceof Refused refused
+        && refused.reason() == AppendResult.Reason.LOG_FULL
+        && (bytes() <= MIN_BYTES || statement.claim() instanceof ReleaseStatement.Publish);
+  }
+
+  /**
+   * Appends a statement of an existing log into a store. Signatures that the store has seen
+   * verified are not checked again.
+   */
+  public AppendResult follow(SignedStatement statement, StatementKeeper store) {
+    LogState.Verdict verdict =
+        state.judge(statement, CEILING_BYTES, store.hasVerified(lastIndex() + 1, statement));
+    return result(
+        verdict instanceof LogState.Verdict.Added(LogState next)
+            ? new LogState.Verdict.Added(state.with(store.keep(next.last())))
+            : verdict);
+  }
+
+  private AppendResult result(LogState.Verdict verdict) {
+    return switch (verdict) {
       case LogState.Verdict.Refused(Refused refused) -> refused;
       case LogState.Verdict.Known(long first) -> new Appended(this, first, head(), false);
       case LogState.Verdict.Added(LogState next) ->
@@ -125,14 +171,21 @@ public final class ReleaseLog {
     };
   }
 
+  /** This log with further entries that were verified before; nothing is verified here. */
+  public ReleaseLog with(List<LogEntry> entries) {
+    LogState next = state;
+    for (LogEntry entry : entries) {
+      next = next.with(entry);
+    }
+    return new ReleaseLog(next);
+  }
+
   /**
    * This log with the yanks and revocations of {@code longer}, an extension of it, and none of its
    * other statements. The result is for reading only and must not be appended to.
    */
   public ReleaseLog withdrawnAs(ReleaseLog longer) {
-    return longer.entriesFrom(state.history().lastIndex() + 1).stream()
-            .map(LogEntry::statement)
-            .noneMatch(ReleaseStatement::withdrawsReleases)
+    return longer.state.history().lastWithdrawal() <= lastIndex()
         ? this
         : new ReleaseLog(
             new LogState(
@@ -142,11 +195,37 @@ public final class ReleaseLog {
   }
 
   /**
-   * The prefix of this log up to {@code index}. No signature is verified again, and statements and
-   * manifests are shared with this log.
+   * The prefix of this log up to {@code index}. No signature is verified again, and the entries are
+   * shared with this log.
    */
   public ReleaseLog upTo(long index) {
-    return index >= head().lastIndex() ? this : new ReleaseLog(state.upTo(index));
+    return index >= lastIndex()
+        ? this
+        : rootedIn(firstKey()).with(entriesFrom(1, Math.toIntExact(index)));
+  }
+
+  /** The statement with which the root vouches for this log as it is. */
+  public ReleaseStatement.Summary summary() {
+    return new ReleaseStatement.Summary(lastIndex(), state.history().outlinesUpTo(lastIndex()));
+  }
+
+  /** The latest summary in this log. */
+  public Summarized summarized() {
+    return state.history().summarized();
+  }
+
+  /** A page of outlines from an index on, for a {@link SummaryReader}; empty beyond the end. */
+  public byte[] outlinesFrom(long index) {
+    return Outlines.page(entriesFrom(index, OUTLINE_PAGE), OUTLINE_PAGE_BYTES);
+  }
+
+  /** The index of the last statement; 0 if there is none. */
+  public long lastIndex() {
+    return state.history().lastIndex();
+  }
+
+  private long bytes() {
+    return state.history().taken().bytes();
   }
 
   /** The tree head, which identifies the whole log. */
@@ -204,6 +283,11 @@ public final class ReleaseLog {
   /** All releases of a component, yanked ones too, by version, the oldest first. */
   public List<Release> releases(ComponentId component) {
     return state.catalogue().versions(component).values();
+  }
+
+  /** The releases of a component from the highest version down; cheap if few are consumed. */
+  public Stream<Release> newestFirst(ComponentId component) {
+    return state.catalogue().versions(component).descending();
   }
 
   /** One release of a component. */

@@ -61,21 +61,25 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
         log.firstKey(),
         log.head(),
         log.entriesFrom(1).stream()
-            .filter(entry -> concerns(entry.statement(), component, version, publishers))
+            .filter(entry -> concerns(entry, component, version, publishers))
             .map(entry -> new Part(entry.index(), entry.signed(), log.pathFrom(entry.index())))
             .toList());
   }
 
   /** Whether a statement concerns the root, the component's publishers, or the release. */
   private static boolean concerns(
-      ReleaseStatement statement, ComponentId component, Version version, Set<KeyId> publishers) {
-    return switch (statement) {
+      LogEntry entry, ComponentId component, Version version, Set<KeyId> publishers) {
+    Publication published = entry.publication().orElse(null);
+    if (published != null) {
+      return published.component().equals(component)
+          && (published.version().equals(version) || version.equals(published.replaces()));
+    }
+    return switch (entry.statement()) {
       case ReleaseStatement.Rotate rotate -> true;
       case ReleaseStatement.Delegate(var pattern, var key, int threshold) ->
           pattern.matches(component) && (publishers.add(key.id()) || threshold > 1);
       case ReleaseStatement.RevokeKey(var key, var reason) -> publishers.contains(key);
-      case ReleaseStatement.Publish publish ->
-          publish.component().equals(component) && publish.version().equals(version);
+      case ReleaseStatement.Publish _, ReleaseStatement.Summary _ -> false;
       case ReleaseStatement.Yank yank ->
           yank.component().equals(component) && yank.version().equals(version);
       case ReleaseStatement.Revoke revoke ->

@@ -15,6 +15,7 @@ import io.mycelium.distribution.trust.RootOfTrust;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A statement in the release log. */
 public sealed interface ReleaseStatement {
@@ -69,9 +70,15 @@ public sealed interface ReleaseStatement {
    * @param root the Merkle root of the content
    * @param envelopeDigest the digest of the envelope
    * @param envelope the signed manifest
+   * @param replaces another version, which is yanked when this one takes effect
    */
   record Publish(
-      ComponentId component, Version version, Digest root, Digest envelopeDigest, byte[] envelope)
+      ComponentId component,
+      Version version,
+      Digest root,
+      Digest envelopeDigest,
+      byte[] envelope,
+      @Nullable Version replaces)
       implements ReleaseStatement {
     /** Refuses an envelope over the limit of the format. */
     public Publish {
@@ -80,7 +87,25 @@ public sealed interface ReleaseStatement {
             "envelope of %d bytes; at most %d are allowed"
                 .formatted(envelope.length, BundleLimits.MAX_ENVELOPE_BYTES));
       }
+      if (version.equals(replaces)) {
+        throw new IllegalArgumentException("version %s can't replace itself".formatted(version));
+      }
       envelope = envelope.clone();
+    }
+
+    /** A publication that replaces no version. */
+    public Publish(
+        ComponentId component,
+        Version version,
+        Digest root,
+        Digest envelopeDigest,
+        byte[] envelope) {
+      this(component, version, root, envelopeDigest, envelope, null);
+    }
+
+    /** The same publication, which also yanks a version unless that is null. */
+    public Publish replacing(@Nullable Version earlier) {
+      return new Publish(component, version, root, envelopeDigest, envelope, earlier);
     }
 
     /** The statement that publishes a verified release. */
@@ -105,6 +130,7 @@ public sealed interface ReleaseStatement {
           && version.equals(that.version)
           && root.equals(that.root)
           && envelopeDigest.equals(that.envelopeDigest)
+          && Objects.equals(replaces, that.replaces)
           && Arrays.equals(envelope, that.envelope);
     }
 
@@ -200,7 +226,16 @@ public sealed interface ReleaseStatement {
     }
   }
 
-  /** Whether the statement withdraws releases. */
+  /**
+   * Vouches for the statements up to an index, so that a reader needs only their outlines. It
+   * changes nothing else. Signed by the root.
+   *
+   * @param last the last index that it covers
+   * @param outlines the digest of the outlines
+   */
+  record Summary(long last, Digest outlines) implements ReleaseStatement {}
+
+  /** Whether the statement withdraws releases without waiting for witnesses. */
   default boolean withdrawsReleases() {
     return this instanceof Yank || this instanceof Revoke || this instanceof RevokeKey;
   }

@@ -64,6 +64,7 @@ final class RootJudge {
             now,
             log.catalogue()
                 .changed(
+                    _ -> true,
                     release -> !release.isRevoked() && hasNoKeyLeft(release, now.trust()),
                     release -> release.with(withdrawn))));
   }
@@ -105,7 +106,7 @@ final class RootJudge {
         .bundles()
         .anyMatch(
             bundle ->
-                bundle.verified().signers().stream()
+                bundle.publication().signers().stream()
                     .allMatch(signer -> trust.revokedAt(signer).isPresent()));
   }
 
@@ -214,6 +215,30 @@ final class RootJudge {
             log.authority(),
             log.catalogue()
                 .with(new Release.Bound(next.lastIndex(), bound.pattern(), bound.range()))));
+  }
+
+  static Verdict summary(LogState log, Told told, ReleaseStatement.Summary summary) {
+    Optional<Verdict> lacking = lacking("a summary", log.authority().root().root(), told);
+    if (lacking.isPresent()) {
+      return lacking.get();
+    }
+    History history = log.history();
+    if (summary.last() > history.lastIndex()) {
+      return refused(
+          Reason.FROM_THE_FUTURE,
+          "the summary covers %d statements, but this log has %d; sign a new one"
+              .formatted(summary.last(), history.lastIndex()));
+    }
+    if (!history.outlinesUpTo(summary.last()).equals(summary.outlines())) {
+      return refused(
+          Reason.WRONG_SUMMARY,
+          "the summary is not of the first %d statements of this log; sign a new one"
+              .formatted(summary.last()));
+    }
+    Summarized earlier = history.summarized();
+    return earlier.index() > 0 && summary.last() <= earlier.last()
+        ? new Verdict.Known(earlier.index())
+        : new Verdict.Added(new LogState(log.after(told), log.authority(), log.catalogue()));
   }
 
   /** Refuses a statement that too few keys of a group have signed. */

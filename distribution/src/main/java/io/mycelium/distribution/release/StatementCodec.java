@@ -34,6 +34,7 @@ final class StatementCodec {
   private static final int BOUND = 7;
   private static final int REVOKE_NODE = 8;
   private static final int APPOINT_WITNESSES = 9;
+  private static final int SUMMARY = 11;
   private static final int MAX_TEXT_BYTES = 4 * ReleaseStatement.MAX_REASON_LENGTH;
   private static final int MAX_FIELDS = 16;
 
@@ -49,12 +50,20 @@ final class StatementCodec {
         out.integer(5).integer(threshold);
       }
       case ReleaseStatement.Publish publish -> {
-        head(out, 8, PUBLISH, fleet);
+        Version replaces = publish.replaces();
+        head(out, replaces == null ? 8 : 9, PUBLISH, fleet);
         out.integer(3).text(publish.component().value());
         out.integer(4).text(publish.version().toString());
         out.integer(5).bytes(publish.root().bytes());
         out.integer(6).bytes(publish.envelopeDigest().bytes());
         out.integer(7).bytes(publish.envelope());
+        if (replaces != null) {
+          out.integer(8).text(replaces.toString());
+        }
+      }
+      case ReleaseStatement.Summary(long last, Digest outlines) -> {
+        head(out, 5, SUMMARY, fleet);
+        out.integer(3).bytes(outlines.bytes()).integer(4).integer(last);
       }
       case ReleaseStatement.Yank(ComponentId component, Version version, String reason) -> {
         head(out, 6, YANK, fleet);
@@ -140,7 +149,7 @@ final class StatementCodec {
             "statement version %d; this program reads %d".formatted(version, VERSION));
       }
       in.literal(1);
-      int kind = (int) in.integer(DELEGATE, APPOINT_WITNESSES);
+      int kind = (int) in.integer(DELEGATE, SUMMARY);
       in.literal(2);
       KeyId fleet = KeyId.of(Digest.ofRaw(in.bytes(Digest.BYTES)));
       ReleaseStatement statement = fields(in, kind, fields);
@@ -168,16 +177,8 @@ final class StatementCodec {
         int threshold = (int) in.integer(1, KeyGroup.MAX_KEYS);
         yield new ReleaseStatement.Delegate(pattern, key, threshold);
       }
-      case PUBLISH -> {
-        exactly(fields, 8);
-        ComponentId component = new ComponentId(text(in, 3));
-        Version version = Version.parse(text(in, 4));
-        Digest root = digest(in, 5);
-        Digest envelopeDigest = digest(in, 6);
-        in.literal(7);
-        byte[] envelope = in.bytes(BundleLimits.MAX_ENVELOPE_BYTES);
-        yield new ReleaseStatement.Publish(component, version, root, envelopeDigest, envelope);
-      }
+      case PUBLISH -> publication(in, fields);
+      case SUMMARY -> summary(in, fields);
       case ROTATE -> {
         boolean witnessed = fields == 7;
         exactly(fields, witnessed ? 7 : 6);
@@ -206,7 +207,7 @@ final class StatementCodec {
         yield new ReleaseStatement.RevokeNode(node, text(in, 4));
       }
       case APPOINT_WITNESSES -> appointment(in, fields);
-      default -> {
+      case YANK, REVOKE -> {
         exactly(fields, 6);
         ComponentId component = new ComponentId(text(in, 3));
         Version version = Version.parse(text(in, 4));
@@ -215,7 +216,29 @@ final class StatementCodec {
             ? new ReleaseStatement.Yank(component, version, reason)
             : new ReleaseStatement.Revoke(component, version, reason);
       }
+      default -> throw new IllegalArgumentException("there is no kind " + kind);
     };
+  }
+
+  private static ReleaseStatement publication(CborReader in, int fields) {
+    boolean replaces = fields == 9;
+    exactly(fields, replaces ? 9 : 8);
+    ComponentId component = new ComponentId(text(in, 3));
+    Version version = Version.parse(text(in, 4));
+    Digest root = digest(in, 5);
+    Digest envelopeDigest = digest(in, 6);
+    in.literal(7);
+    byte[] envelope = in.bytes(BundleLimits.MAX_ENVELOPE_BYTES);
+    Version earlier = replaces ? Version.parse(text(in, 8)) : null;
+    return new ReleaseStatement.Publish(
+        component, version, root, envelopeDigest, envelope, earlier);
+  }
+
+  private static ReleaseStatement summary(CborReader in, int fields) {
+    exactly(fields, 5);
+    Digest outlines = digest(in, 3);
+    in.literal(4);
+    return new ReleaseStatement.Summary(in.integer(0, ReleaseLog.MAX_STATEMENTS), outlines);
   }
 
   private static ReleaseStatement appointment(CborReader in, int fields) {

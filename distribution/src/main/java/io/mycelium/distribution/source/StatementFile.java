@@ -3,6 +3,7 @@ package io.mycelium.distribution.source;
 import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
@@ -61,10 +62,13 @@ public final class StatementFile {
       }
       PublicKeySet root = PublicKeySet.decode(readRecord(file, in, PublicKeySet.MAX_BYTES));
       ReleaseLog log = ReleaseLog.replay(rootId, root, List.of());
+      StatementStore store = StatementStore.temporary();
       in.mark(1);
       while (in.read() >= 0) {
         in.reset();
-        log = log.replayed(new SignedStatement(readRecord(file, in, SignedStatement.MAX_BYTES)));
+        log =
+            log.replayed(
+                new SignedStatement(readRecord(file, in, SignedStatement.MAX_BYTES)), store);
         in.mark(1);
       }
       return log;

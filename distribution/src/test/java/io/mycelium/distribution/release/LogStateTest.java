@@ -8,12 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.distribution.MerkleTree;
-import io.mycelium.distribution.PersistentMap;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.TestBundles;
 import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
@@ -97,10 +96,10 @@ class LogStateTest {
     LogState revoked =
         after(withdrawn, new ReleaseStatement.RevokeKey(PUBLISHER.id(), "stolen"), ROOT);
     assertThat(revoked.catalogue().find(HELLO, version(0))).matches(Release::isRevoked);
-    assertThat(half.history().taken().bytes()).isGreaterThan(ReleaseLog.MAX_BYTES / 3);
+    assertThat(half.history().taken().bytes()).isGreaterThan(ReleaseLog.MIN_BYTES / 3);
     assertThat(revoked.history().taken().bytes())
-        .isGreaterThan(ReleaseLog.MAX_BYTES - ReleaseLog.RESERVED_BYTES - BIG.length())
-        .isLessThan(ReleaseLog.MAX_BYTES);
+        .isGreaterThan(ReleaseLog.MIN_BYTES - LogUsage.reserve(ReleaseLog.MIN_BYTES) - BIG.length())
+        .isLessThan(ReleaseLog.MIN_BYTES);
   }
 
   @Test
@@ -128,34 +127,58 @@ class LogStateTest {
             PUBLISHER,
             i -> published(HELLO, i, PUBLISHER),
             "the publications of key " + PUBLISHER.id());
-    LogState.Told more = new LogState.Told(only(PUBLISHER), published(OTHER, 0, PUBLISHER), BIG);
+    LogState.Told more = told(full, PUBLISHER, published(OTHER, 0, PUBLISHER), BIG);
 
-    assertThat(full.judge(more, ReleaseLog.MAX_BYTES))
+    assertThat(full.judge(more, ReleaseLog.MIN_BYTES))
         .isInstanceOfSatisfying(
             LogState.Verdict.Refused.class,
             refused ->
                 assertThat(refused.refusal().message()).contains("mycelium.release-log.max-bytes"));
-    assertThat(full.judge(more, 2 * ReleaseLog.MAX_BYTES))
+    assertThat(full.judge(more, 2 * ReleaseLog.MIN_BYTES))
         .isInstanceOf(LogState.Verdict.Added.class);
+  }
+
+  @Test
+  void judge_asAReader_followsWhatALargerLimitHasTaken() {
+    LogState log = after(LogState.rootedIn(ROOT.publicKeys()), delegate(0), ROOT);
+    Publication first = Publication.of(verified(HELLO, version(0), PUBLISHER), null);
+    LogEntry.Measure gibibyte = new LogEntry.Measure(new byte[32], 1 << 30, 1 << 30);
+    log = log.with(new LogEntry(2, gibibyte, only(PUBLISHER), first, _ -> BIG));
+    SignedStatement more =
+        SignedStatement.sign(published(HELLO, 1, PUBLISHER), ROOT.id(), PUBLISHER);
+
+    ReleaseLog reader =
+        ReleaseLog.rootedIn(ROOT.publicKeys()).with(log.history().entries().values());
+
+    SignedStatement yank =
+        SignedStatement.sign(
+            new ReleaseStatement.Yank(HELLO, version(0), "broken"), ROOT.id(), PUBLISHER);
+
+    assertThat(reader.append(more, ReleaseLog.MIN_BYTES)).isInstanceOf(AppendResult.Refused.class);
+    assertThat(reader.outgrowsOlderNodes(more)).isTrue();
+    assertThat(reader.outgrowsOlderNodes(yank)).isFalse();
+    assertThat(reader.upTo(1).outgrowsOlderNodes(more)).isFalse();
+    assertThat(reader.replayed(more, StatementStore.temporary()).release(HELLO, version(1)))
+        .isPresent();
   }
 
   @Test
   void quota_ofAKey_isFoundBeforeItIsUsedUp_untilALargerLimitOrAnotherKey() {
     List<LogEntry> log = new ArrayList<>();
-    ReleaseStatement publish = published(HELLO, 0, PUBLISHER);
-    long fitting = LogUsage.publishableByKey(ReleaseLog.MAX_BYTES) * 80 / 100 / BIG.length();
+    Publication publish = Publication.of(verified(HELLO, version(0), PUBLISHER), null);
+    long fitting = LogUsage.publishableByKey(ReleaseLog.MIN_BYTES) * 80 / 100 / BIG.length();
     for (long index = 1; index <= fitting + 2; index++) {
-      log.add(new LogEntry(index, only(PUBLISHER), publish, BIG));
+      log.add(entry(index, PUBLISHER, publish, BIG));
     }
 
-    assertThat(LogQuota.above(80, log, ReleaseLog.MAX_BYTES))
+    assertThat(LogQuota.above(80, log, ReleaseLog.MIN_BYTES))
         .singleElement()
         .returns(LogQuota.Kind.PUBLICATIONS, LogQuota::kind)
         .returns(fitting + 1, LogQuota::since);
-    assertThat(LogQuota.above(80, log, 2 * ReleaseLog.MAX_BYTES)).isEmpty();
-    assertThat(LogQuota.above(30, log, ReleaseLog.MAX_BYTES)).hasSize(2);
-    log.add(new LogEntry(fitting + 3, only(STRANGER), publish, BIG));
-    assertThat(LogQuota.above(80, log, ReleaseLog.MAX_BYTES)).isEmpty();
+    assertThat(LogQuota.above(80, log, 2 * ReleaseLog.MIN_BYTES)).isEmpty();
+    assertThat(LogQuota.above(30, log, ReleaseLog.MIN_BYTES)).hasSize(2);
+    log.add(entry(fitting + 3, STRANGER, publish, BIG));
+    assertThat(LogQuota.above(80, log, ReleaseLog.MIN_BYTES)).isEmpty();
   }
 
   /** The log after as many large withdrawals as it takes from one key. */
@@ -171,9 +194,8 @@ class LogStateTest {
   private static LogState filled(
       LogState log, SigningKey signer, IntFunction<ReleaseStatement> statement, String full) {
     LogState last = log;
-    for (int i = 0; i < ReleaseLog.MAX_BYTES / BIG.length(); i++) {
-      switch (last.judge(
-          new LogState.Told(only(signer), statement.apply(i), BIG), ReleaseLog.MAX_BYTES)) {
+    for (int i = 0; i < ReleaseLog.MIN_BYTES / BIG.length(); i++) {
+      switch (last.judge(told(last, signer, statement.apply(i), BIG), ReleaseLog.MIN_BYTES)) {
         case LogState.Verdict.Added(LogState next) -> last = next;
         case LogState.Verdict.Known known -> throw new AssertionError("repeated " + i);
         case LogState.Verdict.Refused(var refusal) -> {
@@ -193,20 +215,33 @@ class LogStateTest {
       log = after(log, delegate(i), ROOT);
     }
     // Publications would be verified: they get their places as the log gives them.
-    PersistentMap<Version, Release> versions = PersistentMap.empty();
-    PersistentMap<Long, LogEntry> entries = log.history().entries();
-    MerkleTree tree = log.history().tree();
+    Publication first = Publication.of(verified, null);
     for (int i = 0; i < size; i++) {
-      long index = entries.size() + 1L;
+      Publication next =
+          new Publication(
+              HELLO,
+              version(i),
+              version(i),
+              first.root(),
+              first.envelopeDigest(),
+              first.signers(),
+              first.traits(),
+              null);
       SignedStatement signed = new SignedStatement(new byte[] {(byte) i});
-      versions = versions.with(version(i), Release.published(index, verified));
-      entries = entries.with(index, new LogEntry(index, only(PUBLISHER), delegate(i), signed));
-      tree = tree.plus(signed.cose());
+      log = log.with(entry(log.history().lastIndex() + 1, PUBLISHER, next, signed));
     }
-    return new LogState(
-        new History(entries, tree, log.history().taken()),
-        log.authority(),
-        new Catalogue(log.catalogue().releases().with(HELLO, versions), log.catalogue().bounds()));
+    return log;
+  }
+
+  private static LogEntry entry(
+      long index, SigningKey signer, Publication said, SignedStatement signed) {
+    return new LogEntry(index, LogEntry.Measure.of(signed), only(signer), said, _ -> signed);
+  }
+
+  private static LogState.Told told(
+      LogState log, SigningKey signer, ReleaseStatement statement, SignedStatement signed) {
+    return new LogState.Told(
+        LogEntry.of(log.history().lastIndex() + 1, only(signer), statement, signed), false);
   }
 
   private static long bytesAllocated(LogState log, int size) {
@@ -235,8 +270,8 @@ class LogStateTest {
   private static LogState after(LogState log, ReleaseStatement statement, SigningKey signer) {
     LogState.Verdict verdict =
         log.judge(
-            new LogState.Told(only(signer), statement, new SignedStatement(new byte[] {1})),
-            ReleaseLog.MAX_BYTES);
+            told(log, signer, statement, new SignedStatement(new byte[] {1})),
+            ReleaseLog.MIN_BYTES);
     assertThat(verdict).isInstanceOf(LogState.Verdict.Added.class);
     return ((LogState.Verdict.Added) verdict).next();
   }

@@ -55,7 +55,8 @@ class ReleaseLogPropertyTest {
     /** {@code new 3}, {@code known 2} or the reason of a refusal. */
     String tell(Told told) {
       return switch (told.statement()) {
-        case ReleaseStatement.AppointWitnesses _ -> throw new AssertionError("not told here");
+        case ReleaseStatement.AppointWitnesses _, ReleaseStatement.Summary _ ->
+            throw new AssertionError("not told here");
         case ReleaseStatement.Delegate(var pattern, var key, int threshold) ->
             isRevoked(key.id())
                 ? "KEY_REVOKED"

@@ -86,12 +86,25 @@ public final class ResourcesApi {
               query(
                   "after",
                   long.class,
-                  "The index of the last signed statement that the client has, 0 for none; if omitted, all statements are returned in readable form"))
+                  "The index of the last signed statement that the client has, 0 for none; if omitted, all statements are returned in readable form"),
+              query(
+                  "about",
+                  String.class,
+                  "With after: only the statements about these subjects, separated by commas. NAME is a component's keys and newest releases, NAME@VERSION adds a version, NAME@* all, and * is all keys"),
+              query(
+                  "outlines",
+                  boolean.class,
+                  "With after: one item with a page of the outlines that a summary signs"))
           .with(filters())
           .fails(INVALID);
 
-  /** The end of the release log. */
-  public record StatementReportFacts(long lastIndex) implements ApiRecord {}
+  /** The end of the release log, and the index of its latest summary or 0. */
+  public record StatementReportFacts(long lastIndex, long summary) implements ApiRecord {
+    /** A log without a summary. */
+    public StatementReportFacts(long lastIndex) {
+      this(lastIndex, 0);
+    }
+  }
 
   /** A statement in words, or only its signed bytes. */
   public record StatementFacts(

@@ -59,6 +59,11 @@ public record NodeFolders(Path root) {
     return root.resolve("releases.seen");
   }
 
+  /** The node's verified copy of the release log, which can be read from the fleet again. */
+  public Path releases() {
+    return root.resolve("releases");
+  }
+
   /** The witnesses of the release log, as far as the node has verified them. */
   public Path witnesses() {
     return root.resolve("witnesses");

@@ -38,7 +38,10 @@ public interface FleetQueries {
    *
    * @param after the index of the last one that is known already; 0 for none
    */
-  Report statements(long after);
+  Report statements(long after, List<String> about);
+
+  /** A page of the outlines of the statements after an index. */
+  Report outlines(long after);
 
   /**
    * The index up to which this node uses the release log, what it waits for, and the head that each

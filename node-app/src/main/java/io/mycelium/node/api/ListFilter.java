@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Filters and pages a list by the facts of its items. */
 public final class ListFilter {
@@ -21,15 +22,25 @@ public final class ListFilter {
 
   /** The page of a whole list. Its cursor is the name of its last item. */
   public static ListPage page(ResourceKind kind, List<Resource> all, ListQuery query) {
+    return page(kind, all, Resource::name, item -> item, query);
+  }
+
+  /** The same for items that are costly to show; only those up to the end of the page are. */
+  public static <T> ListPage page(
+      ResourceKind kind,
+      List<T> all,
+      Function<T, String> name,
+      Function<T, Resource> shown,
+      ListQuery query) {
     Map<String, String> facts = kind.filters();
     require(kind, STATE, !query.state().isEmpty());
     require(kind, COMPONENT, !query.component().isEmpty());
     require(kind, NODE, !query.node().isEmpty());
     require(kind, TIME, isTimed(query));
-    List<Resource> ordered = query.newestFirst() ? all.reversed() : all;
+    List<T> ordered = query.newestFirst() ? all.reversed() : all;
     int start = 0;
     if (!query.cursor().isEmpty()) {
-      start = ordered.stream().map(Resource::name).toList().indexOf(query.cursor()) + 1;
+      start = ordered.stream().map(name).toList().indexOf(query.cursor()) + 1;
       if (start == 0) {
         throw new IllegalArgumentException(
             "cursor '%s' is not in the list of %s; start again without a cursor"
@@ -39,9 +50,12 @@ public final class ListFilter {
     List<Resource> rest =
         ordered.stream()
             .skip(start)
+            .filter(item -> query.finds(name.apply(item)))
+            .map(shown)
             // The caller has chosen the problems, of which some concern no component.
             .filter(item -> kind == ResourceKind.PROBLEMS || isVisible(item, facts, query))
             .filter(item -> passes(item, facts, query))
+            .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
             .toList();
     if (query.limit() == 0 || rest.size() <= query.limit()) {
       return new ListPage(rest, "");
@@ -68,8 +82,7 @@ public final class ListFilter {
 
   private static boolean passes(Resource item, Map<String, String> facts, ListQuery query) {
     String time = item.text(facts.getOrDefault(TIME, TIME));
-    return query.finds(item.name())
-        && has(item, facts.getOrDefault(STATE, STATE), query.state())
+    return has(item, facts.getOrDefault(STATE, STATE), query.state())
         && has(item, facts.getOrDefault(COMPONENT, COMPONENT), query.component())
         && has(item, facts.getOrDefault(NODE, NODE), query.node())
         && (!isTimed(query) || (!time.isEmpty() && query.covers(Instant.parse(time))));

@@ -26,6 +26,7 @@ import io.mycelium.machine.identity.FleetCertificates;
 import io.mycelium.node.api.actors.FollowedJobs;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
+import io.mycelium.node.release.JournalStatements;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
@@ -69,6 +70,7 @@ final class EntityWiring {
   /** Starts the shard regions. */
   FleetEntities start(ObservationSigner observations, FleetFiles files) {
 
+    JournalStatements.serve(context);
     ComponentRegistry registry = context.registry();
     Supplier<SporeFleetViews.Reach> reach = context.reach();
     PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);

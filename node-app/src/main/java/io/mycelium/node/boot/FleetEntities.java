@@ -59,6 +59,7 @@ import io.mycelium.persistence.plugin.ReadAhead;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -245,7 +246,9 @@ final class FleetEntities implements Regions {
     spread(
         ReleaseLogActor.KEY,
         new ReleaseLogCommand.Stop(),
-        (_, _) -> ReleaseLogActor.create(ports.root(), ports.clock()));
+        (_, _) ->
+            ReleaseLogActor.create(
+                ports.root(), ports.clock(), Optional.of(ports.registry().store())));
     spread(
         ReleaseActor.KEY,
         new ReleaseCommand.Stop(),

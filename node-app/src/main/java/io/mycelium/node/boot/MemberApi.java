@@ -236,7 +236,7 @@ final class MemberApi implements AutoCloseable {
     return log.components().stream()
         .filter(each -> each.value().equals(component))
         .flatMap(each -> log.releases(each).stream())
-        .anyMatch(release -> release.verified().manifest().runsSteps());
+        .anyMatch(release -> release.traits().runsSteps());
   }
 
   private List<Route> named(List<Route> routes) {

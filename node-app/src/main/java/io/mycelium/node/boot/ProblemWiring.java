@@ -10,9 +10,10 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
-import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.machine.backup.BackupHealth;
+import io.mycelium.distribution.release.Publication;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
@@ -144,19 +145,19 @@ final class ProblemWiring {
     return node -> names.getOrDefault(node.value(), node.shortForm());
   }
 
-  private Stream<Manifest> bundles() {
+  private Stream<Publication> bundles() {
     return context
         .registry()
         .verified()
         .bundles()
         .filter(release -> release.withdrawn().isEmpty())
-        .map(release -> release.verified().manifest());
+        .map(Release::publication);
   }
 
   private List<Finding> nodes() {
     Function<NodeId, String> names = names();
     CapabilityBoard reported = context.spores().capabilities();
-    boolean hasPrograms = bundles().anyMatch(manifest -> manifest.program().isPresent());
+    boolean hasPrograms = bundles().anyMatch(bundle -> bundle.traits().program());
     List<Finding> found = new ArrayList<>();
     for (NodeCard card :
         Stream.concat(context.reachableCards().stream(), context.workers().connectedCards())
@@ -265,7 +266,7 @@ final class ProblemWiring {
             .map(
                 bundle ->
                     new CopyProblems.Copies(
-                        bundle.component() + "@" + bundle.declaration().bundleVersion(),
+                        bundle.component() + "@" + bundle.bundleVersion(),
                         machines(
                             cards,
                             node ->
@@ -273,7 +274,11 @@ final class ProblemWiring {
                                     .join()
                                     .filter(inventory -> inventory.has(bundle.root()))
                                     .isPresent()),
-                        machines(cards, node -> access.refusal(bundle.root(), node).isEmpty())))
+                        machines(
+                            cards,
+                            node ->
+                                context.registry().isOpen(bundle.root())
+                                    || access.refusal(bundle.root(), node).isEmpty())))
             .toList();
     CacheSettings cache = context.settings().cache();
     return CopyProblems.ofBundles(copies, cache.rules().minCopies())

@@ -75,8 +75,8 @@ public final class HealingWiring {
     Version bundle =
         context.registry().log().release(release.component(), release.version()).stream()
             .flatMap(Release::bundles)
-            .filter(each -> each.verified().manifest().root().equals(release.root()))
-            .map(each -> each.declaration().bundleVersion())
+            .filter(each -> each.publication().root().equals(release.root()))
+            .map(each -> each.publication().bundleVersion())
             .findFirst()
             .orElse(release.version());
     return context

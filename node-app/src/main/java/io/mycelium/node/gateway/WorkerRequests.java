@@ -221,6 +221,11 @@ public final class WorkerRequests implements AutoCloseable {
               ReleaseLogActor.KEY,
               ReleaseLogActor.ID,
               to -> new ReleaseLogCommand.Read(read.fromIndex(), read.max(), to));
+      case ReleaseLogCommand.ReadOutlines read ->
+          this.<ReleaseLogCommand, ReleaseLogReply>ask(
+              ReleaseLogActor.KEY,
+              ReleaseLogActor.ID,
+              to -> new ReleaseLogCommand.ReadOutlines(read.fromIndex(), to));
       case WitnessSet known ->
           this.<FleetCommand, RoleReply>ask(
               FleetSupervisor.KEY,

@@ -74,8 +74,14 @@ public final class OfflineFolder {
   /** Stores the release log, if it has changed. */
   public synchronized void save(ComponentRegistry registry) {
     List<Long> now = List.of(registry.lastIndex(), registry.verified().head().lastIndex());
+    StoredReleases position = StoredReleases.of(registry);
+    try {
+      registry.store().force();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     if (!now.equals(releases)) {
-      write("releases", StoredReleases.of(registry));
+      write("releases", position);
       releases = now;
     }
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /** Finds the caps of which more than 80 % is used. */
 public final class Caps {
@@ -81,14 +82,25 @@ public final class Caps {
   /** The problems of the release log; {@code times} gives the time of a statement. */
   public static List<Finding> ofReleaseLog(
       ReleaseLog log, long maxBytes, LongFunction<Optional<Instant>> times) {
-    return LogQuota.above(NEAR_PERCENT, log.entriesFrom(1), maxBytes).stream()
-        .flatMap(quota -> of(quota).map(each -> each.since(times.apply(quota.since()))).stream())
+    Stream<Finding> quotas =
+        LogQuota.above(NEAR_PERCENT, log.entriesFrom(1), maxBytes).stream()
+            .flatMap(quota -> of(quota).map(is -> is.since(times.apply(quota.since()))).stream());
+    return Stream.concat(quotas, ofHeap(log.lastIndex(), Runtime.getRuntime().maxMemory()).stream())
         .toList();
   }
 
+  /** The problem of a release log that takes nearly half of a heap. */
+  static Optional<Finding> ofHeap(long statements, long heapBytes) {
+    return of(
+        "release-log/heap",
+        statements,
+        heapBytes / 2 / ReleaseLog.HEAP_PER_STATEMENT,
+        "statements that this heap holds well",
+        "raise MYCELIUM_HEAP on all nodes, workers too, and restart them");
+  }
+
   private static Optional<Finding> of(LogQuota quota) {
-    String larger =
-        "raise mycelium.release-log.max-bytes on all members, with a heap (MYCELIUM_HEAP) of 9 times that, and restart them";
+    String larger = "raise mycelium.release-log.max-bytes on all members, and restart them";
     String key = "key/" + quota.key().map(KeyId::shortForm).orElse("");
     long used = quota.usedBytes();
     long max = quota.maxBytes();

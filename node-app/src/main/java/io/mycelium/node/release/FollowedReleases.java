@@ -2,6 +2,7 @@ package io.mycelium.node.release;
 
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.HeadWitnesses;
+import io.mycelium.actors.registry.LogFault;
 import io.mycelium.actors.registry.ReleaseLogReads;
 import io.mycelium.actors.registry.ReleaseReader;
 import io.mycelium.actors.registry.SeenHead;
@@ -25,13 +26,17 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's reading of the release log: its reader, its witnesses, and the revocations that apply
  * at once.
  */
 public final class FollowedReleases {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowedReleases.class);
   private static final Duration WITNESSES_LIMIT = Duration.ofSeconds(5);
 
   private final NodeContext context;
@@ -42,12 +47,13 @@ public final class FollowedReleases {
 
   private final CountDownLatch caughtUp = new CountDownLatch(1);
 
-  /** Reads from disk the head of the log that this node had reached. */
+  /** Reads from disk the log that this node had reached. */
   public FollowedReleases(NodeContext context) {
     this.context = context;
     this.spores = context.spores();
     this.registry = context.registry();
     this.seen = SeenHeadFile.open(context.folders().seenReleases(), registry.log().head());
+    registry.resume(seen.floor().used());
     this.outside = new OutsideWitnesses(context.settings().witnesses());
   }
 
@@ -128,12 +134,20 @@ public final class FollowedReleases {
   }
 
   /**
-   * Waits until the release log has been read to its end once; false after the limit. Then waits
-   * briefly for the witnesses; without them, the node keeps the releases that it used before.
+   * Waits until the release log has been read to its end once; false after the limit has passed
+   * without progress. Then waits briefly for the witnesses; without them, the node keeps the
+   * releases that it used before.
    */
   public boolean await(Duration limit) throws InterruptedException {
-    if (!caughtUp.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-      return false;
+    long steps = registry.store().steps();
+    while (!caughtUp.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+      // A refused log is read again and again.
+      if (registry.store().steps() == steps || isRefused()) {
+        return false;
+      }
+      steps = registry.store().steps();
+      LOG.info(
+          "still reading the release log; 'mycelium release summarize' shortens that for new nodes");
     }
     CountDownLatch used = new CountDownLatch(1);
     try (ComponentRegistry.Listening _ =
@@ -146,6 +160,12 @@ public final class FollowedReleases {
       boolean _ = usesAllSeen() || used.await(WITNESSES_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     }
+  }
+
+  private boolean isRefused() {
+    return Stream.of(LogFault.values())
+        .map(LogFault::name)
+        .anyMatch(registry.waitsFor()::startsWith);
   }
 
   private boolean usesAllSeen() {

@@ -20,6 +20,7 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.LiveKeys;
@@ -94,7 +95,9 @@ public record NodeContext(
         NodeSettings.from(config),
         live,
         spores,
-        new ComponentRegistry(ReleaseLog.rootedIn(self.rootKey())),
+        new ComponentRegistry(
+            ReleaseLog.rootedIn(self.rootKey()),
+            StatementStore.open(new NodeFolders(self.directory().node(self.name())).releases())),
         Executors.newVirtualThreadPerTaskExecutor(),
         new AgentLine(self.id(), live),
         fleet);

@@ -3,6 +3,7 @@ package io.mycelium.node.worker;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.registry.ReleaseLogReads;
 import io.mycelium.actors.registry.StoredReleases;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.worker.WorkerBoard;
@@ -136,6 +137,11 @@ public final class WorkerNode implements RunningNode, Uplink.Listener {
                 new PeerEndpoints(entities),
                 new WorkerBoard(),
                 () -> new NodeNames(Map.of(node.value(), name))));
+    ReleaseLogReads log = new ReleaseLogReads(entities);
+    context
+        .registry()
+        .store()
+        .fetchFrom(index -> log.read(index, 1).toCompletableFuture().join().statements());
     this.leaseFile =
         new LeaseFile(context.system(), node, new LeaseFiles(context.folders().processes()));
     WorkerLink link = new WorkerLink(members, uplink, calls, members.routed(transport));

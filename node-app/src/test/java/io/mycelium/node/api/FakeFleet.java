@@ -133,14 +133,19 @@ public final class FakeFleet
   }
 
   @Override
-  public Report statements(long after) {
+  public Report statements(long after, List<String> about) {
     return new Report(
         Map.of(),
         said.stream()
             .skip(after)
             .limit(1)
-            .map(each -> new Resource("one", Map.of("statement", (Object) each)))
+            .map(each -> new Resource(Long.toString(after + 1), Map.of("statement", (Object) each)))
             .toList());
+  }
+
+  @Override
+  public Report outlines(long after) {
+    return new Report(Map.of(), List.of());
   }
 
   @Override

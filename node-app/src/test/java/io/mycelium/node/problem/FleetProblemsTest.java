@@ -231,4 +231,10 @@ final class FleetProblemsTest {
         .containsExactly("node/fast", "node/slow");
     assertThat(second.after(cards, days(2), 2 * minute).problems(Map.of())).isEmpty();
   }
+
+  @Test
+  void releaseLog_of100000Statements_fitsTheDefaultHeap_andALongerOneIsListed() {
+    assertThat(Caps.ofHeap(100_000, 490L << 20)).isEmpty();
+    assertThat(Caps.ofHeap(300_000, 490L << 20)).isPresent();
+  }
 }

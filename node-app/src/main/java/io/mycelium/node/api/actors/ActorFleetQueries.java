@@ -6,8 +6,10 @@ import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.Dependents;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
-import io.mycelium.audit.views.ReleaseView;
 import io.mycelium.audit.views.StatementView;
+import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.LogExcerpt;
+import io.mycelium.distribution.release.MissingStatementException;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
@@ -15,6 +17,8 @@ import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ResourcesApi.StatementFacts;
 import io.mycelium.fleet.routes.ResourcesApi.StatementReportFacts;
 import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.problem.ProblemBoard;
@@ -23,6 +27,7 @@ import io.mycelium.node.wiring.NodeContext;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +45,6 @@ final class ActorFleetQueries implements FleetQueries {
 
   private final InstanceListing instances;
   private final TaskListing tasks;
-  private final StatementTimes times;
   private final Map<ResourceKind, Listing> listings = new EnumMap<>(ResourceKind.class);
 
   ActorFleetQueries(
@@ -52,18 +56,14 @@ final class ActorFleetQueries implements FleetQueries {
 
     this.instances = new InstanceListing(asking, nodes);
     this.tasks = new TaskListing(asking, readings.tasks());
-    this.times = new StatementTimes(context.journal());
+    StatementTimes times = new StatementTimes(context.journal());
     ComponentRegistry registry = context.registry();
     listings.put(ResourceKind.NODES, nodes);
     listings.put(ResourceKind.COMPONENTS, new ComponentListing(context, asking, nodes));
     listings.put(ResourceKind.INSTANCES, instances);
     listings.put(ResourceKind.TASKS, tasks);
-    listings.put(
-        ResourceKind.RELEASES,
-        () -> ReleaseView.releases(registry.log(), registry.verified(), times.current()));
-    listings.put(
-        ResourceKind.STATEMENTS,
-        () -> StatementView.statements(registry.verified(), times.current()));
+    listings.put(ResourceKind.RELEASES, LogListing.ofReleases(registry, times));
+    listings.put(ResourceKind.STATEMENTS, LogListing.ofStatements(registry, times));
     listings.put(ResourceKind.KEYS, () -> KeyView.keys(registry.verified()));
     listings.put(
         ResourceKind.SWARMS, () -> readings.swarms().all().stream().map(SwarmView::of).toList());
@@ -114,11 +114,30 @@ final class ActorFleetQueries implements FleetQueries {
   }
 
   @Override
-  public Report statements(long after) {
+  public Report statements(long after, List<String> about) {
     ReleaseLog log = context.registry().verified();
+    Collection<LogEntry> entries =
+        about.isEmpty()
+            ? log.entriesFrom(after + 1, MAX_STATEMENTS)
+            : LogExcerpt.of(log, about).tailMap(after + 1).values();
+    try {
+      return report(
+          log, entries.stream().limit(MAX_STATEMENTS).map(StatementView::signed).toList());
+    } catch (MissingStatementException e) {
+      throw new UnavailableException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public Report outlines(long after) {
+    ReleaseLog log = context.registry().verified();
+    var page = new StatementFacts(log.outlinesFrom(after + 1), null, null, null);
+    return report(log, List.of(Resource.of(Long.toString(after + 1), page)));
+  }
+
+  private static Report report(ReleaseLog log, List<Resource> items) {
     return new Report(
-        new StatementReportFacts(log.head().lastIndex()).fields(),
-        log.entriesFrom(after + 1, MAX_STATEMENTS).stream().map(StatementView::signed).toList());
+        new StatementReportFacts(log.lastIndex(), log.summarized().index()).fields(), items);
   }
 
   @Override

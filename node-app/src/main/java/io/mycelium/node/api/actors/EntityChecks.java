@@ -316,7 +316,7 @@ public final class EntityChecks {
     return Caps.ofReleaseLog(
         parts.releases().get(),
         parts.maxLogBytes().getAsLong(),
-        index -> Optional.ofNullable(statements.current().get(index)));
+        index -> Optional.ofNullable(statements.current().apply(index)));
   }
 
   private List<Finding> stores() {

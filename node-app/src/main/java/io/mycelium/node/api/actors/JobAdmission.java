@@ -72,8 +72,7 @@ record JobAdmission(
     if (plan.batch() > 1
         && (plan.pages().isEmpty()
             || !(plan.template().work().onCutOff() instanceof Work.OnCutOff.Stop)
-            || policy.facts().releases(need).stream()
-                .noneMatch(release -> release.program().isPresent()))) {
+            || policy.facts().releases(need).noneMatch(release -> release.traits().program()))) {
       throw new IllegalArgumentException(NO_BATCH);
     }
   }

@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.NodesApi.LastCopiesFacts;
@@ -59,10 +60,10 @@ public record LastCopies(
     return log.get()
         .bundles()
         .filter(release -> release.withdrawn().isEmpty())
-        .map(release -> release.verified().manifest())
+        .map(Release::publication)
         .filter(release -> own.join().map(held -> held.has(release.root())).orElse(true))
         .filter(release -> elsewhere.stream().noneMatch(held -> held.has(release.root())))
-        .map(release -> release.component() + "@" + release.declaration().bundleVersion())
+        .map(release -> release.component() + "@" + release.bundleVersion())
         .sorted()
         .toList();
   }

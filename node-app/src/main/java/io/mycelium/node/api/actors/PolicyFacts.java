@@ -11,6 +11,7 @@ import io.mycelium.audit.views.TaskLine;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.Traits;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.node.wiring.NodeContext;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,12 +63,12 @@ public record PolicyFacts(
     List<Map<String, String>> checks = new ArrayList<>();
     for (NetworkTask.Need need : body.loads()) {
       if (isPoliced(need.component())) {
-        List<Manifest> releases = releases(need);
+        List<Traits> releases = releases(need).map(Release::traits).distinct().toList().reversed();
         if (releases.isEmpty()) {
           checks.add(with(task, need.component(), "", ""));
         }
         releases.stream()
-            .map(is -> with(task, is.component(), is.publisher().hex(), is.isolation().text()))
+            .map(is -> with(task, need.component(), is.publisher().hex(), is.isolation().text()))
             .distinct()
             .forEach(checks::add);
       }
@@ -99,13 +101,13 @@ public record PolicyFacts(
     return !component.equals(Protocol.POLICY_ENGINE);
   }
 
-  List<Manifest> releases(NetworkTask.Need need) {
-    return registry.log().releases(need.component()).stream()
-        .filter(Release::isUsable)
-        .flatMap(Release::bundles)
-        .map(release -> release.verified().manifest())
-        .filter(manifest -> need.range().contains(manifest.version()))
-        .toList();
+  /** The usable bundles in a range, from the newest version down. */
+  Stream<Release> releases(NetworkTask.Need need) {
+    return registry
+        .log()
+        .newestFirst(need.component())
+        .filter(release -> release.isUsable() && need.range().contains(release.version()))
+        .flatMap(Release::bundles);
   }
 
   private String name(@Nullable NodeId node) {

@@ -10,9 +10,9 @@ import io.mycelium.actors.spore.LogHead;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
-import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.Outcome;
@@ -59,7 +59,7 @@ final class StatementOrders {
   }
 
   Outcome append(byte[] statement, Cause cause) {
-    Optional<Outcome.Refused> tooNew = gate.refusal(statement);
+    Optional<Outcome.Refused> tooNew = gate.refusal(statement).or(() -> tooLong(statement));
     if (tooNew.isPresent()) {
       return tooNew.get();
     }
@@ -106,9 +106,16 @@ final class StatementOrders {
           new Outcome.Refused(reasonOf(reason), reason + ": " + text);
       case ReleaseLogReply.TreeHead head ->
           throw new IllegalStateException("an append was answered with " + head);
-      case ReleaseLogReply.Statements statements ->
+      case ReleaseLogReply.Statements _, ReleaseLogReply.Outlines _ ->
           throw new IllegalStateException("an append was answered with statements");
     };
+  }
+
+  private Optional<Outcome.Refused> tooLong(byte[] statement) {
+    return statement.length <= SignedStatement.MAX_BYTES
+            && registry.verified().outgrowsOlderNodes(new SignedStatement(statement))
+        ? gate.refusal("a release log beyond the quotas of 64 MiB", VersionGate.LONG_LOGS)
+        : Optional.empty();
   }
 
   /** All revoked nodes if this is a valid statement that adds one; otherwise none. */
@@ -134,15 +141,13 @@ final class StatementOrders {
     return revoked.test(nodes);
   }
 
-  private Optional<ReleaseStatement.Publish> publication(long index) {
+  private Optional<Publication> publication(long index) {
     return registry.verified().entriesFrom(index, 1).stream()
-        .map(LogEntry::statement)
-        .filter(ReleaseStatement.Publish.class::isInstance)
-        .map(ReleaseStatement.Publish.class::cast)
-        .findFirst();
+        .findFirst()
+        .flatMap(LogEntry::publication);
   }
 
-  private Optional<Release.Bound> barrier(ReleaseStatement.Publish is) {
+  private Optional<Release.Bound> barrier(Publication is) {
     return registry.verified().release(is.component(), is.version()).flatMap(Release::barredBy);
   }
 
@@ -150,6 +155,7 @@ final class StatementOrders {
     return switch (reason) {
       case "VERSION_TAKEN" -> Outcome.Reason.CONFLICT;
       case "UNKNOWN_RELEASE" -> Outcome.Reason.NOT_FOUND;
+      case "UNAVAILABLE" -> Outcome.Reason.UNAVAILABLE;
       case "LOG_FULL" -> Outcome.Reason.OVERLOADED;
       case "MALFORMED", "MANIFEST_MISMATCH", "TOO_LARGE" -> Outcome.Reason.INVALID;
       default -> Outcome.Reason.FORBIDDEN;

@@ -55,7 +55,7 @@ record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient asking) {
 
   /** Catches up with the release log if needed: another node may just have published a release. */
   private NetworkTask withKnownReleases(NetworkTask body) {
-    if (body.loads().stream().anyMatch(need -> facts.releases(need).isEmpty())) {
+    if (body.loads().stream().anyMatch(need -> facts.releases(need).findAny().isEmpty())) {
       var _ = KnownLog.await(facts.registry(), asking);
     }
     return body instanceof NetworkTask.RunComponent(var component, var range, var work)

@@ -191,6 +191,8 @@ public final class Routes {
 
   /** Lists statements in readable form, or with {@code after}, the later ones as signed. */
   private static Report statements(FleetApi fleet, ApiRequest request) {
+    String about = request.query("about", "");
+    boolean outlines = request.query("outlines", "").equals("true");
     if (request.query("after", "").isEmpty()) {
       ListPage page = fleet.queries().page(ResourceKind.STATEMENTS, ListParameters.of(request));
       return new Report(Map.of(), page.items(), page.next());
@@ -200,7 +202,11 @@ public final class Routes {
       throw new ApiException(
           ApiError.INVALID, "query parameter after='%d' is below 0".formatted(after));
     }
-    return fleet.queries().statements(after);
+    return outlines
+        ? fleet.queries().outlines(after)
+        : fleet
+            .queries()
+            .statements(after, about.isEmpty() ? List.of() : List.of(about.split(",", -1)));
   }
 
   private static ApiResponse submit(FleetApi fleet, SubmitRoutes submits, ApiRequest request) {
