@@ -61,56 +61,58 @@ final class AgedBench implements Callable<Integer> {
               text ->
                   out.printf("%5d s  %s%n", (System.nanoTime() - begun) / 1_000_000_000, text)
                       .flush();
-          Map<Figure, List<Double>> young = measure(percent / 1_000.0, rounds, progress);
-          List<Row> rows = new ArrayList<>();
-          measure(percent / 100.0, rounds, progress)
-              .forEach(
-                  (figure, old) ->
-                      rows.add(
-                          Row.limitedRatio(
-                              BENCH,
-                              figure.name(),
-                              new Row.Compared(
-                                  figure.unit(),
-                                  Samples.of(old).median(),
-                                  Samples.of(Objects.requireNonNull(young.get(figure))).median()),
-                              MAX_RATIO)));
-          return rows;
+          Path work = Files.createTempDirectory("mycelium-bench-aged");
+          try (Run young = new Run(work.resolve("young"), options.home(), progress);
+              Run old = new Run(work.resolve("old"), options.home(), progress)) {
+            young.age(AgedFleet.Age.FULL.times(percent / 1_000.0));
+            old.age(AgedFleet.Age.FULL.times(percent / 100.0));
+            for (int round = 0; round < rounds; round++) {
+              young.round(round);
+              old.round(round);
+            }
+            return old.figures.keySet().stream().map(figure -> row(figure, old, young)).toList();
+          } finally {
+            FileTree.delete(work);
+          }
         });
   }
 
-  private Map<Figure, List<Double>> measure(double share, int rounds, Consumer<String> progress)
-      throws IOException, InterruptedException {
-    Path work = Files.createTempDirectory("mycelium-bench-aged");
-    try (LoopbackMachines machines =
-        LoopbackMachines.sandboxed(work, options.home().resolve("mycelium"))) {
-      Run run = new Run(machines, machines.found(), work, progress);
-      run.age(AgedFleet.Age.FULL.times(share), EmptyBundle.in(options.home()));
-      for (int round = 0; round < rounds; round++) {
-        run.round(round);
-      }
-      return run.figures;
-    } finally {
-      FileTree.delete(work);
-    }
+  private static Row row(Figure figure, Run old, Run young) {
+    return Row.limitedRatio(
+        BENCH,
+        figure.name(),
+        new Row.Compared(figure.unit(), old.median(figure), young.median(figure)),
+        MAX_RATIO);
   }
 
-  /** One fleet and its figures. */
-  private static final class Run {
+  /** One fleet and its figures. It runs only within a call. */
+  private static final class Run implements AutoCloseable {
     private final Map<Figure, List<Double>> figures = new LinkedHashMap<>();
     private final LoopbackMachines machines;
     private final Path data;
     private final Path work;
+    private final EmptyBundle empty;
     private final Consumer<String> progress;
 
-    Run(LoopbackMachines machines, Path data, Path work, Consumer<String> progress) {
-      this.machines = machines;
-      this.data = data;
-      this.work = work;
-      this.progress = progress;
+    Run(Path work, Path home, Consumer<String> progress) throws IOException {
+      this.work = Files.createDirectory(work);
+      this.machines = LoopbackMachines.sandboxed(work, home.resolve("mycelium"));
+      this.data = work.resolve("machine-1");
+      this.empty = EmptyBundle.in(home);
+      this.progress = text -> progress.accept(work.getFileName() + ": " + text);
     }
 
-    void age(AgedFleet.Age age, EmptyBundle empty) throws IOException, InterruptedException {
+    double median(Figure figure) {
+      return Samples.of(Objects.requireNonNull(figures.get(figure))).median();
+    }
+
+    @Override
+    public void close() {
+      machines.close();
+    }
+
+    void age(AgedFleet.Age age) throws IOException, InterruptedException {
+      Path _ = machines.found();
       Files.writeString(
           Files.createDirectory(work.resolve("hello")).resolve("component.yaml"),
           "{component: hello, memory: 16 MiB, operations: {main: {command: [echo, hello]}}}");
@@ -135,6 +137,7 @@ final class AgedBench implements Callable<Integer> {
           Files.createDirectory(work.resolve("backups")).toString(),
           "--keep",
           "1");
+      command("down");
     }
 
     private void awaitSealed() throws IOException, InterruptedException {
@@ -158,7 +161,6 @@ final class AgedBench implements Callable<Integer> {
     }
 
     void round(int round) throws IOException, InterruptedException {
-      command("down");
       timed("start", "up", "--detach");
       timed("signing the log after the start", "audit", "checkpoints", "--sign");
       Deadline.pause(SETTLE);
@@ -172,6 +174,7 @@ final class AgedBench implements Callable<Integer> {
       String worker = work.resolve("machine-" + machines.size()).toString();
       String _ = machines.run(List.of("down", "--data", worker));
       timed("scheduled backup", "backup-schedule", "run");
+      command("down");
       add("journal", "MB", Files.size(data.resolve("journal/journal.mv.db")) / 1e6);
     }
 

@@ -13,6 +13,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.store.StatementStore;
+import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
@@ -71,7 +72,8 @@ final class ReleaseLogBench implements Callable<Integer> {
     long nanos = 0;
     try {
       for (int i = 1; i <= publications; i++) {
-        SignedStatement signed = publication(empty, i, folder.resolve("release.bundle"));
+        SignedStatement signed =
+            publication(empty, i, publisher, root.id(), folder.resolve("release.bundle"));
         bytes += signed.cose().length;
         long begun = System.nanoTime();
         log = log.replayed(signed, store);
@@ -94,7 +96,9 @@ final class ReleaseLogBench implements Callable<Integer> {
         Row.information(BENCH, "verifying the log", "s", nanos / 1e9));
   }
 
-  private SignedStatement publication(PreparedBundle empty, int number, Path file)
+  /** One of many publications of 100 components; the bundle is written to the file and deleted. */
+  static SignedStatement publication(
+      PreparedBundle empty, int number, SigningKey publisher, KeyId log, Path file)
       throws IOException {
     Declaration declaration =
         Declaration.of(
@@ -105,7 +109,7 @@ final class ReleaseLogBench implements Callable<Integer> {
     var _ = new PreparedBundle(declaration, empty.files()).sign(publisher, file);
     try (BundleReader reader = BundleReader.open(file)) {
       var verified = ComponentSignatureVerifier.verify(reader.envelope(), publisher.publicKeys());
-      return SignedStatement.sign(ReleaseStatement.Publish.of(verified), root.id(), publisher);
+      return SignedStatement.sign(ReleaseStatement.Publish.of(verified), log, publisher);
     } finally {
       Files.delete(file);
     }

@@ -161,7 +161,8 @@ public final class ExportReader implements JournalReader {
           StoredRow row = event.row();
           all.compute(
                   row.persistenceId(),
-                  (_, last) -> last == null || row.sequenceNr() == 1 ? new Offsets(row, last) : last)
+                  (_, last) ->
+                      last == null || row.sequenceNr() == 1 ? new Offsets(row, last) : last)
               .add(offset);
           return true;
         });

@@ -103,7 +103,7 @@ public final class Succession {
     return log.root().version() == 1
         ? List.of()
         : log.entriesFrom(1).stream()
-            .filter(entry -> entry.statement() instanceof ReleaseStatement.Rotate)
+            .filter(entry -> entry.other().orElse(null) instanceof ReleaseStatement.Rotate)
             .map(entry -> entry.signed().cose())
             .toList();
   }

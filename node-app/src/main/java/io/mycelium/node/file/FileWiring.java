@@ -57,7 +57,12 @@ public final class FileWiring {
     files.fetcher().early().follow(uploads);
     JournalReader journal = context.journal();
     PlannedFiles planned =
-        new PlannedFiles(journal, KeyRecords.of(context), files::read, limits.retention(), InstantSource.system());
+        new PlannedFiles(
+            journal,
+            KeyRecords.of(context),
+            files::read,
+            limits.retention(),
+            InstantSource.system());
     SealedDigests sealed =
         new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
     this.needed =

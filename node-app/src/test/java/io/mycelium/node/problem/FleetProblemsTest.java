@@ -109,7 +109,8 @@ final class FleetProblemsTest {
   @Test
   void member_tellsOfFilesWithOneCopy_andOfTheInputInItsQueue() {
     MemberFacts sent =
-        new MemberFacts(NOW, NOW, List.of(), null, days(31), false, false, 3, queue(1, 81), List.of());
+        new MemberFacts(
+            NOW, NOW, List.of(), null, days(31), false, false, 3, queue(1, 81), List.of());
     MemberFacts facts =
         Records.read(
             Json.readObject(Json.write(sent).getBytes(StandardCharsets.UTF_8), "facts"),
@@ -137,7 +138,8 @@ final class FleetProblemsTest {
     assertThat(
             MemberProblems.of(
                 "a",
-                new MemberFacts(NOW, null, List.of(), null, days(3), true, true, 0, queue(9, 0), List.of()),
+                new MemberFacts(
+                    NOW, null, List.of(), null, days(3), true, true, 0, queue(9, 0), List.of()),
                 NOW))
         .extracting(each -> each.problem().code())
         .containsExactly("audit-alarm", "release-log-waits", "expires", "cap-near");
@@ -153,7 +155,8 @@ final class FleetProblemsTest {
   @Test
   void backup_thatLacksAComponent_isListedHoweverNewItIs() {
     MemberFacts facts =
-        new MemberFacts(NOW, NOW, List.of("redis"), null, days(31), false, false, 0, queue(0, 0), List.of());
+        new MemberFacts(
+            NOW, NOW, List.of("redis"), null, days(31), false, false, 0, queue(0, 0), List.of());
 
     assertThat(MemberProblems.of("a", facts, NOW))
         .extracting(each -> each.problem().code() + ": " + each.problem().says())
@@ -163,7 +166,8 @@ final class FleetProblemsTest {
   private static List<Finding> ofBackups(boolean due, String failure, String lacks) {
     BackupHealth backups = new BackupHealth("a", due, failure, lacks);
     MemberFacts sent =
-        new MemberFacts(NOW, NOW, List.of(), backups, days(31), false, false, 0, queue(0, 0), List.of());
+        new MemberFacts(
+            NOW, NOW, List.of(), backups, days(31), false, false, 0, queue(0, 0), List.of());
     byte[] json = Json.write(sent).getBytes(StandardCharsets.UTF_8);
     return MemberProblems.of(
         "b", Records.read(Json.readObject(json, "facts"), MemberFacts.class), NOW);
