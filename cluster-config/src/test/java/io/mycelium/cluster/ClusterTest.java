@@ -66,7 +66,9 @@ class ClusterTest {
     systems.forEach(ActorSystem::terminate);
     systems.stream()
         .map(system -> system.getWhenTerminated().toCompletableFuture())
-        .forEach(ended -> ended.completeOnTimeout(Done.getInstance(), 20, SECONDS).join());
+        .map(ended -> ended.completeOnTimeout(Done.getInstance(), 6, SECONDS))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   @Test

@@ -256,6 +256,12 @@ final class ProblemStartsTest {
     }
 
     @Override
+    public Optional<StoredRow> last(String id) {
+      rowsRead++;
+      return feed.reversed().stream().filter(row -> row.persistenceId().equals(id)).findFirst();
+    }
+
+    @Override
     public long lastIndex() {
       return feed.size();
     }
