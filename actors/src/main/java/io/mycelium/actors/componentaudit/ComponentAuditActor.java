@@ -5,7 +5,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.event.WireMessage;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -26,8 +25,7 @@ public final class ComponentAuditActor
   /** Reads and writes the stored events. */
   public static final EventCodec<Recorded> EVENTS = EventCodec.of(Recorded.class);
 
-  /** The codec of snapshots. */
-  public static final EventCodec<Count> STATES = EventCodec.of(Count.class);
+  private static final EventCodec<Count> STATES = EventCodec.of(Count.class);
 
   /** The most events that share a write, which then has at most 256 KiB of their data. */
   private static final int MAX_BATCH = 16;
@@ -50,12 +48,7 @@ public final class ComponentAuditActor
 
   /** How many events are stored. */
   @EventType(name = "component-audit.state")
-  public record Count(long events) implements Folding<Recorded, Count> {
-    @Override
-    public Count after(Recorded event) {
-      return new Count(events + 1);
-    }
-  }
+  public record Count(long events) {}
 
   private final Cause cause;
 
@@ -79,7 +72,7 @@ public final class ComponentAuditActor
 
   @Override
   protected Count after(Count state, Recorded event) {
-    return state.after(event);
+    return new Count(state.events() + 1);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.mycelium.audit.retention;
 
-import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetState;
@@ -60,12 +59,7 @@ public final class Retained {
           new TrimmedType<>(
               ReleaseActor.KEY, ReleaseActor.EVENTS, ReleaseState.STORED, ReleaseState.EMPTY),
           new TrimmedType<>(
-              KeyValueActor.KEY, KeyValueActor.EVENTS, KeyValueState.CODEC, KeyValueState.EMPTY),
-          new TrimmedType<>(
-              ComponentAuditActor.KEY,
-              ComponentAuditActor.EVENTS,
-              ComponentAuditActor.STATES,
-              new ComponentAuditActor.Count(0)));
+              KeyValueActor.KEY, KeyValueActor.EVENTS, KeyValueState.CODEC, KeyValueState.EMPTY));
 
   private static final List<EntityTypeKey<?>> ENDING =
       List.of(TaskActor.KEY, JobActor.KEY, ItemPageActor.KEY, StepLogActor.KEY);
@@ -100,12 +94,8 @@ public final class Retained {
 
   /** The id of the node with which an entity ends, if there is one. */
   public static Optional<String> nodeOf(String persistenceId) {
-    String name = nameOf(persistenceId);
-    if (is(ComponentAuditActor.KEY, persistenceId)) {
-      return Optional.of(name.substring(name.indexOf('/') + 1));
-    }
     return is(NodeActor.KEY, persistenceId) || is(ComponentActor.KEY, persistenceId)
-        ? Optional.of(name.replaceFirst("/.*", ""))
+        ? Optional.of(nameOf(persistenceId).replaceFirst("/.*", ""))
         : Optional.empty();
   }
 

@@ -18,6 +18,8 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.StepId;
@@ -57,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sealing frees a store, loses nothing, and hides no change. */
 abstract class SealingContract {
   private static final String NOTES = "ComponentAudit|c/" + "a".repeat(64);
+  private static final String NODE = "Node|" + "a".repeat(64);
   static final String STORE = "KeyValue|c";
   private static final ExportOrder RECENT =
       new ExportOrder(ExportOrder.Format.NATIVE, null, null, true);
@@ -235,9 +238,8 @@ abstract class SealingContract {
   void entityOfADepartedNode_isRemovedWhole_howeverLong(@TempDir Path folder) throws IOException {
     JournalStore store = emptyStore();
     SignedLog log = new SignedLog(store, folder);
-    var note = new ComponentAuditActor.Recorded("note", 1, new byte[0]);
     for (int written = 0; written < eventsOfRound(); written += 150) {
-      log.write(NOTES, ComponentAuditActor.EVENTS, Collections.nCopies(150, note));
+      log.write(NODE, NodeActor.EVENTS, Collections.nCopies(150, new NodeEvent.Drained()));
     }
 
     log.seal(LogSealer.FILE_BYTES);
@@ -245,7 +247,22 @@ abstract class SealingContract {
     assertThat(log.free()).isEqualTo(1);
     assertThat(entities(log)).containsExactly(SealLog.ID);
     assertThat(store.reader().persistenceIds("", "", 9)).containsExactly(SealLog.ID);
-    assertThat(store.events().highest(NOTES)).isZero();
+    assertThat(store.events().highest(NODE)).isZero();
+  }
+
+  /** Components read them, as security-services does its certificates. */
+  @Test
+  void auditEventsOfComponents_stay_alsoAfterTheirNodeHasDeparted(@TempDir Path folder)
+      throws IOException {
+    SignedLog log = new SignedLog(emptyStore(), folder);
+    var note = new ComponentAuditActor.Recorded("note", 1, new byte[0]);
+    log.write(NOTES, ComponentAuditActor.EVENTS, Collections.nCopies(150, note));
+    List<StoredRow> before = log.feed();
+
+    log.seal(LogSealer.FILE_BYTES);
+    var _ = log.free();
+
+    assertThat(log.feed()).containsAll(before);
   }
 
   @Test
