@@ -118,10 +118,7 @@ record SealedFileKeeper(
       if (Files.notExists(link)) {
         link(seal);
       }
-    } else if (Files.exists(link) && holders(seal) >= COPIES) {
-      // The node has dropped a surplus copy to make room.
-      Files.delete(link);
-    } else if (Files.exists(link) && SealedCheck.matches(link, seal)) {
+    } else if (Files.exists(link) && holders(seal) < COPIES && SealedCheck.matches(link, seal)) {
       var _ = fleet.add(link);
       link(seal);
     }
