@@ -1,5 +1,6 @@
 package io.mycelium.node.erasure;
 
+import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.TaskFile;
@@ -11,14 +12,17 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -72,18 +76,23 @@ record EntityEvents(JournalReader journal) {
                     : Optional.empty());
   }
 
-  /** The plans of all rules that a schedule has had. */
+  /** The plans of all rules that a schedule has had, as far as the journal has them. */
   List<JobPlan> plans(ScheduleName schedule) {
     List<JobPlan> plans = new ArrayList<>();
-    journal.forEach(
-        prefix(ScheduleActor.KEY) + schedule,
-        1,
-        row -> {
-          if (ScheduleActor.EVENTS.decode(row.envelope().payload())
-              instanceof ScheduleEvent.RuleSet set) {
+    Consumer<Payload> add =
+        event -> {
+          if (ScheduleActor.EVENTS.decode(event) instanceof ScheduleEvent.RuleSet set) {
             plans.add(set.rule().plan());
           }
-        });
+        };
+    String id = prefix(ScheduleActor.KEY) + schedule;
+    Audited<ScheduleState> base = Retained.SCHEDULE.start(journal, id);
+    first(ScheduleActor.KEY, schedule.value()).ifPresent(add);
+    if (base.state().set() != null) {
+      plans.add(base.state().rule().plan());
+    }
+    journal.forEach(
+        id, Math.max(1, base.sequenceNr()) + 1, row -> add.accept(row.envelope().payload()));
     return plans;
   }
 

@@ -15,7 +15,10 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleRule;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
@@ -27,6 +30,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.routes.TasksApi;
@@ -174,6 +178,28 @@ final class ErasureTest {
 
     assertThat(tasks).map(task -> keys.read(task).isPresent()).containsExactly(false, false, true);
     assertThat(names()).noneMatch(each -> each.contains(":nightly"));
+  }
+
+  @Test
+  void scheduleWithABase_isErased_withTheRuleOfThatBase() {
+    ScheduleName name = new ScheduleName("old");
+    String id = "Schedule|old";
+    JobPlan erasable = plans.encrypted(PlanKeys.owner(name), plan(), null);
+    for (JobPlan plan : List.of(plan(), erasable)) {
+      var rule =
+          new ScheduleRule(
+              "@daily", "UTC", ScheduleRule.Overlap.SKIP, ScheduleRule.Missed.SKIP, plan);
+      write(id, ScheduleActor.EVENTS.encode(new ScheduleEvent.RuleSet(rule, ADA, Instant.EPOCH)));
+    }
+    write(id, ScheduleActor.EVENTS.encode(new ScheduleEvent.Paused()));
+    store.removal().trim(Retained.SCHEDULE.baseAt(store.reader(), id, 3), 2);
+
+    var _ = erase(targets.schedule(name));
+
+    assertThat(plans.template(erasable)).isEmpty();
+    assertThat(new EntityEvents(store.reader()).plans(name))
+        .map(JobPlan::isErasable)
+        .containsExactly(false, true);
   }
 
   @Test
