@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -99,6 +100,48 @@ public final class LogSealer {
       } finally {
         Files.deleteIfExists(draft);
       }
+    }
+  }
+
+  /**
+   * Seals again the ranges that are not freed yet, from the first whose file can't be had, as after
+   * a restore. The later ones follow, so that the last event of the log is still its last seal.
+   *
+   * @return whether a file was lost
+   */
+  public boolean replaceLost(Keeper keeper) throws IOException {
+    SealLog.State state = log.seals().current();
+    Optional<Seal> previous = Optional.empty();
+    boolean isLost = false;
+    for (Seal seal : state.seals()) {
+      isLost |= seal.lastIndex() > state.freedIndex() && log.sealed().find(seal).isEmpty();
+      if (isLost) {
+        Path draft = keeper.draft();
+        try {
+          Seal again = rewrite(draft, previous, seal);
+          keeper.keep(draft, again);
+          state = log.seals().append(state, again, events, log.clock().instant());
+        } finally {
+          Files.deleteIfExists(draft);
+        }
+      }
+      previous = Optional.of(seal);
+    }
+    return isLost;
+  }
+
+  private Seal rewrite(Path draft, Optional<Seal> previous, Seal seal) throws IOException {
+    if (!seal.signedIn(log.trust())) {
+      throw notIntact("no node of this fleet has signed the seal of " + seal.name());
+    }
+    Leaf last = Objects.requireNonNull(new FeedCursor(log.store(), seal.lastIndex() - 1).next());
+    try {
+      return write(
+          draft, previous, new SealedRange(last.name(), seal.tree().subtrees(), seal.latest()));
+    } catch (AuditException changed) {
+      // The removal has begun, so only the lost file has all events.
+      var _ = log.sealed().require(seal);
+      throw changed;
     }
   }
 

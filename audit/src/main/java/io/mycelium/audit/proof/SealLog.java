@@ -13,9 +13,9 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,13 +97,24 @@ public final class SealLog {
     Audited<String> head = Audited.at(row.envelope(), "");
     state =
         switch (EVENTS.decode(row.envelope().payload())) {
-          case Seal seal ->
-              new State(
-                  Stream.concat(state.seals().stream(), Stream.of(seal)).toList(),
-                  state.freedIndex(),
-                  head);
+          case Seal seal -> new State(with(seal), state.freedIndex(), head);
           case SealEvent.Freed freed -> new State(state.seals(), freed.lastIndex(), head);
         };
+  }
+
+  /** A second seal of a range that is not freed yet replaces the first. */
+  private List<Seal> with(Seal seal) {
+    List<Seal> seals = new ArrayList<>(state.seals());
+    for (int at = seals.size() - 1;
+        at >= 0 && seals.get(at).lastIndex() > state.freedIndex();
+        at--) {
+      if (seals.get(at).lastIndex() == seal.lastIndex()) {
+        seals.set(at, seal);
+        return List.copyOf(seals);
+      }
+    }
+    seals.add(seal);
+    return List.copyOf(seals);
   }
 
   /** Appends an event, unless another node has appended one after this state. */

@@ -117,7 +117,7 @@ final class SealingRounds {
     if (seals.sealedIndex() != seenIndex) {
       seenIndex = seals.sealedIndex();
       pause(seals.freedIndex() < seenIndex ? grace : Duration.ZERO);
-    } else if (seals.freedIndex() < seenIndex) {
+    } else if (seals.freedIndex() < seenIndex && !sealer.replaceLost(ports.files())) {
       free(seals);
     }
   }

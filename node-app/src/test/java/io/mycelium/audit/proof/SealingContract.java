@@ -266,6 +266,29 @@ abstract class SealingContract {
   }
 
   @Test
+  void fileThatIsLostBeforeTheRemoval_isWrittenAgain_unlessItsEventsHaveChanged(
+      @TempDir Path folder) throws IOException {
+    JournalStore store = emptyStore();
+    SignedLog log = new SignedLog(store, folder);
+    log.runMany(20);
+    List<StoredRow> before = log.feed();
+    log.seal(2_000);
+    LogSealer sealer = new LogSealer(log.proof(), store.events(), 2_000);
+    List<SealEvent.Seal> seals = log.proof().seals().current().seals();
+    assertThat(sealer.replaceLost(log.keeper())).isFalse();
+    Files.delete(log.proof().sealed().require(seals.get(1)));
+
+    assertThat(sealer.replaceLost(log.keeper())).isTrue();
+
+    assertThat(log.proof().seals().current().seals()).hasSameSizeAs(seals);
+    assertThat(log.free()).isEqualTo(20);
+    assertThat(whole(log)).isEqualTo(before);
+    assertThat(log.verify().fault()).isNull();
+    FileTree.delete(folder.resolve("archive"));
+    assertThatThrownBy(() -> sealer.replaceLost(log.keeper())).hasMessageContaining("is missing");
+  }
+
+  @Test
   void workThatOthersNeed_stays(@TempDir Path folder) throws IOException {
     SignedLog log = new SignedLog(emptyStore(), folder);
     String step = StepId.of(Digest.of(new byte[0]), 1).value();
