@@ -71,6 +71,7 @@ public final class LocalLog {
         () ->
             new Witnesses.Collected(
                 nodes.stream()
+                    .filter(node -> hasStanding(fleet.identity(node)))
                     .map(
                         node ->
                             CheckpointFile.shown(
@@ -94,6 +95,11 @@ public final class LocalLog {
     } catch (AuditException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** A new authority voids the certificate of a node that was revoked before. */
+  private static boolean hasStanding(NodeIdentity node) {
+    return !node.isOfReplacedAuthority() || node.authorities().members().contains(node.nodeId());
   }
 
   private static List<Path> sealedFolders(FleetDirectory fleet, JournalReader journal) {
