@@ -80,6 +80,9 @@ public final class AuthorityReplacement {
         return false;
       }
       requireCurrent(signed.get().authorities());
+      // A node that joined after the last check would be shut out.
+      deleteJoinTokens();
+      requireCurrent(signed.get().authorities());
       record.publish(signed.get(), log.root());
       done.accept("stored the root's statement in the journal");
       record.sync(log.root());
@@ -192,9 +195,13 @@ public final class AuthorityReplacement {
   }
 
   /** A join token names the authority, so an earlier one is of use only to a thief. */
-  private void activate() throws IOException {
+  private void deleteJoinTokens() {
     JoinTokens tokens = new JoinTokens(store, clock);
     tokens.all().forEach(token -> tokens.revoke(token.id()));
+  }
+
+  private void activate() throws IOException {
+    deleteJoinTokens();
     Path key =
         pending(fleet, files.authorities().all().size()).resolve(IdentityFiles.AUTHORITY_KEY);
     DurableFile.replace(

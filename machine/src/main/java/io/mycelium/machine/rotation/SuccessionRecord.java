@@ -30,8 +30,15 @@ public record SuccessionRecord(AuthorityFiles files, SharedRecords store) {
     Optional<Succession> stored = adopt(text, root);
     files
         .succession()
-        .filter(own -> stored.map(is -> own.authorities().follow(is.authorities())).orElse(true))
+        .filter(own -> !textOf(own).equals(text))
+        .filter(own -> stored.map(is -> givesWay(is, own)).orElse(true))
         .ifPresent(own -> store.swap(KIND, NAME, text, textOf(own)));
+  }
+
+  /** A thief can write the record until the journal has a new password. */
+  private boolean givesWay(Succession stored, Succession own) {
+    return own.authorities().follow(stored.authorities())
+        || stored.fault(files.fleet().fleet(), files.fleet().rootPublicKey()).isPresent();
   }
 
   /** Makes a succession the fleet's; refuses one that the nodes would not take. */
@@ -46,7 +53,7 @@ public record SuccessionRecord(AuthorityFiles files, SharedRecords store) {
     Optional<String> refusal = files.refusal(next, root);
     if (refusal.isPresent() || !store.swap(KIND, NAME, text, textOf(next))) {
       throw new WardenException(
-          "the new authority is refused, and nothing has changed: %s; repeat the command, with a new --draft if you gave one"
+          "the new authority is refused, and only the join tokens were deleted: %s; repeat the command, with a new --draft if you gave one"
               .formatted(refusal.orElse("another machine is replacing it too")));
     }
   }

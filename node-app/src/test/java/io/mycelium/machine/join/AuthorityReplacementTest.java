@@ -3,9 +3,11 @@ package io.mycelium.machine.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.audit.proof.NodeCheckpoints;
 import io.mycelium.audit.proof.Succession;
+import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.MutualTls;
@@ -26,6 +28,7 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.machine.rotation.SuccessionRecord;
+import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +37,10 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -244,6 +249,46 @@ final class AuthorityReplacementTest {
     assertThatThrownBy(() -> replacement().run(_ -> Optional.of(draft), this::spread, _ -> {}))
         .hasMessageContainingAll("late joined", "new --draft");
     assertThat(files.succession()).isEmpty();
+  }
+
+  @Test
+  void log_onAMachineWithARevokedNode_stillVerifies() throws IOException {
+    fleet.admit("node-2", CLOCK, RANDOM);
+    NodeId gone = new NodeId(fleet.identity("node-2").nodeId());
+    log =
+        log.replayed(
+            SignedStatement.sign(new ReleaseStatement.RevokeNode(gone, "gone"), root.id(), root));
+    JournalServer.start(fleet.journal(), 0).close();
+
+    replace(_ -> {});
+
+    assertThat(LocalLog.with(fleet.root(), (events, _) -> events.verdict(true, _ -> {})).fault())
+        .isNull();
+  }
+
+  @Test
+  void joinTokens_endBeforeTheListOfNodesIsStored() throws IOException {
+    JoinTokens tokens = new JoinTokens(store, CLOCK);
+    var _ = tokens.createFor("secret", "late", Duration.ofHours(1));
+
+    replace(
+        _ -> {
+          if (!store.all("authority").isEmpty()) {
+            assertThat(tokens.all()).isEmpty();
+          }
+        });
+  }
+
+  @Test
+  void record_thatTheRootHasNotSigned_givesWayToTheMachinesSuccession() throws IOException {
+    String forged = Base64.getEncoder().encodeToString(unsigned().encoded());
+    replace(_ -> {});
+    String genuine = store.get("authority", "succession");
+    assertThat(store.swap("authority", "succession", genuine, forged)).isTrue();
+
+    new SuccessionRecord(files, store).sync(log.root());
+
+    assertThat(store.get("authority", "succession").equals(genuine)).isTrue();
   }
 
   @Test
