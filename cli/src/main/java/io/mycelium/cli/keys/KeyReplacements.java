@@ -59,7 +59,9 @@ record KeyReplacements(
       AuthorityReplacement replacement =
           new AuthorityReplacement(
               fleet, store.records(), Statements.log(verb.fleet), InstantSource.system());
-      note.accept("the fleet's members are " + names(replacement.nodes(false).values()));
+      // All of them: no other command shows a stranger that has joined and never started.
+      List<String> members = replacement.nodes(false).values().stream().sorted().toList();
+      note.accept("the fleet's members are " + TerminalText.line(String.join(", ", members)));
       if (!isUsed(fleet) && !replacement.run(this::signed, this::spread, note)) {
         return SuccessionDraft.in(Objects.requireNonNull(options.draft)).orElseThrow().show(verb);
       }
