@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * and by a write from a node process that a restart of the node has superseded.
  *
  * <p>A deleted key keeps its version until a full store needs its place. It then counts as never
- * written: {@link #get} is empty, and the next write must expect version 0. So take the version
- * from a {@link WriteResult.Conflict} or a new read, and not from a deletion that you remember.
+ * written: {@link #get} is empty, and its version is 0. A put that expects an earlier version of it
+ * gets a {@link WriteResult.Conflict}, and the key then reads as deleted under a later version.
  */
 public interface KeyValueStore {
   /** The longest key in characters. */

@@ -79,20 +79,26 @@ final class KeyValueDecisions {
       return Outcome.unchanged(new KeyValueReply.Refused(refusal.get()));
     }
     long version = entry.map(KeyValueEntry::version).orElse(0L);
-    if (version != expectedVersion) {
+    ForgottenKeys forgotten = state.forgottenOrNone();
+    // A writer that caches versions learns only from a later entry, so the key is deleted anew.
+    boolean remembers =
+        entry.isEmpty() && expectedVersion > 0 && expectedVersion <= forgotten.version();
+    if (version != expectedVersion && !remembers) {
       return Outcome.unchanged(new KeyValueReply.Conflict(version));
     }
     // INVARIANT: versions are never reused, and a new key may be one that was forgotten.
-    ForgottenKeys forgotten = state.forgottenOrNone();
     long next =
         1
             + (entry.isPresent()
                 ? version
                 : replaced.map(forgotten::plus).orElse(forgotten).version());
     Outcome written =
-        new Outcome(
-            List.of(new KeyValueEvent.Put(key, value.clone(), next)),
-            new KeyValueReply.Written(next));
+        remembers
+            ? new Outcome(
+                List.of(new KeyValueEvent.Deleted(key, next)), new KeyValueReply.Conflict(next))
+            : new Outcome(
+                List.of(new KeyValueEvent.Put(key, value.clone(), next)),
+                new KeyValueReply.Written(next));
     return replaced
         .map(old -> written.after(new KeyValueEvent.Forgotten(old.key())))
         .orElse(written);

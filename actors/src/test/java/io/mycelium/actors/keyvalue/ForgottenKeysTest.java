@@ -65,9 +65,24 @@ final class ForgottenKeysTest {
     delete("k0000");
     delete("k0001");
     put("new", 0);
+    KeyValueState forgotten = state;
 
-    assertThat(put("k0000", 3)).isEqualTo(new KeyValueReply.Conflict(0));
     assertThat(put("k0000", 0)).isEqualTo(new KeyValueReply.Written(5));
+    state = forgotten;
+    assertThat(put("k0000", 3)).isEqualTo(new KeyValueReply.Conflict(5));
+    assertThat(put("k0000", 3)).isEqualTo(new KeyValueReply.Conflict(5));
+  }
+
+  @Test
+  void writer_thatRemembersAForgottenDeletion_readsALaterOne_andCanWrite() {
+    delete("k0000");
+    delete("k0001");
+    put("new", 0);
+
+    assertThat(put("k0000", 2)).isEqualTo(new KeyValueReply.Conflict(3));
+    assertThat(state.entry("k0000")).get().matches(is -> is.deleted() && is.version() == 3);
+    assertThat(state.entries()).hasSize(KeyValueStore.MAX_KEYS);
+    assertThat(put("k0000", 3)).isEqualTo(new KeyValueReply.Written(4));
   }
 
   @Test

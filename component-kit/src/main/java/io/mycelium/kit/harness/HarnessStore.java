@@ -122,6 +122,10 @@ public final class HarnessStore implements KeyValueStore {
   private WriteResult write(
       String what, String key, byte[] value, long expectedVersion, boolean deleted) {
     awaitAnswer(what + " " + key);
+    boolean isForgotten = expectedVersion > 0 && expectedVersion <= highestForgotten;
+    if (!deleted && isForgotten && !entries.containsKey(key)) {
+      tell(change(key, NOTHING, 0, true));
+    }
     long version = versionOf(key);
     if (version != expectedVersion) {
       return new WriteResult.Conflict(version);

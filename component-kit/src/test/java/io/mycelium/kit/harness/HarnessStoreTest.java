@@ -109,7 +109,8 @@ class HarnessStoreTest {
     assertThat(store.put("new", bytes(""), 0)).isEqualTo(new Written(3));
     assertThat(store.get("k7")).isEmpty();
     assertThat(store.get("k3")).isPresent();
-    assertThat(store.put("k7", bytes(""), 2)).isEqualTo(new Conflict(0));
-    assertThat(store.put("k7", bytes(""), 0)).isEqualTo(new Written(3));
+    assertThat(store.put("k7", bytes(""), 2)).isEqualTo(new Conflict(3));
+    assertThat(store.get("k7")).get().matches(is -> is.deleted() && is.version() == 3);
+    assertThat(store.put("k7", bytes(""), 3)).isEqualTo(new Written(4));
   }
 }
