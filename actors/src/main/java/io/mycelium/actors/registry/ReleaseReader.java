@@ -350,7 +350,11 @@ public final class ReleaseReader {
       return verdict;
     }
     int failed = summaryFailures;
-    if (page.summary() <= behind.log().lastIndex() + SummaryReader.MIN_GAIN
+    // Outlines wait for the witnesses of their summary; what the node used before must not.
+    boolean usedBefore =
+        behind.log().lastIndex() < seen.lastIndex() && seen.lastIndex() < page.summary();
+    if (usedBefore
+        || page.summary() <= behind.log().lastIndex() + SummaryReader.MIN_GAIN
         || failed >= SUMMARY_TRIES) {
       return verdict;
     }

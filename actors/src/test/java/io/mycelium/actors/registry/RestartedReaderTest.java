@@ -104,6 +104,17 @@ final class RestartedReaderTest {
   }
 
   @Test
+  void restart_withoutItsCopy_whileTheWitnessesAreBeforeTheSummary_usesWhatItUsedBefore() {
+    witnessed = SUMMARY - 1;
+    floor.set(SeenHead.Floor.of(fleet.log().upTo(4).head()));
+
+    ComponentRegistry registry = start(fleet);
+
+    await().atMost(LIMIT).until(() -> registry.lastIndex() > 0);
+    assertThat(registry.lastIndex()).isGreaterThanOrEqualTo(4);
+  }
+
+  @Test
   void restart_withARolledBackOrForkedLog_refusesIt() {
     Published longer = fleet.branch();
     longer.publish("2.0.0");
