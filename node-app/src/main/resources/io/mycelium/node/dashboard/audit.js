@@ -54,7 +54,7 @@ function fleetThen(past, at) {
   const loaded = instances.filter(isLoaded);
   const tasks = (...states) => count(sum(states, (state) => past['task-counts'][state] ?? 0));
   const inState = (state) => nodes.filter((node) => node.state === state).length;
-  const releases = factsOf(watch('/v1/releases', { every: 15_000 }).data);
+  const releases = factsOf(watch('/v1/releases?order=newest', { every: 15_000 }).data);
   const by = (fact) => releases.filter((release) => Date.parse(release[fact]) <= Date.parse(at)).length;
   return [
     el('.tiles',

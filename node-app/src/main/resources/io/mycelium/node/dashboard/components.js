@@ -18,13 +18,13 @@ const signers = (release) =>
 
 export function componentsView() {
   const [components, instances, releases] = need(
-    watch('/v1/components', { every: 5000 }), watch('/v1/instances'), watch('/v1/releases', { every: 5000 })).map(factsOf);
+    watch('/v1/components', { every: 5000 }), watch('/v1/instances'), watch('/v1/releases?order=newest', { every: 5000 })).map(factsOf);
   const byComponent = groups(instances, (instance) => instance.component);
   const of = (component) => byComponent.get(component.component) ?? [];
   const nodes = (component, test) => (of(component).some(test) ? plural(of(component).filter(test).length, 'node') : none());
   const search = (route.query.search ?? '').trim().toLowerCase();
   return [
-    header('Components', `${plural(components.length, 'component')} with ${plural(releases.length, 'release')}`),
+    header('Components', `${plural(components.length, 'component')} with ${plural(sum(components, (is) => is.releases), 'release')}`),
     el('.filters', searchBox('Search components')),
     table(components.filter((is) => is.component.includes(search)), (is) => is.component, [
       ['Component', (is) => componentLink(is.component), 'nowrap'],

@@ -19,7 +19,7 @@ function passes(node, instances) {
 }
 
 export function fleetView() {
-  const releases = factsOf(watch('/v1/releases', { every: 15_000 }).data);
+  const releases = factsOf(watch('/v1/releases?order=newest', { every: 15_000 }).data);
   const listed = watch('/v1/instances');
   const memory = watch('/v1/each-node/memory', { every: 5000 }).data?.items;
   const tasks = watch('/v1/task-counts').data;
@@ -75,7 +75,7 @@ export function nodeView(id) {
   const tasks = watch(withQuery('/v1/tasks', { node: id, order: 'newest', limit: 10 })).data;
   const role = watch(path`/v1/nodes/${id}/readiness`, { every: 5000 }).data?.facts;
   const memory = memoryOf(watch(withQuery('/v1/memory', { target: id }), { every: 5000 }).data);
-  const releases = factsOf(watch('/v1/releases', { every: 15_000 }).data);
+  const releases = factsOf(watch('/v1/releases?order=newest', { every: 15_000 }).data);
   const node = need(watch(path`/v1/nodes/${id}`))[0].facts;
   const own = factsOf(instances.data);
   return [
