@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -27,6 +28,10 @@ import java.util.function.Supplier;
 /** Serves the requests to erase. One that finds the work under way reports its progress. */
 final class ErasureRoutes {
   private static final Duration ANSWER_AFTER = Duration.ofSeconds(5);
+
+  /** An outcome that nobody fetches must not answer for later work with the same name. */
+  private static final Executor AFTER_OUTCOME_IS_OLD =
+      CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
   private final Targets targets;
   private final TaskEraser eraser;
@@ -94,6 +99,7 @@ final class ErasureRoutes {
             .completeOnTimeout(false, ANSWER_AFTER.toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (!ended) {
+      var _ = run.end().whenCompleteAsync((_, _) -> runs.remove(what, run), AFTER_OUTCOME_IS_OLD);
       return Resource.of(name, run.tally().progress());
     }
     runs.remove(what, run);
