@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** The records that lie among the keys of tasks. Their names have a colon, unlike ids. Blocks. */
 public record KeyRecords(SharedRecords store) {
+  /** The record {@code key:TASK} holds the name {@code key:TASK ID} of that task's key. */
+  public static final String RENAMED = "key:";
+
   /** The records in the store of a member. */
   public static KeyRecords of(NodeContext context) {
     return new KeyRecords(SystemStore.of(context.system()).records());
@@ -59,6 +62,9 @@ public record KeyRecords(SharedRecords store) {
 
   /** The task whose key has this name; empty for any other record. */
   public static Optional<TaskId> taskOf(String name) {
+    if (name.startsWith(RENAMED)) {
+      return Optional.of(new TaskId(name.substring(RENAMED.length()).split(" ", 2)[0]));
+    }
     return name.contains(":") ? Optional.empty() : Optional.of(new TaskId(name));
   }
 

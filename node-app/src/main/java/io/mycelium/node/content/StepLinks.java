@@ -13,11 +13,14 @@ public record StepLinks(KeyRecords records) {
 
   /** Notes a step before its submission, so that a crash hides none; returns the record's name. */
   public String add(TaskId user, TaskId step) {
-    String name = PREFIX + user + " " + step;
-    if (records.get(name).isEmpty()) {
-      records.add(name, "used");
+    // A store may refuse the name that an erased user with the same id has had.
+    for (int use = 1; ; use++) {
+      String name = PREFIX + user + " " + step + (use == 1 ? "" : " " + use);
+      if (records.get(name).isPresent()
+          || records.store().swap(KeyRecords.kindOf(name), name, "", "used")) {
+        return name;
+      }
     }
-    return name;
   }
 
   /** The names of the records of one run or item. */
@@ -36,6 +39,6 @@ public record StepLinks(KeyRecords records) {
 
   /** The step in the name of such a record. */
   public static TaskId stepOf(String name) {
-    return new TaskId(name.substring(name.indexOf(' ') + 1));
+    return new TaskId(name.split(" ", 3)[1]);
   }
 }

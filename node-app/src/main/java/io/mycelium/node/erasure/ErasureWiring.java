@@ -17,6 +17,7 @@ import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -46,6 +47,7 @@ public final class ErasureWiring {
     NodeRelay relay = NodeRelay.of(context);
     StoredTaskKeys keys = StoredTaskKeys.of(context);
     PlanKeys plans = PlanKeys.of(KeyRecords.of(context));
+    Targets targets = new Targets(new EntityEvents(archived), plans, keys);
     Supplier<Set<NodeId>> known = () -> store.peers().names().get().keySet();
     Function<String, ErasureLog> logs =
         who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
@@ -67,15 +69,20 @@ public final class ErasureWiring {
             archived,
             context.folders().appliedErasures(),
             new ErasureFollower.Nodes(
-                local::apply,
-                (worker, erasure) -> LocalErasure.on(worker, erasure, relay),
+                erasure -> local.apply(targets.withoutLaterTasks(erasure)),
+                (worker, erasure) ->
+                    relay.reachable().contains(worker)
+                        ? LocalErasure.on(worker, targets.withoutLaterTasks(erasure), relay)
+                        : Optional.empty(),
                 () -> context.reach().get().members(),
                 known),
-            (erasure, further) -> deleter.deleteFurther(erasure, further, logs.apply("core")),
+            (erasure, further) ->
+                deleter.deleteFurther(
+                    targets.withoutLaterTasks(erasure), further, logs.apply("core")),
             InstantSource.system()));
     context.repeatBlocking("expiring unused items", EXPIRE_EVERY, plans.uploads()::expire);
     return new ErasureRoutes(
-            new Targets(new EntityEvents(archived), plans, keys),
+            targets,
             new TaskEraser(
                 archived,
                 (task, command) -> ask(context, TaskActor.KEY, task.value(), command),

@@ -10,6 +10,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -260,6 +261,21 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
           "job %s has not ended; wait for it, or run 'mycelium job cancel %s'"
               .formatted(open.get(), open.get()));
     }
+  }
+
+  /**
+   * An entry of the log as a node may apply it late. Sealing frees ids, and one that has a key or
+   * plain content by now belongs to a later task, whose logs and output must stay.
+   */
+  Erasure withoutLaterTasks(Erasure entry) {
+    List<TaskId> erased =
+        entry.tasks().stream()
+            .filter(task -> keys.read(task).isEmpty())
+            .filter(task -> events.submission(task).filter(is -> is.encryption() == null).isEmpty())
+            .toList();
+    return erased.isEmpty()
+        ? new Erasure(entry.task(), true, 0, entry.nodes(), entry.files(), entry.untilMs())
+        : entry.ofAll(erased);
   }
 
   private boolean wasAsked(TaskId id) {

@@ -41,6 +41,7 @@ import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.content.StepLinks;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
@@ -296,6 +297,99 @@ final class ErasureTest {
     assertThat(start.apply(Set.of()))
         .as("on a restored journal")
         .containsExactly("first", "on-worker");
+  }
+
+  @Test
+  void schedule_whoseOldEventsAreRemoved_isErasedWithTheRuleInItsBase() {
+    ScheduleName name = new ScheduleName("aged");
+    String entity = "Schedule|" + name;
+    JobPlan erasable = plans.encrypted(PlanKeys.owner(name), plan(), null);
+    for (int times = 0; times < 4; times++) {
+      ScheduleRule rule =
+          new ScheduleRule(
+              "@daily", "UTC", ScheduleRule.Overlap.SKIP, ScheduleRule.Missed.SKIP, erasable);
+      write(
+          entity, ScheduleActor.EVENTS.encode(new ScheduleEvent.RuleSet(rule, ADA, Instant.EPOCH)));
+      write(entity, ScheduleActor.EVENTS.encode(new ScheduleEvent.Paused()));
+    }
+    store.removal().trim(Retained.SCHEDULE.baseAt(store.reader(), entity, 8), 1);
+
+    assertThat(new EntityEvents(store.reader()).plans(name)).containsOnly(erasable);
+    var _ = erase(targets.schedule(name));
+
+    assertThat(plans.template(erasable)).isEmpty();
+  }
+
+  @Test
+  void erasedId_getsNewKeysAndLinks_fromAStoreThatRefusesDeletedNames() {
+    SharedRecords refusing = refusingDeletedNames();
+    StoredTaskKeys again = new StoredTaskKeys(refusing, Runnable::run, new SecureRandom());
+    StepLinks links = new StepLinks(new KeyRecords(refusing));
+    TaskId item = new TaskId("job.again.1");
+    TaskId step = StepId.of(Digest.of(bytes("again")), 1);
+
+    for (int use = 0; use < 3; use++) {
+      for (TaskId task : List.of(item, step)) {
+        byte[] key = again.find(task, true).toCompletableFuture().join().orElseThrow();
+        assertThat(again.find(task, true).toCompletableFuture().join()).contains(key);
+        assertThat(again.read(task)).contains(key);
+      }
+      String link = links.add(item, step);
+      assertThat(links.add(item, step)).isEqualTo(link);
+
+      Target target = targets.job(new JobName("again"));
+      assertThat(target.tasks()).containsExactly(item, step);
+      target.tasks().forEach(task -> again.destroy(task).toCompletableFuture().join());
+      target.links().forEach(links.records()::delete);
+
+      assertThat(target.tasks()).allMatch(task -> again.read(task).isEmpty());
+      assertThat(links.of(item)).isEmpty();
+    }
+  }
+
+  /** The store, which then behaves as Cassandra does for ten days. */
+  private static SharedRecords refusingDeletedNames() {
+    Set<String> deletedNames = new HashSet<>();
+    return new SharedRecords() {
+      @Override
+      public Map<String, String> all(String kind) {
+        return store.records().all(kind);
+      }
+
+      @Override
+      public String get(String kind, String name) {
+        return store.records().get(kind, name);
+      }
+
+      @Override
+      public boolean swap(String kind, String name, String expected, String next) {
+        if (next.isEmpty()) {
+          deletedNames.add(name);
+        } else if (deletedNames.contains(name)) {
+          return false;
+        }
+        return store.records().swap(kind, name, expected, next);
+      }
+    };
+  }
+
+  @Test
+  void lateEntry_sparesLaterTasksWithItsIds_andStillNamesItsFiles() {
+    TaskId gone = new TaskId("used-once");
+    TaskId erasable = keyed("used-again");
+    TaskId plain = new TaskId("used-again-in-plain");
+    write(
+        "Task|" + plain,
+        TaskActor.EVENTS.encode(
+            new TaskEvent.Submitted(
+                plain, plan().template(), Digest.of(new byte[0]), ADA.cause("submit"), null)));
+    List<Digest> files = List.of(Digest.of(bytes("old")));
+    Erasure entry = new Erasure(erasable, true, 2, List.of(WORKER), files, 7);
+
+    assertThat(targets.withoutLaterTasks(entry.ofAll(List.of(erasable, gone, plain))))
+        .isEqualTo(entry.ofAll(List.of(gone)));
+    assertThat(targets.withoutLaterTasks(entry))
+        .isEqualTo(new Erasure(erasable, true, 0, List.of(WORKER), files, 7));
   }
 
   private TasksApi.ErasureFacts erase(Target target) {
