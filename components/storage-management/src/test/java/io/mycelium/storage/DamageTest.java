@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.api.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,6 +147,34 @@ class DamageTest extends TwoCopies {
     overwrite(file(A), LAST, 1, 7);
     keepOneCopy();
     assertHolds(file(A), 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"replaced", "given up", "outdated and given up"})
+  void absentCopy_withTheOnlyGoodBlock_isKept_andRepairsOnItsReturn(String fate) throws Exception {
+    stop(B);
+    if (fate.startsWith("outdated")) {
+      assertThat(io(A, "write -P 1 0 4096")).isTrue();
+    }
+    overwrite(file(A), LAST, 1, 7);
+    if (fate.equals("replaced")) {
+      start(C);
+      run(A, "mycelium.drain", on(B, "{'node':'%s','step':'removed'}"));
+      awaitList(LOST, "the copy on %s is up to date".formatted(C));
+    } else {
+      run(A, "replicate", "{'name':'data','replicas':1}");
+    }
+    start(B);
+    fleet.store().set("trash/" + B, Json.bytes(Map.of("ids", List.of(id()))));
+    run(B, "forwarded", "{'operation':'empty-trash'}");
+    assertThat(files(B, ".raw")).hasSize(1);
+
+    run(A, "replicate", "{'name':'data','replicas':%d}".formatted(fate.equals("replaced") ? 3 : 2));
+    assertThat(io(A, "read -P 1 0 2M")).isTrue();
+  }
+
+  private String id() throws Exception {
+    return file(A).toFile().getName().replace(".raw", "");
   }
 
   @Test

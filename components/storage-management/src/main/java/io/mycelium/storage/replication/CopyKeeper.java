@@ -131,6 +131,10 @@ final class CopyKeeper implements Runnable {
       String note =
           "the copy on %s is up to date; %d bytes were moved%s"
               .formatted(node, moved, hint(replaced));
+      // A former copy is deleted once this one is current, unless the record has lost blocks.
+      if (primary.repairs().hasLost()) {
+        primary.settle(it -> it.with(primary.repairs().reportedIn(it, storage.clock().instant())));
+      }
       primary.markCurrent(node, link, note);
       noted = note;
       if (shouldBeEqual || differs) {

@@ -124,15 +124,14 @@ final class Keepers {
    * before a scrub the staying ones may have damage that nobody has seen.
    */
   private Optional<NodeId> departing(Copies copies) {
-    boolean isReplaced =
-        copies.staying().stream().allMatch(primary::isEqual)
-            && copies.notes().difference().isEmpty()
-            && !scrub.isPending();
+    boolean areEqual = copies.staying().stream().allMatch(primary::isEqual);
+    boolean isReplaced = areEqual && copies.notes().difference().isEmpty() && !scrub.isPending();
     return copies.leaving().stream()
         .filter(
             node ->
-                !copies.current().contains(node)
-                    || (isReplaced && (node.equals(storage.self()) || scrub.hasCleared(node))))
+                copies.current().contains(node)
+                    ? isReplaced && (node.equals(storage.self()) || scrub.hasCleared(node))
+                    : !areEqual || scrub.hasCleared(node))
         .findFirst();
   }
 

@@ -203,6 +203,10 @@ final class Repairs {
     }
   }
 
+  synchronized boolean hasLost() {
+    return !lost.isEmpty();
+  }
+
   synchronized void beginScrub() {
     hasOverflowed = false;
   }

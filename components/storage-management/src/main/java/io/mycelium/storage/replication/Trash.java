@@ -1,5 +1,6 @@
 package io.mycelium.storage.replication;
 
+import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ public final class Trash {
     List<String> done = new ArrayList<>();
     for (VolumeRecord volume : storage.volumes().loadAll()) {
       if (unrecorded.remove(volume.id()) && !isListed(volume)) {
-        if (health(volume).good(volume).stream().noneMatch(health(volume)::serves)) {
+        if (mayBeNeeded(volume)
+            || health(volume).good(volume).stream().noneMatch(health(volume)::serves)) {
           hasUnconfirmed = true;
         } else {
           discard(volume, done);
@@ -57,6 +59,12 @@ public final class Trash {
     if (!done.isEmpty()) {
       storage.trash(storage.self()).remove(done);
     }
+  }
+
+  /** A former copy may have the only good version of a lost block, which a rebuild may yet find. */
+  private static boolean mayBeNeeded(VolumeRecord volume) {
+    Copies copies = volume.copies();
+    return !copies.damage().lost().isEmpty() || !copies.current().containsAll(copies.staying());
   }
 
   private Health health(VolumeRecord record) {
