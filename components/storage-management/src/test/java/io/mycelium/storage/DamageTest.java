@@ -178,6 +178,23 @@ class DamageTest extends TwoCopies {
   }
 
   @Test
+  void interruptedScrub_goesOnWhereItWas() throws Exception {
+    keepOneCopy();
+    stop(A);
+    overwrite(file(A), 0, 1, 7);
+    overwrite(file(A), LAST, 1, 7);
+    // A recovery makes a scrub due.
+    run(A, "recover", on(A, "{'name':'data','from':'%s'}"));
+    Path position = Files.writeString(file(A).resolveSibling(id() + ".scrub"), "1");
+
+    start(A);
+
+    await().atMost(Duration.ofSeconds(5)).until(() -> Files.notExists(position));
+    awaitList("at least " + LOST);
+    assertThat(run(A, "verify", DATA)).contains("2 damaged blocks");
+  }
+
+  @Test
   void lostBlock_staysLostThroughAMoveAndARecovery_untilItIsAccepted() throws Exception {
     keepOneCopy();
     overwrite(file(A), LAST, 4096, 0);

@@ -5,6 +5,7 @@ import io.mycelium.api.Registration;
 import io.mycelium.storage.volume.Checksums;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Damage;
+import io.mycelium.storage.volume.ScrubPosition;
 import io.mycelium.storage.volume.Sizes;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
@@ -126,6 +127,7 @@ final class Scrub {
       Pace pace = new Pace();
       var _ =
           run(
+              isSlow,
               (_, _) -> {
                 if (isSlow && !isRequested.get() && known().leaving().isEmpty()) {
                   pace.pause();
@@ -144,9 +146,14 @@ final class Scrub {
 
   /** Returns the nodes whose copies it has compared, this one first. */
   List<NodeId> run(Observer observer) throws IOException, InterruptedException {
+    return run(false, observer);
+  }
+
+  private List<NodeId> run(boolean isSlow, Observer observer)
+      throws IOException, InterruptedException {
     List<NodeId> replaced = replaced(known());
     Map<NodeId, Link> links = primary.currentLinks();
-    mend(observer);
+    mend(isSlow && replaced.isEmpty(), observer);
     List<NodeId> compared = new ArrayList<>(List.of(storage.self()));
     String difference = "";
     for (var copy : links.entrySet()) {
@@ -167,18 +174,26 @@ final class Scrub {
     return compared;
   }
 
-  private void mend(Observer observer) throws IOException, InterruptedException {
+  private void mend(boolean resumes, Observer observer) throws IOException, InterruptedException {
+    ScrubPosition position = new ScrubPosition(storage.files(), volume.id());
+    long start = resumes ? position.load() : 0;
     primary.disk().complete();
     primary.repairs().beginScrub();
-    for (long offset = 0; offset < volume.sizeBytes(); offset += Sizes.MIB) {
+    for (long offset = start; offset < volume.sizeBytes(); offset += Sizes.MIB) {
       try (Registration _ = primary.ranges().lock(offset, Sizes.MIB)) {
         var _ = primary.repairs().mendAll(offset, Sizes.MIB);
       }
       if (offset % Checksums.REGION_BYTES == 0) {
+        if (resumes && offset > start) {
+          position.store(offset);
+        }
         observer.at((double) offset / volume.sizeBytes(), "checking the blocks");
       }
     }
-    primary.repairs().endScrub();
+    position.delete();
+    if (start == 0) {
+      primary.repairs().endScrub();
+    }
   }
 
   /** Says how a node's copy differs; empty if it does not. */

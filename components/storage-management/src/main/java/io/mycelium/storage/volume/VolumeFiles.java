@@ -265,7 +265,7 @@ public final class VolumeFiles {
   /** Removes the copy of a volume that has gone to other nodes. */
   public synchronized void discard(VolumeRecord volume) {
     if (isDispensable(volume, Long.MAX_VALUE)) {
-      remove(List.of(path(volume.id(), "sums"), of(volume.id())));
+      remove(List.of(path(volume.id(), "scrub"), path(volume.id(), "sums"), of(volume.id())));
     } else {
       setAside(volume.id());
     }
