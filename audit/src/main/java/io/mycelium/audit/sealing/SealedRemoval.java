@@ -24,6 +24,8 @@ import io.mycelium.persistence.EventRemoval.Last;
 import io.mycelium.persistence.JournalCopies;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,10 @@ public final class SealedRemoval {
   private final EventRemoval store;
   private final long through;
   private final NeededWork needed;
+
+  /** The last sealed events of jobs, their pages and the records of runs. */
+  private final Map<String, Last> sealed = new HashMap<>();
+
   private long removed;
 
   /** The sealed events of an entity that the journal has, other than the first. */
@@ -81,41 +87,37 @@ public final class SealedRemoval {
   /** Returns how many entities were removed whole. Blocks. */
   public long run() {
     store.begin(through);
-    trimLivingEntities();
+    Map<String, Span> spans = new TreeMap<>();
+    scan("", Long.MAX_VALUE, row -> survey(row, spans));
+    trimLivingEntities(spans);
     forEachId(
         ScheduleActor.KEY,
         id -> needed.addSchedule(Retained.SCHEDULE.upTo(journal, id, Long.MAX_VALUE).state()));
-    scan(TaskActor.KEY, Long.MAX_VALUE, row -> needed.addTaskEvent(row, row.ordering() > through));
-    remove(JobActor.KEY, job -> !needed.hasJob(job));
+    removeSealed(JobActor.KEY, job -> !needed.hasJob(job));
     forEachId(JobActor.KEY, this::addJob);
-    remove(StepLogActor.KEY, this::isRemovableRun);
-    scan(
-        StepLogActor.KEY,
-        Long.MAX_VALUE,
-        row ->
-            needed.addRun(
-                Retained.nameOf(row.persistenceId()),
-                StepLogActor.EVENTS.decode(row.envelope().payload())));
-    remove(TaskActor.KEY, task -> !needed.hasTask(task));
-    remove(ItemPageActor.KEY, page -> !needed.hasPage(page));
+    removeSealed(StepLogActor.KEY, this::isRemovableRun);
+    forEachId(StepLogActor.KEY, this::addRun);
+    removeTasks();
+    removeSealed(ItemPageActor.KEY, page -> !needed.hasPage(page));
     store.finish(through);
     return removed;
   }
 
-  private void trimLivingEntities() {
-    Map<String, Span> spans = new TreeMap<>();
-    scan(
-        "",
-        through,
-        row -> {
-          if (Retained.trimmed(row.persistenceId()).isPresent()) {
-            spans.merge(
-                row.persistenceId(),
-                new Span(row.sequenceNr(), Last.of(row)),
-                (known, next) ->
-                    new Span(known.from() == 1 ? next.from() : known.from(), next.last()));
-          }
-        });
+  private void survey(StoredRow row, Map<String, Span> spans) {
+    String id = row.persistenceId();
+    if (Retained.is(TaskActor.KEY, id)) {
+      needed.addTaskEvent(row, row.ordering() > through);
+    } else if (row.ordering() <= through && Retained.ends(id) && Retained.trimmed(id).isEmpty()) {
+      sealed.put(id, Last.of(row));
+    } else if (row.ordering() <= through && Retained.trimmed(id).isPresent()) {
+      spans.merge(
+          id,
+          new Span(row.sequenceNr(), Last.of(row)),
+          (known, next) -> new Span(known.from() == 1 ? next.from() : known.from(), next.last()));
+    }
+  }
+
+  private void trimLivingEntities(Map<String, Span> spans) {
     String supervisor = Retained.prefixOf(FleetSupervisor.KEY) + FleetSupervisor.ID;
     Set<String> nodes =
         Retained.FLEET.upTo(journal, supervisor, Long.MAX_VALUE).state().nodes().keySet().stream()
@@ -168,38 +170,52 @@ public final class SealedRemoval {
         && !journal.openIds(task, "", 1).contains(task);
   }
 
-  /** Offers the store the entities of a type, each with its last sealed event so far. */
-  private void remove(EntityTypeKey<?> type, Predicate<String> isUnneeded) {
+  private void addRun(String id) {
+    journal.forEach(
+        id,
+        1,
+        row ->
+            needed.addRun(
+                Retained.nameOf(id), StepLogActor.EVENTS.decode(row.envelope().payload())));
+  }
+
+  private void removeSealed(EntityTypeKey<?> type, Predicate<String> isUnneeded) {
+    remove(
+        sealed.values().stream().filter(last -> Retained.is(type, last.persistenceId())).toList(),
+        isUnneeded);
+  }
+
+  /** Tasks are too many to hold. One that is offered before its last event is offered again. */
+  private void removeTasks() {
     Map<String, Last> found = new LinkedHashMap<>();
-    Runnable flush =
-        () -> {
-          found.keySet().removeIf(id -> !isUnneeded.test(Retained.nameOf(id)));
-          long before = removed;
-          removed += store.remove(List.copyOf(found.values()));
-          found.clear();
-          if (removed / LOG_EVERY > before / LOG_EVERY) {
-            LOG.info("removed {} sealed entities so far", removed);
-          }
-        };
     scan(
-        type,
+        Retained.prefixOf(TaskActor.KEY),
         through,
         row -> {
           if (found.size() >= ENTITIES_AT_ONCE && !found.containsKey(row.persistenceId())) {
-            flush.run();
+            remove(found.values(), task -> !needed.hasTask(task));
+            found.clear();
           }
           found.put(row.persistenceId(), Last.of(row));
         });
-    flush.run();
+    remove(found.values(), task -> !needed.hasTask(task));
+  }
+
+  private void remove(Collection<Last> entities, Predicate<String> isUnneeded) {
+    long before = removed;
+    removed +=
+        store.remove(
+            entities.stream()
+                .filter(last -> isUnneeded.test(Retained.nameOf(last.persistenceId())))
+                .toList());
+    if (removed / LOG_EVERY > before / LOG_EVERY) {
+      LOG.info("removed {} sealed entities so far", removed);
+    }
   }
 
   private void forEachId(EntityTypeKey<?> type, Consumer<String> action) {
     JournalCopies.forEachId(
         after -> journal.persistenceIds(Retained.prefixOf(type), after, PAGE), action);
-  }
-
-  private void scan(EntityTypeKey<?> type, long upTo, Consumer<StoredRow> action) {
-    scan(Retained.prefixOf(type), upTo, action);
   }
 
   private void scan(String prefix, long upTo, Consumer<StoredRow> action) {

@@ -25,7 +25,14 @@ final class EventTable {
       "SELECT "
           + COLUMNS
           + " FROM JOURNAL.EVENTS"
-          + " WHERE ORDERING > ? AND LEFT(PERSISTENCE_ID, ?) = ? ORDER BY ORDERING LIMIT ?";
+          + " WHERE ORDERING > ? AND ORDERING < ? AND LEFT(PERSISTENCE_ID, ?) = ?"
+          + " ORDER BY ORDERING LIMIT ?";
+  private static final String FIRST_AFTER =
+      "SELECT ORDERING FROM JOURNAL.EVENTS WHERE ORDERING > ? ORDER BY ORDERING LIMIT 1";
+
+  /** The most indexes that one statement searches for a prefix, so that it ends in time. */
+  static final int WINDOW = 10_000;
+
   private static final String HIGHEST =
       "SELECT COALESCE((SELECT SEQUENCE_NR FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ?1"
           + " ORDER BY PERSISTENCE_ID DESC, SEQUENCE_NR DESC LIMIT 1),"
@@ -37,6 +44,14 @@ final class EventTable {
           + " ORDER BY PERSISTENCE_ID LIMIT ?";
   private static final String LAST_SUFFIX =
       String.valueOf(Character.MAX_VALUE).repeat(Envelope.Content.MAX_ID_LENGTH);
+
+  /**
+   * The aim for one answer of the server. It writes a longer one than 64 KiB in parts and without
+   * {@code TCP_NODELAY}, so each would wait 40 ms for a delayed acknowledgement.
+   */
+  private static final int FETCH_BYTES = 40 << 10;
+
+  private static final int OTHER_COLUMNS_BYTES = 150;
 
   private EventTable() {}
 
@@ -65,12 +80,30 @@ final class EventTable {
 
   static List<StoredRow> inOrder(JournalSession session, long after, String idPrefix, int limit)
       throws SQLException {
-    PreparedStatement select = session.prepared(IN_ORDER);
-    select.setLong(1, after);
-    select.setInt(2, idPrefix.length());
-    select.setString(3, idPrefix);
-    select.setInt(4, limit);
-    return rows(select);
+    List<StoredRow> rows = new ArrayList<>();
+    for (long from = after, before = 0;
+        rows.size() < limit && before != Long.MAX_VALUE;
+        from = before - 1) {
+      // INVARIANT: first. Rows are committed in order, so a window before a row is complete.
+      before = idPrefix.isEmpty() ? Long.MAX_VALUE : firstAfter(session, from);
+      PreparedStatement select = session.prepared(IN_ORDER);
+      select.setLong(1, from);
+      select.setLong(2, before);
+      select.setInt(3, idPrefix.length());
+      select.setString(4, idPrefix);
+      select.setInt(5, limit - rows.size());
+      rows.addAll(rows(select));
+    }
+    return rows;
+  }
+
+  /** The first index after the window that follows this one; the highest number for none. */
+  private static long firstAfter(JournalSession session, long from) throws SQLException {
+    PreparedStatement select = session.prepared(FIRST_AFTER);
+    select.setLong(1, Math.min(from, Long.MAX_VALUE - WINDOW) + WINDOW);
+    try (ResultSet result = select.executeQuery()) {
+      return result.next() ? result.getLong(1) : Long.MAX_VALUE;
+    }
   }
 
   /** The last event of the entity, 0 for none. */
@@ -126,9 +159,12 @@ final class EventTable {
 
   private static List<StoredRow> rows(PreparedStatement select) throws SQLException {
     List<StoredRow> rows = new ArrayList<>();
+    int fetched = select.getFetchSize();
+    int bytes = 0;
+    int count = 0;
     try (ResultSet result = select.executeQuery()) {
       while (result.next()) {
-        rows.add(
+        StoredRow row =
             new StoredRow(
                 result.getLong(1),
                 result.getString(2),
@@ -137,7 +173,16 @@ final class EventTable {
                 result.getString(5),
                 result.getBytes(6),
                 result.getBytes(7),
-                result.getBytes(8)));
+                result.getBytes(8));
+        rows.add(row);
+        bytes += row.bytes().length + 2 * row.persistenceId().length() + OTHER_COLUMNS_BYTES;
+        if (++count == fetched) {
+          fetched = Math.max(1, FETCH_BYTES / (bytes / count));
+          result.setFetchSize(fetched);
+          select.setFetchSize(fetched);
+          bytes = 0;
+          count = 0;
+        }
       }
     }
     return rows;
