@@ -87,8 +87,8 @@ public final class SealedJournal implements JournalReader {
     if (Retained.isKeptWhole(persistenceId)) {
       return store.events(persistenceId, from, to, limit);
     }
-    Entity entity = entities.get(persistenceId);
-    entities.putLast(persistenceId, entity = entity == null ? find(persistenceId) : entity);
+    Entity entity = entities.computeIfAbsent(persistenceId, this::find);
+    entities.putLast(persistenceId, entity);
     if (entities.size() > MAX_ENTITIES) {
       entities.pollFirstEntry();
     }

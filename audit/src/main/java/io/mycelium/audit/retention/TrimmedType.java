@@ -31,7 +31,7 @@ public record TrimmedType<E, S extends Folding<E, S>>(
 
   /** The same from a known state on. */
   public Audited<S> after(Audited<S> known, JournalReader journal, long sequenceNr) {
-    return new Replay<>(events, empty, S::after).from(known, journal, sequenceNr);
+    return new Replay<>(events, empty, Folding::after).from(known, journal, sequenceNr);
   }
 
   /** The base that {@link #upTo} computes. */

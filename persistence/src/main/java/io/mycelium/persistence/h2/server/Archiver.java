@@ -32,7 +32,8 @@ final class Archiver {
   /** Fails like a taken sequence number if the entity of a new row is archived or was removed. */
   void requireContinuable(StoredRow row) throws SQLException {
     String id = row.persistenceId();
-    if (row.isSealed() && row.sequenceNr() > 1
+    boolean continues = row.isSealed() && row.sequenceNr() > 1;
+    if (continues
         ? number("SELECT SEQUENCE_NR" + LAST, id) < row.sequenceNr() - 1
         : number(STUB, id) > 0) {
       throw DbException.get(ErrorCode.DUPLICATE_KEY_1, id + " is archived or removed")
