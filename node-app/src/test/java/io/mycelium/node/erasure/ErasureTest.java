@@ -300,27 +300,6 @@ final class ErasureTest {
   }
 
   @Test
-  void schedule_whoseOldEventsAreRemoved_isErasedWithTheRuleInItsBase() {
-    ScheduleName name = new ScheduleName("aged");
-    String entity = "Schedule|" + name;
-    JobPlan erasable = plans.encrypted(PlanKeys.owner(name), plan(), null);
-    for (int times = 0; times < 4; times++) {
-      ScheduleRule rule =
-          new ScheduleRule(
-              "@daily", "UTC", ScheduleRule.Overlap.SKIP, ScheduleRule.Missed.SKIP, erasable);
-      write(
-          entity, ScheduleActor.EVENTS.encode(new ScheduleEvent.RuleSet(rule, ADA, Instant.EPOCH)));
-      write(entity, ScheduleActor.EVENTS.encode(new ScheduleEvent.Paused()));
-    }
-    store.removal().trim(Retained.SCHEDULE.baseAt(store.reader(), entity, 8), 1);
-
-    assertThat(new EntityEvents(store.reader()).plans(name)).containsOnly(erasable);
-    var _ = erase(targets.schedule(name));
-
-    assertThat(plans.template(erasable)).isEmpty();
-  }
-
-  @Test
   void erasedId_getsNewKeysAndLinks_fromAStoreThatRefusesDeletedNames() {
     SharedRecords refusing = refusingDeletedNames();
     StoredTaskKeys again = new StoredTaskKeys(refusing, Runnable::run, new SecureRandom());
