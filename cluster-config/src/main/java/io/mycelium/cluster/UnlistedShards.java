@@ -28,7 +28,7 @@ final class UnlistedShards {
     this.dueNanos = nanos.getAsLong();
   }
 
-  /** Those of these shards that are known to be unlisted; starts a check if one is due. */
+  /** The given shards that are known to be unlisted; starts a check if one is due. */
   synchronized List<String> among(Set<String> shards) {
     if (!shards.isEmpty() && nanos.getAsLong() - dueNanos >= 0) {
       dueNanos = nanos.getAsLong() + CHECK_EVERY.toNanos();

@@ -1,7 +1,7 @@
 package io.mycelium.actors.keyvalue;
 
 /**
- * What a store knows of the deleted keys that it has forgotten.
+ * The summary of the deleted keys that a store has forgotten.
  *
  * @param revision that of the last of their deletions
  * @param version the highest of their versions; a new key starts above it

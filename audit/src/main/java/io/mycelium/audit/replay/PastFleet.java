@@ -92,7 +92,7 @@ final class PastFleet {
         is -> log.release(is.component(), is.version()).filter(is::equals).isEmpty());
   }
 
-  /** Those of these releases that existed, as they were. */
+  /** The wanted releases that existed at the time, in their state then. */
   List<Resource> shown(List<Release> wanted) {
     PastReleases past = releases();
     return wanted.stream()

@@ -99,7 +99,7 @@ public final class BackupCommand extends FleetCommand {
     return report(this, target, done, leftOut);
   }
 
-  /** What no backup of this machine holds. */
+  /** The kinds of data that no backup of this machine holds. */
   static List<String> neverIncluded(Path data, boolean storedFiles) {
     List<String> leftOut = new ArrayList<>();
     if (Machine.of(data).filter(Machine::embedded).isPresent()) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.function.Consumer;
 
-/** What a restore does with the files in a backup's {@link SharedFolder}. */
+/** The ways in which a restore handles the files in a backup's {@link SharedFolder}. */
 public enum SharedRestore {
   /** Copies all, and refuses if one is missing or damaged. */
   ALL,

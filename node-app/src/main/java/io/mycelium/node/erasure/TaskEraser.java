@@ -48,7 +48,7 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
   interface StoredFiles {
     byte[] read(StoredFile list);
 
-    /** Those that a node has now. */
+    /** The given digests whose files a node has now. */
     Set<Digest> stored(List<Digest> some);
 
     void delete(List<Group> groups, ErasureLog log, Tally tally);

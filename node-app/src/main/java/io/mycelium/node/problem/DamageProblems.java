@@ -15,7 +15,7 @@ public final class DamageProblems {
   private DamageProblems() {}
 
   /**
-   * What the record of a volume says of its checksums. Each text may be empty.
+   * The findings of checksums in a volume's record. Each text may be empty.
    *
    * @param lost which blocks no copy can supply
    * @param repaired the last repair

@@ -41,7 +41,7 @@ final class VolatileDisk implements Medium, Disk {
     this.cached = new TreeMap<>(content);
   }
 
-  /** What is on the disk if the power fails now. Sectors are written whole unless they may tear. */
+  /** The disk after a power loss at this moment. Sectors are written whole unless they may tear. */
   VolatileDisk afterPowerLoss(SplittableRandom random, boolean sectorsTear) {
     Map<Long, byte[]> left = new HashMap<>(durable);
     List<Write> writes = new ArrayList<>(unforced);
