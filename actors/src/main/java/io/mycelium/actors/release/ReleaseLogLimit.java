@@ -17,8 +17,8 @@ public final class ReleaseLogLimit {
   static long checked(long bytes) {
     if (bytes < ReleaseLog.MIN_BYTES || bytes > ReleaseLog.CEILING_BYTES) {
       throw new IllegalArgumentException(
-          "%s is %d bytes; set it to between %d and %d MiB"
-              .formatted(KEY, bytes, ReleaseLog.MIN_BYTES >> 20, ReleaseLog.CEILING_BYTES >> 20));
+          "%s is %d bytes; set it to between %d MiB and %d GiB"
+              .formatted(KEY, bytes, ReleaseLog.MIN_BYTES >> 20, ReleaseLog.CEILING_BYTES >> 30));
     }
     return bytes;
   }

@@ -1,12 +1,9 @@
 package io.mycelium.actors.release;
 
 import io.mycelium.actors.event.Audited;
-import io.mycelium.actors.event.Envelope;
-import io.mycelium.distribution.release.ReleaseLog;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -15,61 +12,41 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * A snapshot plug-in that stores nothing. It starts {@link ReleaseLogActor} from the log that this
- * node has verified, if the journal's event at that index states the same tree head.
+ * A snapshot plug-in that stores nothing, and starts the entity from a {@link ReleaseLogReplay}.
  */
 public final class ReleaseLogRecovery extends SnapshotStore {
   static final String PLUGIN = "pekko.persistence.mycelium-release-log";
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReleaseLogRecovery.class);
+  /** Below the time limits of a recovery. After it the entity restarts, and asks again. */
+  private static final Duration LIMIT = Duration.ofSeconds(8);
+
   private static final Id ID = new Id();
 
-  /**
-   * The sources of a recovery on one node.
-   *
-   * @param verified the longest log that the node has verified and its witnesses have signed
-   * @param event the entity's event with a sequence number; blocks
-   */
-  public record Sources(Supplier<ReleaseLog> verified, LongFunction<Optional<Envelope>> event) {
-    Optional<Audited<ReleaseLogState>> state() {
-      ReleaseLog log = verified.get();
-      // INVARIANT: each event appends one statement, so its sequence number is that index.
-      return (log.lastIndex() == 0 ? Optional.<Envelope>empty() : event.apply(log.lastIndex()))
-          .filter(
-              last ->
-                  last.sequenceNr() == log.lastIndex()
-                      && ReleaseLogActor.EVENTS.decode(last.payload())
-                          instanceof ReleaseLogEvent.Appended appended
-                      && appended.treeRoot().equals(log.head().root()))
-          .map(last -> Audited.at(last, new ReleaseLogState(log)));
-    }
-  }
-
-  /** Names the sources of an actor system, before the entity starts. */
-  public static void use(ClassicActorSystemProvider system, Sources sources) {
-    ID.get(system).sources = Optional.of(sources);
+  /** Names the replay of an actor system, before the entity starts. */
+  public static void use(ClassicActorSystemProvider system, ReleaseLogReplay replay) {
+    ID.get(system).replay = Optional.of(replay);
   }
 
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    Optional<Sources> sources = ID.get(context().system()).sources;
     return FutureConverters.asScala(
-        CompletableFuture.supplyAsync(
-            () -> sources.flatMap(Sources::state).map(ReleaseLogRecovery::selected),
-            Thread::startVirtualThread));
+        ID.get(context().system())
+            .replay
+            .map(replay -> replay.state(LIMIT).thenApply(ReleaseLogRecovery::selected))
+            .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
   }
 
-  private static SelectedSnapshot selected(Audited<ReleaseLogState> state) {
-    LOG.info("the release log continues from statement {}, as verified here", state.sequenceNr());
-    return SelectedSnapshot.create(
-        new SnapshotMetadata(state.persistenceId(), state.sequenceNr(), 0), state);
+  private static Optional<SelectedSnapshot> selected(Audited<ReleaseLogState> state) {
+    return state.sequenceNr() == 0
+        ? Optional.empty()
+        : Optional.of(
+            SelectedSnapshot.create(
+                new SnapshotMetadata(state.persistenceId(), state.sequenceNr(), 0), state));
   }
 
   @Override
@@ -94,7 +71,7 @@ public final class ReleaseLogRecovery extends SnapshotStore {
   }
 
   private static final class Holder implements Extension {
-    volatile Optional<Sources> sources = Optional.empty();
+    volatile Optional<ReleaseLogReplay> replay = Optional.empty();
   }
 
   private static final class Id extends AbstractExtensionId<Holder> {

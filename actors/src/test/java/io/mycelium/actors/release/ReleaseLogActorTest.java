@@ -1,6 +1,7 @@
 package io.mycelium.actors.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
@@ -28,6 +29,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import java.io.IOException;
@@ -37,9 +39,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
@@ -132,22 +137,71 @@ class ReleaseLogActorTest {
     assertThat(read.statements()).hasSize(1);
   }
 
+  private Envelope event(String pattern) {
+    return log.<ReleaseLogReply>runCommand(
+            reply -> new ReleaseLogCommand.Append(delegation(pattern), CAUSE, reply))
+        .event();
+  }
+
+  /** A replay that reads pages of one event, and notes each number that it asks for. */
+  private static ReleaseLogReplay replay(
+      ReleaseLog own, List<Envelope> events, LongConsumer asked) {
+    return new ReleaseLogReplay(
+        () -> own,
+        from -> {
+          asked.accept(from);
+          return events.stream().skip(from - 1).limit(1).toList();
+        },
+        StatementStore.temporary());
+  }
+
   @Test
   void recovery_fromTheNodesLog_needsTheJournalToHaveItsHead() {
-    byte[] statement = delegation("acme.*");
-    Envelope event =
-        log.<ReleaseLogReply>runCommand(
-                reply -> new ReleaseLogCommand.Append(statement, CAUSE, reply))
-            .event();
-    ReleaseLog same = log.getState().state().log();
-    ReleaseLog forked =
-        ReleaseLog.rootedIn(ROOT.publicKeys()).replayed(new SignedStatement(delegation("beta.*")));
+    List<Envelope> events = List.of(event("acme.*"), event("beta.*"), event("gamma.*"));
+    ReleaseLog whole = log.getState().state().log();
+    ReleaseLog forked = whole.upTo(1).replayed(new SignedStatement(delegation("other.*")));
+    ReleaseLog longer = whole.replayed(new SignedStatement(delegation("other.*")));
 
-    assertThat(new ReleaseLogRecovery.Sources(() -> same, _ -> Optional.of(event)).state())
-        .contains(log.getState());
-    assertThat(new ReleaseLogRecovery.Sources(() -> forked, _ -> Optional.of(event)).state())
-        .isEmpty();
-    assertThat(new ReleaseLogRecovery.Sources(() -> same, _ -> Optional.empty()).state()).isEmpty();
+    Map.of(
+            whole.upTo(2),
+            List.of(2L, 3L, 4L),
+            forked,
+            List.of(2L, 1L, 2L, 3L, 4L),
+            longer,
+            List.of(4L, 1L, 2L, 3L, 4L))
+        .forEach(
+            (own, expected) -> {
+              List<Long> asked = new ArrayList<>();
+              var state = replay(own, events, asked::add).state(Duration.ofMinutes(1)).join();
+
+              assertThat(state.state().log().head()).isEqualTo(whole.head());
+              assertThat(state.head()).isEqualTo(log.getState().head());
+              assertThat(asked).isEqualTo(expected);
+            });
+  }
+
+  @Test
+  void recovery_longerThanItsLimit_goesOnAndVerifiesNothingTwice() {
+    List<Envelope> events = List.of(event("acme.*"), event("beta.*"), event("gamma.*"));
+    CompletableFuture<Boolean> journalAnswers = new CompletableFuture<>();
+    List<Long> asked = new CopyOnWriteArrayList<>();
+    ReleaseLogReplay replay =
+        replay(
+            ReleaseLog.rootedIn(ROOT.publicKeys()),
+            events,
+            from -> {
+              if (from > 1 && journalAnswers.join()) {
+                asked.add(from);
+              }
+            });
+
+    assertThatThrownBy(replay.state(Duration.ofMillis(1))::join)
+        .hasMessageContaining("still verifying");
+    var later = replay.state(Duration.ofMinutes(1));
+    journalAnswers.complete(true);
+
+    assertThat(later.join().state().log().head()).isEqualTo(log.getState().state().log().head());
+    assertThat(asked).containsExactly(2L, 3L, 4L);
   }
 
   @Test

@@ -17,7 +17,7 @@ final class ReleaseLogLimitTest {
   void checked_outsideOfTheRange_isRefused() {
     for (long bytes : new long[] {-1, ReleaseLog.MIN_BYTES - 1, ReleaseLog.CEILING_BYTES + 1}) {
       assertThatThrownBy(() -> ReleaseLogLimit.checked(bytes))
-          .hasMessageContainingAll(bytes + " bytes", "between 64 and 4096 MiB");
+          .hasMessageContainingAll(bytes + " bytes", "between 64 MiB and 1024 GiB");
     }
   }
 }

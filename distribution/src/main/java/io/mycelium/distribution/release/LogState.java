@@ -81,10 +81,6 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   /** Decides whether the log accepts a statement whose signatures were verified. */
   Verdict judge(Told told, long maxBytes) {
     Verdict verdict = judgeSaid(told);
-    if (verdict instanceof Verdict.Added && history.lastIndex() >= ReleaseLog.MAX_STATEMENTS) {
-      return refused(
-          Reason.LOG_FULL, "a log has at most %d statements".formatted(ReleaseLog.MAX_STATEMENTS));
-    }
     return verdict instanceof Verdict.Added(LogState next)
         ? next.history()
             .taken()

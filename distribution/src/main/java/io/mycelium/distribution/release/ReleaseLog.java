@@ -33,10 +33,10 @@ public final class ReleaseLog {
    * The largest size limit. Readers apply this one, so that they follow a log whatever the members
    * have configured.
    */
-  public static final long CEILING_BYTES = 4L << 30;
+  public static final long CEILING_BYTES = 1L << 40;
 
-  /** The most statements. */
-  public static final int MAX_STATEMENTS = 1 << 21;
+  /** The most statements; more than the largest log has room for. */
+  public static final int MAX_STATEMENTS = 1 << 30;
 
   /** About the heap that a statement takes on a node. */
   public static final int HEAP_PER_STATEMENT = 800;

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogEvent;
 import io.mycelium.actors.release.ReleaseLogRecovery;
+import io.mycelium.actors.release.ReleaseLogReplay;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
@@ -32,8 +33,10 @@ public record JournalStatements(JournalReader journal) {
                 events.from(index, PAGE).stream().map(is -> appended(is).statement()).toList());
     ReleaseLogRecovery.use(
         context.system(),
-        new ReleaseLogRecovery.Sources(
-            context.registry()::witnessed, index -> events.from(index, 1).stream().findFirst()));
+        new ReleaseLogReplay(
+            context.registry()::witnessed,
+            index -> events.from(index, PAGE),
+            context.registry().store()));
   }
 
   /** The times of the statements on the page that has this index. Blocks. */
