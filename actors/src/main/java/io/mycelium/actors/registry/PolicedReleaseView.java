@@ -73,6 +73,11 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
   }
 
   @Override
+  public boolean hasUsable(ComponentId component, VersionRange range) {
+    return registry.newest(component, range).filter(is -> !is.yanked()).isPresent();
+  }
+
+  @Override
   public Optional<String> whyNone(ComponentId component, VersionRange range) {
     return registry.whyNone(component, range);
   }

@@ -33,7 +33,7 @@ record Fallback(Revision revision, Map<NodeId, Target> targets) {
   /** Whether the release log still allows the version. */
   static boolean isUsable(Revisions.Proven earlier, ReleaseView releases) {
     VersionRange version = VersionRange.exactly(earlier.revision().version());
-    return releases.resolve(earlier.tasks().component(), version).isPresent();
+    return releases.hasUsable(earlier.tasks().component(), version);
   }
 
   boolean runsOn(NodeId node) {

@@ -205,6 +205,11 @@ public record FleetView(
      */
     Optional<String> whyNone(ComponentId component, VersionRange range);
 
+    /** Whether the range has a usable release, even if its manifest can't be read now. */
+    default boolean hasUsable(ComponentId component, VersionRange range) {
+      return resolve(component, range).isPresent();
+    }
+
     /**
      * The release that an instance on the node takes instead of the newest, by the rules of the
      * fleet.

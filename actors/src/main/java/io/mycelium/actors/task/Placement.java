@@ -120,7 +120,7 @@ public sealed interface Placement {
     for (Need need : body.loads()) {
       Optional<ReleaseFacts> release = view.releases().resolve(need.component(), need.range());
       if (release.isEmpty()) {
-        return new NoRelease(noRelease(need, view.releases()), true);
+        return unresolved(need, nodes, view.releases());
       }
       releases.add(release.get());
     }
@@ -207,6 +207,14 @@ public sealed interface Placement {
             need.range(),
             releases.logIndex(),
             releases.whyNone(need.component(), need.range()).map(why -> "; " + why).orElse(""));
+  }
+
+  private static Placement unresolved(
+      Need need, List<NodeFacts> nodes, FleetView.ReleaseView releases) {
+    String unread = "the manifest of %s can't be read now".formatted(need.component());
+    return releases.hasUsable(need.component(), need.range())
+        ? new Nowhere(nodes.stream().map(is -> new NotHere(is.node(), unread)).toList(), List.of())
+        : new NoRelease(noRelease(need, releases), true);
   }
 
   private static Optional<Placement> best(

@@ -55,6 +55,18 @@ class PlacementTest {
   }
 
   @Test
+  void of_whileTheManifestCanNotBeRead_waits() {
+    NetworkTask body =
+        new NetworkTask.RunComponent(Tasks.UNREAD, VersionRange.ANY, Tasks.work("run"));
+
+    assertThat(place(fleetOf(1), body))
+        .isEqualTo(
+            new Placement.Nowhere(
+                List.of(new Placement.NotHere(node(1), "the manifest of unread can't be read now")),
+                List.of()));
+  }
+
+  @Test
   void of_whenWhatWouldFitWasTakenBack_saysSo() {
     NetworkTask body =
         new NetworkTask.RunComponent(Tasks.WITHDRAWN, VersionRange.ANY, Tasks.work("run"));

@@ -34,6 +34,7 @@ final class Tasks {
   static final TaskId TASK = new TaskId("t-1");
   static final ComponentId SEARCH = new ComponentId("text-search");
   static final ComponentId WITHDRAWN = new ComponentId("withdrawn");
+  static final ComponentId UNREAD = new ComponentId("unread");
   static final ComponentId KEEPER = new ComponentId("keeps-data");
   static final Version ONE = Version.parse("1.0.0");
   static final Cause CAUSE = Cause.of("ada", "submit");
@@ -120,6 +121,11 @@ final class Tasks {
                         GIB / 4,
                         component.equals(KEEPER)))
                 : Optional.empty();
+          }
+
+          @Override
+          public boolean hasUsable(ComponentId component, VersionRange range) {
+            return component.equals(UNREAD) || ReleaseView.super.hasUsable(component, range);
           }
 
           @Override

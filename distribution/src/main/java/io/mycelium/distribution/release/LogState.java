@@ -154,7 +154,8 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
     Declaration declaration = verified.manifest().declaration();
     Optional<Release> named = catalogue.bundle(publish.component(), declaration.bundleVersion());
     if (named.isPresent()) {
-      return again(named.get(), verified);
+      Verdict again = again(named.get(), verified);
+      return again instanceof Verdict.Known ? unreplaced(publish).orElse(again) : again;
     }
     Optional<String> conflict =
         catalogue
@@ -223,6 +224,19 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
                             verified.manifest().version(),
                             withdrawn)))
         .orElseGet(() -> new Verdict.Known(earlier.index()));
+  }
+
+  /** A repeated publication adds no statement, so it can't yank what the first one did not. */
+  private Optional<Verdict> unreplaced(ReleaseStatement.Publish publish) {
+    return Optional.ofNullable(publish.replaces())
+        .map(version -> catalogue.find(publish.component(), version))
+        .filter(replaced -> replaced.withdrawn().isEmpty())
+        .map(
+            replaced ->
+                refused(
+                    Reason.VERSION_TAKEN,
+                    "%s %s is published already, and did not replace %s; use 'mycelium release yank'"
+                        .formatted(publish.component(), publish.version(), replaced.version())));
   }
 
   private static String taken(Release earlier, VerifiedManifest verified) {

@@ -69,6 +69,19 @@ class LongLogTest {
   }
 
   @Test
+  void append_ofAPublishedBundle_isRefusedIfItWouldReplaceAnotherVersion() throws IOException {
+    ReleaseStatement.Publish again = publication(HELLO, 8, PUBLISHER);
+
+    assertThat(whole.append(signed(again.replacing(version(7)), PUBLISHER)))
+        .isInstanceOfSatisfying(
+            AppendResult.Appended.class, is -> assertThat(is.fresh()).isFalse());
+    assertThat(whole.append(signed(again.replacing(version(6)), PUBLISHER)))
+        .isInstanceOfSatisfying(
+            AppendResult.Refused.class,
+            is -> assertThat(is.message()).contains("did not replace 1.6.0", "release yank"));
+  }
+
+  @Test
   void resume_afterARestart_hasTheLogWithoutReadingAStatement() throws IOException {
     follow(StatementStore.open(folder));
     Files.delete(folder.resolve("statements"));
