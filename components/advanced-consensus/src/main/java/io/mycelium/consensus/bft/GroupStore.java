@@ -5,11 +5,14 @@ import static io.mycelium.consensus.bft.InvalidDataException.require;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import io.mycelium.support.StoredValue;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * A group's entries in the fleet's key-value store: the key of each node, the first members, and
  * the last checkpoint of each epoch. Only the first members are taken on trust; each later epoch is
  * verified against the one before.
+ *
+ * <p>Members copy each epoch into the {@link EpochLog}, which tells a rewritten entry from a new
+ * one, and keeps the epochs that have left the store.
  */
 final class GroupStore {
+  /** The newest epochs stay in the store, where version 0.2.0 reads them. */
+  static final int STORED_EPOCHS = 256;
+
   private static final int FORMAT = 1;
 
   /** The format of an epoch's entry that holds a {@link Restart}. */
@@ -29,6 +38,14 @@ final class GroupStore {
   private final SignatureScheme scheme;
   private final Map<Long, Epoch> epochs = new ConcurrentHashMap<>();
   private final Map<Bytes, Optional<Member>> verifiedKeys = new ConcurrentHashMap<>();
+  private final EpochLog log;
+  private final Object reading = new Object();
+
+  /** The last epoch that is known to have left the store. */
+  private volatile long moved;
+
+  /** The last epoch that {@link #tidy} has found in the log. */
+  private long logged;
 
   GroupStore(ComponentContext context, String group, SignatureScheme scheme) {
     if (!group.matches("[a-z0-9-]{1,32}")) {
@@ -39,6 +56,7 @@ final class GroupStore {
     this.context = context;
     this.group = group;
     this.scheme = scheme;
+    this.log = new EpochLog(context.audit(), group);
   }
 
   String group() {
@@ -167,21 +185,113 @@ final class GroupStore {
     return new Encoder().text("bft-key").text(group).add(member).toBytes().array();
   }
 
-  private void readUpTo(long last) {
-    for (long number = epochs.size() + 1L; number <= last; number++) {
-      Optional<KeyValueStore.Entry> entry = context.keyValue().get(epochKey(number));
-      if (entry.isEmpty()) {
-        return;
+  /**
+   * Copies the epochs read so far into the log, and removes old ones from the store. One caller.
+   */
+  void tidy() {
+    if (epochs.isEmpty()) {
+      readUpTo(Long.MAX_VALUE);
+    }
+    long latest = epochs.size();
+    if (logged == latest) {
+      return;
+    }
+    for (long number = readMoved() + 1; number <= latest; number++) {
+      if (!log.has(number)) {
+        addToLog(number);
       }
-      epochs.putIfAbsent(number, read(entry.get(), epochs.get(number - 1)));
+    }
+    for (long number = moved + 1; number <= latest - STORED_EPOCHS && log.has(number); number++) {
+      move(number, latest);
+    }
+    log.release(latest);
+    logged = log.has(latest) ? latest : logged;
+  }
+
+  private void addToLog(long number) {
+    context
+        .keyValue()
+        .get(epochKey(number))
+        .ifPresent(entry -> log.add(number, new Bytes(entry.value())));
+  }
+
+  /** The deletion comes first, since a full store has no room for the new number. */
+  private void move(long number, long latest) {
+    Set<NodeId> gone = new HashSet<>();
+    epoch(number).orElseThrow().members().forEach(member -> gone.add(member.node()));
+    context.members().all().forEach(member -> gone.remove(member.node()));
+    for (long later = number + 1; later <= latest && !gone.isEmpty(); later++) {
+      epoch(later).orElseThrow().members().forEach(member -> gone.remove(member.node()));
+    }
+    // A node that returns registers its key again.
+    for (NodeId node : gone) {
+      delete(keyPrefix() + node);
+      delete(consentPrefix() + node);
+    }
+    delete(epochKey(number));
+    byte[] next = new Encoder().number(number).toBytes().array();
+    var _ =
+        new StoredValue(context.keyValue(), movedKey())
+            .update(Integer.MAX_VALUE, known -> numberOf(known) < number ? next : known);
+  }
+
+  private void delete(String key) {
+    KeyValueStore store = context.keyValue();
+    store.get(key).ifPresent(entry -> store.delete(key, entry.version()));
+  }
+
+  private long readMoved() {
+    long now = context.keyValue().get(movedKey()).map(entry -> numberOf(entry.value())).orElse(0L);
+    moved = now;
+    return now;
+  }
+
+  private static long numberOf(byte[] value) {
+    return value.length == 0 ? 0 : Decoder.decode(value, Decoder::number);
+  }
+
+  private void readUpTo(long last) {
+    while (epochs.size() < last) {
+      synchronized (reading) {
+        long number = epochs.size() + 1L;
+        Optional<Bytes> entry = entry(number);
+        if (entry.isEmpty()) {
+          return;
+        }
+        epochs.put(number, read(number, entry.get(), epochs.get(number - 1)));
+      }
     }
   }
 
-  private Epoch read(KeyValueStore.Entry entry, @Nullable Epoch before) {
+  /** Only version 1 proves that an entry is unchanged, but a new key may begin above it. */
+  private Optional<Bytes> entry(long number) {
+    KeyValueStore.Entry stored =
+        number <= moved ? null : context.keyValue().get(epochKey(number)).orElse(null);
+    if (stored == null && number > moved && number > readMoved()) {
+      return Optional.empty();
+    }
+    if (stored != null && !stored.deleted()) {
+      if (stored.version() == 1) {
+        return Optional.of(new Bytes(stored.value()));
+      }
+      if (!log.has(number)) {
+        log.add(number, new Bytes(stored.value()));
+      }
+    }
+    log.release(number - 1);
+    return Optional.of(log.get(number).orElseThrow(() -> missing(number)));
+  }
+
+  private IllegalStateException missing(long number) {
+    return new IllegalStateException(
+        "the fleet's log lacks the entry %s; if that lasts, start a new group with the setting bft.group"
+            .formatted(epochKey(number)));
+  }
+
+  private Epoch read(long number, Bytes entry, @Nullable Epoch before) {
     try {
-      require(entry.version() == 1, "it has been rewritten");
       return Decoder.decode(
-          entry.value(),
+          entry.array(),
           in ->
               before == null
                   ? Epoch.first(group, Member.readAll(in.format(FORMAT)), scheme)
@@ -189,7 +299,7 @@ final class GroupStore {
     } catch (InvalidDataException e) {
       throw new IllegalStateException(
           "the entry %s of the fleet's store is not valid: %s; start a new group with the setting bft.group"
-              .formatted(entry.key(), e.getMessage()),
+              .formatted(epochKey(number), e.getMessage()),
           e);
     }
   }
@@ -206,6 +316,10 @@ final class GroupStore {
 
   private String epochKey(long number) {
     return "bft/%s/epoch/%s".formatted(group, number);
+  }
+
+  private String movedKey() {
+    return "bft/%s/moved".formatted(group);
   }
 
   private String keyPrefix() {

@@ -188,6 +188,15 @@ final class LocalMember implements AutoCloseable {
       return;
     }
     GroupStore store = configured.get();
+    try {
+      review(store);
+    } finally {
+      // Also after a failure, which a full store may have caused.
+      store.tidy();
+    }
+  }
+
+  private void review(GroupStore store) throws IOException {
     ReplicaFile opened = open(store);
     List<Members.Member> fleet = context.members().all();
     Optional<Epoch> latest = follow(store, opened);
