@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.eclipse.jetty.server.Request;
 
 /** The fleet's own volumes, for one task on any node. */
 final class FleetVolumes implements NodeVolumes {
@@ -358,6 +359,7 @@ final class FleetVolumes implements NodeVolumes {
     long generation = Math.max(copies.history().floor(), copies.history().last().start());
     return copies
         .servedBy(copies.primary())
+        .with(copies.damage().withUnchecked(""))
         .with(new History(0, List.of(new History.Branch(0, generation))));
   }
 

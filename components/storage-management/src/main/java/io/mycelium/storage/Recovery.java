@@ -51,7 +51,9 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
             : Objects.toString(damage.refusal(name, primary).getMessage()));
     result.put(
         "repaired", damage.repairs() > volume.copies().damage().repairs() ? damage.repaired() : "");
-    result.put("checksums", !volume.isAttachedDirectly() && damage.unchecked().isEmpty());
+    result.put(
+        "checksums",
+        storage.files().checksums().exist(volume.id()) && damage.unchecked().isEmpty());
     return result;
   }
 
@@ -130,6 +132,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
     }
     // After an interrupted recovery the file is older than the record.
     Label label = storage.files().whole(volume);
+    storage.files().requireLostBlocksMarked(volume);
     Blocks.Content present = storage.content(volume, label).reporting(volume, task);
     install(
         volume,
@@ -170,6 +173,9 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
           "the file %s on node %s %s; choose another node, or name a file with --from-file"
               .formatted(files.of(volume.id()), storage.self(), problem));
     }
+    if (!acceptsDamage) {
+      files.requireLostBlocksMarked(volume);
+    }
     // A file that is only a label's length too long has a damaged label, which is written over.
     long content = stored.map(Label::sizeBytes).orElse(Math.max(1, length - Label.BYTES));
     Label label = next(volume, Sizes.rounded(content));
@@ -208,6 +214,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
                   Copies copies = it.copies().recoveredOn(storage.self(), history).noting(note);
                   return it.withSize(Math.max(it.sizeBytes(), label.sizeBytes()))
                       .with(copies.with(it.copies().damage().scrubbed(Instant.EPOCH)))
+                      .withDamage(damage -> damage.with(Damage.Doubt.NONE))
                       .withDamage(damage -> keepsDamage ? damage : damage.withLost(""))
                       .with(Claim.NONE);
                 });

@@ -211,6 +211,40 @@ class DamageTest extends TwoCopies {
     assertThat(io(C, "read -P 1 0 " + LAST)).isTrue();
   }
 
+  @Test
+  void lostBlock_staysLost_whenCopiesLoseTheirChecksums() throws Exception {
+    overwrite(file(A), LAST, 1, 7);
+    overwrite(file(B), LAST, 1, 8);
+    assertThat(run(A, "verify", DATA)).contains(LOST);
+    stop(A, B);
+    Files.delete(files(A, ".sums").getFirst());
+    start(B, A);
+    awaitList(LOST, "the copy on %s is up to date".formatted(A));
+    assertThat(io(A, "read %d 4096".formatted(LAST))).isFalse();
+
+    stop(A, B);
+    Files.delete(files(A, ".sums").getFirst());
+    Files.write(files(B, ".sums").getFirst(), new byte[100]);
+    start(A, B);
+    awaitList("unavailable", "has lost blocks and no checksums");
+    assertThat(refusal(A, "recover", on(A, "{'name':'data','from':'%s'}")))
+        .contains("--accept-damage");
+    assertThat(run(A, "recover", on(A, "{'name':'data','from':'%s','accept-damage':true}")))
+        .contains("healthy");
+    assertThat(io(A, "read -P 1 0 " + LAST)).isTrue();
+  }
+
+  @Test
+  void verify_afterDirectUseWithoutAResident_claimsNoChecksums() throws Exception {
+    keepOneCopy();
+    stop(A, B);
+    run(A, "attach", "{'user':'a'}");
+    assertThat(run(A, "verify", DATA)).contains("\"checksums\":false");
+    run(A, "detach", "{'user':'a'}");
+
+    assertThat(run(A, "verify", DATA)).contains("\"checksums\":false");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"one", "all", "cut"})
   void checksums_thatAreDamaged_areMadeAnew(String damage) throws Exception {

@@ -81,12 +81,24 @@ class ReplicaFaultsTest extends TwoCopies {
     start(A);
     assertThat(io(A, "write -P 2 0 1M")).isTrue();
     start(B);
-    awaitList("healthy", "--put-back' with the numbers [1]");
+    awaitList("healthy", "--put-back' with the numbers [1]", "--put-back 1' undoes that");
 
     assertThat(run(A, "recover", "{'name':'data','from':'%s','put-back':1}".formatted(A.value())))
-        .contains("healthy");
+        .contains("healthy")
+        .doesNotContain("undoes that");
     assertThat(io(B, "read -P 2 0 1M")).isTrue();
     assertThat(io(B, "read -P 1 1M 1M")).isTrue();
+  }
+
+  @Test
+  void rebuild_fromBlocksThatMatchTheirChecksums_raisesNoDoubt() throws Exception {
+    stop(B);
+    assertThat(io(A, "write -P 2 0 1M")).isTrue();
+    stop(A);
+    start(A, B);
+
+    awaitList("healthy", "--put-back' with the numbers [1]");
+    assertThat(run(A, "list", "")).doesNotContain("undoes that");
   }
 
   @Test

@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /** Finds volumes whose checksums have shown damage, or have no room. */
 public final class DamageProblems {
-  /** A repair is listed this long, since its disk may be failing. */
-  private static final Duration REPAIR_LISTED = Duration.ofDays(7);
+  /** How long a repair or a doubtful rebuild is listed. */
+  private static final Duration LISTED = Duration.ofDays(7);
 
   private DamageProblems() {}
 
@@ -20,8 +20,15 @@ public final class DamageProblems {
    * @param lost which blocks no copy can supply
    * @param repaired the last repair
    * @param unchecked which copy has no room for checksums
+   * @param doubt the last rebuild that may have spread damage
    */
-  public record Damage(String lost, String repaired, Instant repairedAt, String unchecked) {}
+  public record Damage(
+      String lost,
+      String repaired,
+      Instant repairedAt,
+      String unchecked,
+      String doubt,
+      Instant doubtAt) {}
 
   /** The problems of a volume. */
   public static List<Finding> of(String volume, Damage damage, Instant now) {
@@ -35,7 +42,15 @@ public final class DamageProblems {
               damage.lost(),
               "start the nodes of its other copies; if that does not help, write those blocks again, or run 'mycelium volume recover %s' with --from-snapshot NAME, or with --from NODE --accept-damage"
                   .formatted(volume)));
-    } else if (now.isBefore(damage.repairedAt().plus(REPAIR_LISTED))) {
+    } else if (now.isBefore(damage.doubtAt().plus(LISTED))) {
+      found.add(
+          Finding.of(
+                  ProblemCode.VOLUME_DAMAGED,
+                  subject,
+                  damage.doubt(),
+                  "check the volume's content, as with fsck; only if it is damaged, stop its user and run that command")
+              .since(damage.doubtAt()));
+    } else if (now.isBefore(damage.repairedAt().plus(LISTED))) {
       found.add(
           Finding.of(
                   ProblemCode.VOLUME_DAMAGED,

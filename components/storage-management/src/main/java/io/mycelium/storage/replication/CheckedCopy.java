@@ -61,6 +61,11 @@ final class CheckedCopy implements Disk {
   }
 
   @Override
+  public boolean isProven(long offset) throws IOException {
+    return !checksums.isAdopted(offset);
+  }
+
+  @Override
   public Reply execute(Request request) throws InterruptedException {
     try {
       if (request.length() == 0 || (request.type() == Nbd.READ && !request.has(Nbd.CHECKED))) {

@@ -2,6 +2,7 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Damage;
 import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.ReplacedBlocks;
 import io.mycelium.storage.volume.Storage;
@@ -163,7 +164,9 @@ final class CopyKeeper implements Runnable {
                     .formatted(node, 100 * done / volume.sizeBytes()));
     var safeguard =
         new Rebuild.Safeguard(
-            primary.missedBy(node), replaced::keep, (offset, length) -> mend(link, offset, length));
+            primary.missedBy(node),
+            blocks -> keep(replaced, blocks),
+            (offset, length) -> mend(link, offset, length));
     try {
       return scrub.comparing(node, link, it -> it.run(volume.sizeBytes(), safeguard, progress));
     } catch (IOException e) {
@@ -173,6 +176,21 @@ final class CopyKeeper implements Runnable {
       throw new IOException(link.whyClosed(), e);
     } finally {
       lacksRoom = replaced.hasFailed();
+    }
+  }
+
+  /** The record has the doubt before a block is replaced by one that may be damaged. */
+  private void keep(ReplacedBlocks replaced, Map<Long, byte[]> blocks)
+      throws IOException, InterruptedException {
+    replaced.keep(blocks);
+    String doubt =
+        "a rebuild has replaced blocks on %s by ones that no checksum proves, as after a crash; 'mycelium volume recover %s --from %s --put-back %d' undoes that"
+            .formatted(node, volume.name(), storage.self(), replaced.number());
+    for (long offset : blocks.keySet()) {
+      if (!known().damage().doubt().text().equals(doubt) && !primary.disk().isProven(offset)) {
+        primary.settle(
+            it -> it.with(it.damage().with(new Damage.Doubt(doubt, storage.clock().instant()))));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
+import java.io.IOException;
 
 /** A copy that answers requests. */
 @FunctionalInterface
@@ -15,6 +16,11 @@ interface Disk {
 
   /** Returns when it has tried to take its missing checksums from its data. */
   default void complete() throws InterruptedException {}
+
+  /** Whether a page that has passed its check is known to be as it was written. */
+  default boolean isProven(long offset) throws IOException {
+    return false;
+  }
 
   /** Reads, and checks if it can. */
   default Reply readChecked(long offset, long length) throws InterruptedException {

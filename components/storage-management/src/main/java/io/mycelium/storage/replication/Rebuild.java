@@ -28,7 +28,7 @@ final class Rebuild {
 
   /** Stores blocks by their offsets before they are replaced. */
   interface Keeper {
-    void keep(Map<Long, byte[]> blocks) throws IOException;
+    void keep(Map<Long, byte[]> blocks) throws IOException, InterruptedException;
   }
 
   /** Repairs a range that the caller holds, and returns the local pages that stay damaged. */
@@ -177,7 +177,7 @@ final class Rebuild {
 
   /** Sends the runs of data, and those of zeroes unless the copy has them already. */
   private void copyGood(long offset, int length, boolean targetIsZero, Safeguard safeguard)
-      throws IOException {
+      throws IOException, InterruptedException {
     byte[] data = local.read(offset, length);
     if (!targetIsZero) {
       keepUnexplained(offset, length, data, safeguard);
@@ -198,7 +198,7 @@ final class Rebuild {
   }
 
   private void keepUnexplained(long offset, int length, byte[] ours, Safeguard safeguard)
-      throws IOException {
+      throws IOException, InterruptedException {
     int[] pages =
         IntStream.iterate(0, at -> at < length, at -> at + PAGE_BYTES)
             .filter(at -> !safeguard.missed().contains(offset + at))

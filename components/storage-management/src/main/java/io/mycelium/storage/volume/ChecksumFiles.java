@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -17,6 +18,8 @@ import java.util.function.LongFunction;
 public record ChecksumFiles(VolumeFiles files) {
   /** Each version without checksums creates this file of the data directory when it serves. */
   public static final String EARLIER_VERSION = "boot-id";
+
+  private static final int ATTEMPTS = 3;
 
   private Path of(String id) {
     return files.path(id, "sums");
@@ -56,6 +59,24 @@ public record ChecksumFiles(VolumeFiles files) {
       made.ifPresent(Checksums::countRestored);
     }
     return made;
+  }
+
+  /** Whether a copy has checksums that count for it. */
+  public boolean exist(String id) {
+    // A session may change the label, or rename the file, between the two reads.
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      Label label = files.stored(id).orElse(null);
+      try (Checksums found = label == null ? null : existing(label, false).orElse(null)) {
+        if (found != null || (Files.notExists(of(id)) && Files.exists(draftOf(id)))) {
+          return true;
+        }
+      } catch (NoSuchFileException _) {
+        // The next attempt finds the renamed file.
+      } catch (IOException e) {
+        throw files.failure(e);
+      }
+    }
+    return false;
   }
 
   private boolean isDamaged(String id) {

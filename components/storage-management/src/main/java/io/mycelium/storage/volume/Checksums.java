@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,6 +21,9 @@ import java.util.zip.CRC32C;
  * <p>INVARIANT: outside of the header's dirty regions, pages and checksums are both on disk. After
  * a crash the dirty regions are <i>unknown</i>: their checksums are taken from the data. A page
  * that was found damaged is <i>marked</i> on disk, and stays damaged in an unknown region too.
+ *
+ * <p>Until its page is written again, a checksum that was taken from the data is <i>adopted</i>:
+ * the second table has its complement.
  *
  * <p>Callers must not use the same page at the same time.
  */
@@ -116,7 +120,7 @@ public final class Checksums implements Closeable {
     int[] sums = new int[pages.remaining() / PAGE_BYTES];
     for (int page = 0; page < sums.length; page++) {
       int sum = OF_ZEROES ^ crc(pages.slice(pages.position() + page * PAGE_BYTES, PAGE_BYTES));
-      sums[page] = sum == MARK ? MARK + 1 : sum;
+      sums[page] = sum == MARK || sum == ~MARK ? MARK + 1 : sum;
     }
     return sums;
   }
@@ -135,7 +139,8 @@ public final class Checksums implements Closeable {
     int[] first = entries(0, offset, sums.length);
     int[] second = entries(1, offset, sums.length);
     BitSet damaged = new BitSet();
-    if (Arrays.equals(sums, first) && Arrays.equals(sums, second)) {
+    if (Arrays.equals(sums, first)
+        && IntStream.range(0, sums.length).allMatch(page -> matches(second[page], sums[page]))) {
       return damaged;
     }
     requireHeader();
@@ -143,10 +148,11 @@ public final class Checksums implements Closeable {
     for (int page = 0; page < sums.length; page++) {
       boolean isMarked = first[page] == MARK || second[page] == MARK;
       boolean isKnown = !unknown.get(groupOf(offset + (long) page * PAGE_BYTES));
-      if (first[page] == sums[page] || second[page] == sums[page] || !(isMarked || isKnown)) {
-        restored.addAndGet(isKnown && !isMarked && first[page] != second[page] ? 1 : 0);
+      boolean inSecond = matches(second[page], sums[page]);
+      if (first[page] == sums[page] || inSecond || !(isMarked || isKnown)) {
+        restored.addAndGet(isKnown && !isMarked && !matches(second[page], first[page]) ? 1 : 0);
         first[page] = sums[page];
-        second[page] = sums[page];
+        second[page] = inSecond ? second[page] : isKnown ? sums[page] : ~sums[page];
       } else {
         // The first table goes on telling which content would be right.
         damaged.set(page);
@@ -161,6 +167,15 @@ public final class Checksums implements Closeable {
       countFailure();
     }
     return damaged;
+  }
+
+  private static boolean matches(int secondEntry, int sum) {
+    return secondEntry == sum || secondEntry == ~sum;
+  }
+
+  /** Whether a checked page may have been damaged before it got its checksum. */
+  public boolean isAdopted(long offset) throws IOException {
+    return entries(1, offset, 1)[0] == ~entries(0, offset, 1)[0];
   }
 
   /** The marked ones of these pages. */

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param repaired the last repair
  * @param unchecked which copy has no room for checksums
  * @param scrubbedAt when the last scrub ended
+ * @param doubt the last rebuild that may have spread damage
  */
 public record Damage(
     String lost,
@@ -23,9 +24,20 @@ public record Damage(
     String repaired,
     Instant repairedAt,
     String unchecked,
-    Instant scrubbedAt) {
+    Instant scrubbedAt,
+    Doubt doubt) {
+  /** A rebuild whose source had taken checksums from its data, and differed there. */
+  public record Doubt(String text, Instant at) {
+    public static final Doubt NONE = new Doubt("", Instant.EPOCH);
+
+    public Doubt {
+      at = at.truncatedTo(ChronoUnit.SECONDS);
+    }
+  }
+
   /** That of a volume which is due for a scrub. */
-  public static final Damage NONE = new Damage("", 0, "", Instant.EPOCH, "", Instant.EPOCH);
+  public static final Damage NONE =
+      new Damage("", 0, "", Instant.EPOCH, "", Instant.EPOCH, Doubt.NONE);
 
   /** Says that pages are lost; there may be more than were counted. */
   public Damage losing(long pages, boolean isExact, long firstOffset) {
@@ -35,7 +47,7 @@ public record Damage(
   }
 
   public Damage withLost(String text) {
-    return new Damage(text, repairs, repaired, repairedAt, unchecked, scrubbedAt);
+    return new Damage(text, repairs, repaired, repairedAt, unchecked, scrubbedAt, doubt);
   }
 
   /** Sets the number of repairs, of which the last was on this node. */
@@ -44,21 +56,25 @@ public record Damage(
     String text =
         "%d damaged blocks or checksums were repaired, the last on %s at %s"
             .formatted(total, node, at);
-    return new Damage(lost, total, text, at, unchecked, scrubbedAt);
+    return new Damage(lost, total, text, at, unchecked, scrubbedAt, doubt);
   }
 
   public Damage withUnchecked(String text) {
-    return new Damage(lost, repairs, repaired, repairedAt, text, scrubbedAt);
+    return new Damage(lost, repairs, repaired, repairedAt, text, scrubbedAt, doubt);
+  }
+
+  public Damage with(Doubt next) {
+    return new Damage(lost, repairs, repaired, repairedAt, unchecked, scrubbedAt, next);
   }
 
   public Damage scrubbed(Instant at) {
     return new Damage(
-        lost, repairs, repaired, repairedAt, unchecked, at.truncatedTo(ChronoUnit.SECONDS));
+        lost, repairs, repaired, repairedAt, unchecked, at.truncatedTo(ChronoUnit.SECONDS), doubt);
   }
 
   /** All findings, the gravest first. */
   public String text() {
-    return Stream.of(lost, unchecked, repaired)
+    return Stream.of(lost, doubt.text(), unchecked, repaired)
         .filter(it -> !it.isEmpty())
         .collect(Collectors.joining("; "));
   }
@@ -73,12 +89,22 @@ public record Damage(
 
   Map<String, Object> json() {
     return Map.of(
-        "lost", lost,
-        "repairs", repairs,
-        "repaired", repaired,
-        "repaired-at", repairedAt.getEpochSecond(),
-        "unchecked", unchecked,
-        "scrubbed-at", scrubbedAt.getEpochSecond());
+        "lost",
+        lost,
+        "repairs",
+        repairs,
+        "repaired",
+        repaired,
+        "repaired-at",
+        repairedAt.getEpochSecond(),
+        "unchecked",
+        unchecked,
+        "scrubbed-at",
+        scrubbedAt.getEpochSecond(),
+        "doubt",
+        doubt.text(),
+        "doubt-at",
+        doubt.at().getEpochSecond());
   }
 
   static Damage of(Fields json) {
@@ -88,6 +114,7 @@ public record Damage(
         json.text("repaired"),
         Instant.ofEpochSecond(json.number("repaired-at")),
         json.text("unchecked"),
-        Instant.ofEpochSecond(json.number("scrubbed-at")));
+        Instant.ofEpochSecond(json.number("scrubbed-at")),
+        new Doubt(json.text("doubt"), Instant.ofEpochSecond(json.number("doubt-at"))));
   }
 }

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Records by name in the component's store. They are hashed over a fixed set of keys, because a
- * deleted key counts towards the store's limit forever.
+ * Records by name in the component's store. They are hashed over a fixed set of keys, so that their
+ * number does not depend on the store's limit of keys.
  */
 public final class Records {
   private static final int BUCKETS = 512;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,11 @@ public final class ReplacedBlocks {
         .map(Integer::valueOf)
         .sorted()
         .toList();
+  }
+
+  /** The number of this rebuild's file, once it has kept a block. */
+  public int number() {
+    return Objects.requireNonNull(number);
   }
 
   /** Whether the last blocks that were offered could not be kept. */

@@ -107,7 +107,17 @@ public final class VolumeFiles {
                   ? "has no label, as after use by CSI"
                   : "is older than the last recorded write");
     }
+    requireLostBlocksMarked(volume);
     return label;
+  }
+
+  /** Throws if the volume has lost blocks, and this copy can't tell them from the others. */
+  public void requireLostBlocksMarked(VolumeRecord volume) {
+    if (!volume.copies().damage().lost().isEmpty() && !checksums().exist(volume.id())) {
+      throw VolumeException.unavailable(
+          "the copy of %s on node %s has lost blocks and no checksums; run 'mycelium volume recover' with --from-snapshot NAME, or with --from NODE --accept-damage"
+              .formatted(volume.name(), node));
+    }
   }
 
   /** The label of a file that is a whole copy of the volume, of any age; throws otherwise. */

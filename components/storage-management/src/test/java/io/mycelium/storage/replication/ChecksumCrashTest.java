@@ -9,6 +9,7 @@ import io.mycelium.storage.volume.Checksums;
 import io.mycelium.storage.volume.Label;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -195,6 +196,29 @@ class ChecksumCrashTest {
     sums.afterStep = () -> {};
     data.damage(START);
     assertThat(failing(copy).stream()).containsExactly(0);
+  }
+
+  @Test
+  void damage_inARegionThatWasDirtyAtACrash_isNotProven_untilItIsWritten() throws Exception {
+    Request write =
+        new Request(
+            Nbd.WRITE,
+            0,
+            START,
+            2 * PAGE,
+            ByteBuffer.wrap("x".repeat(2 * PAGE).getBytes(StandardCharsets.UTF_8)));
+    var _ = copy.execute(write);
+    data.damage(START);
+    Checksums reopened = Checksums.open(sums, label, false).orElseThrow();
+    copy = checked(data, reopened);
+    copy.complete();
+
+    assertThat(failing(copy).stream()).isEmpty();
+    assertThat(reopened.takeRestored()).isZero();
+    assertThat(copy.isProven(START)).isFalse();
+    assertThat(copy.isProven(START + PAGE)).isTrue();
+    var _ = copy.execute(write);
+    assertThat(copy.isProven(START)).isTrue();
   }
 
   @Test

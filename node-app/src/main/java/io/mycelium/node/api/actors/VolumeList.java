@@ -67,7 +67,9 @@ final class VolumeList {
         damage.path("lost").asText(),
         damage.path("repaired").asText(),
         Instant.ofEpochSecond(damage.path("repaired-at").asLong()),
-        damage.path("unchecked").asText());
+        damage.path("unchecked").asText(),
+        damage.path("doubt").asText(),
+        Instant.ofEpochSecond(damage.path("doubt-at").asLong()));
   }
 
   private static Map<String, JsonNode> records(EntityClient asking, String prefix) {
@@ -124,6 +126,7 @@ final class VolumeList {
             ? fault
             : Stream.of(
                     damage.lost(),
+                    damage.doubt(),
                     damage.unchecked(),
                     damage.repaired(),
                     !difference.isEmpty() ? difference : copies.path("note").asText())
