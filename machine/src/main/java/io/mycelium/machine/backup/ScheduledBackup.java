@@ -136,7 +136,7 @@ public final class ScheduledBackup {
             },
             folder.draft(),
             ports.progress());
-    shared.omission().ifPresent(lacks::add);
+    lacks.addAll(shared.omissions());
     Files.delete(journal);
     check();
     requireOwner(owner);

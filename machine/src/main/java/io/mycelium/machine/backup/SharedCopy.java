@@ -12,14 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,8 @@ final class SharedCopy {
   static final int SCRUB_PARTS = 32;
 
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern SEALED =
+      Pattern.compile(".*/sealed-\\d+-([0-9a-f]{" + SealEvent.Seal.NAME_DIGITS + "})\\.export");
 
   private final FleetDirectory fleet;
   private final BackupFolder folder;
@@ -40,7 +45,12 @@ final class SharedCopy {
   /** The last backup's archives and bundles that are yet to be listed; they need no new digest. */
   private final Map<String, SharedEntry> known = new HashMap<>();
 
-  private final Map<Digest, Path> damaged = new TreeMap<>();
+  /** The damaged files that this backup leaves out. */
+  private final List<Path> lost = new ArrayList<>();
+
+  /** The damaged files for which it lists an earlier copy, with that copy. */
+  private final NavigableMap<Path, Path> replaced = new TreeMap<>();
+
   private long listed;
   private long copied;
   private long copiedBytes;
@@ -127,10 +137,7 @@ final class SharedCopy {
     BasicFileAttributes is = Files.readAttributes(file, BasicFileAttributes.class);
     long modifiedMs = is.lastModifiedTime().toMillis();
     SharedEntry before = known.remove(name);
-    Digest expected =
-        before != null && before.bytes() == is.size() && isUnchanged(before, modifiedMs)
-            ? before.digest()
-            : named;
+    Digest expected = before != null && isSame(before, file, is) ? before.digest() : named;
     progress.accept("%d files, %d of them copied; now %s".formatted(listed, copied, name));
     if (expected != null) {
       SharedEntry entry = new SharedEntry(expected, is.size(), modifiedMs, name);
@@ -142,35 +149,80 @@ final class SharedCopy {
     }
     room.require(folder.path(), is.size());
     Digest found = shared.add(file, expected);
-    if (expected != null && !expected.equals(found)) {
-      damaged.put(expected, file);
-      return Optional.empty();
+    if (expected == null ? !found.hex().startsWith(digitsOf(name)) : !expected.equals(found)) {
+      return earlierCopy(file, expected, modifiedMs);
     }
     copied++;
     copiedBytes += is.size();
     return Optional.of(new SharedEntry(found, is.size(), modifiedMs, name));
   }
 
-  /** A sealed file is named by its digest, and its time changes while the fleet retains it. */
-  private static boolean isUnchanged(SharedEntry before, long modifiedMs) {
-    return before.modifiedMs() == modifiedMs
-        || before.name().contains(before.digest().hex().substring(0, SealEvent.Seal.NAME_DIGITS));
+  /** Whether a file should still have its earlier content: it is sealed, unchanged or cut off. */
+  private boolean isSame(SharedEntry before, Path file, BasicFileAttributes is) throws IOException {
+    String digits = digitsOf(before.name());
+    if (!digits.isEmpty()) {
+      return before.digest().hex().startsWith(digits);
+    }
+    return is.size() < before.bytes()
+        ? shared.has(before) && Files.mismatch(file, shared.path(before.digest())) == is.size()
+        : is.size() == before.bytes() && is.lastModifiedTime().toMillis() == before.modifiedMs();
+  }
+
+  /** The first digits of a sealed file's digest, which are in its name; empty for other files. */
+  private static String digitsOf(String name) {
+    Matcher sealed = SEALED.matcher(name);
+    return sealed.matches() ? sealed.group(1) : "";
+  }
+
+  /** Notes a damaged file, and lists the folder's good copy in its place, so that it stays. */
+  private Optional<SharedEntry> earlierCopy(Path file, @Nullable Digest digest, long modifiedMs)
+      throws IOException {
+    boolean isElsewhere = digest != null && file.endsWith(digest.hex()) && isOnSomeNode(digest);
+    if (digest == null || !holds(shared.path(digest), digest)) {
+      if (!isElsewhere) {
+        lost.add(file);
+      }
+      return Optional.empty();
+    }
+    if (!isElsewhere) {
+      replaced.put(file, shared.path(digest));
+    }
+    return Optional.of(
+        new SharedEntry(digest, Files.size(shared.path(digest)), modifiedMs, name(file)));
+  }
+
+  private boolean isOnSomeNode(Digest digest) throws IOException {
+    for (String node : fleet.nodeNames()) {
+      Path files = new NodeFolders(fleet.node(node)).files();
+      if (holds(files.resolve(digest.hex().substring(0, 2)).resolve(digest.hex()), digest)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean holds(Path file, Digest digest) throws IOException {
+    return Files.isRegularFile(file)
+        && SharedFolder.copy(file, OutputStream.nullOutputStream()).equals(digest);
   }
 
   private boolean isScrubbed(Digest digest) {
     return HexFormat.fromHexDigits(digest.hex(), 0, 2) % SCRUB_PARTS == scrubbed;
   }
 
-  /** The omission of the files that are damaged on each node of this machine that has them. */
-  Optional<String> omission() {
-    List<Path> lost =
-        damaged.entrySet().stream()
-            .filter(each -> Files.notExists(shared.path(each.getKey())))
-            .map(Map.Entry::getValue)
-            .toList();
-    return lost.stream()
-        .findFirst()
-        .map(first -> "%d damaged files, such as %s".formatted(lost.size(), first));
+  /** The omissions of the files that are damaged on each node of this machine that has them. */
+  List<String> omissions() {
+    List<String> omissions = new ArrayList<>();
+    if (!lost.isEmpty()) {
+      omissions.add("%d damaged files, such as %s".formatted(lost.size(), lost.getFirst()));
+    }
+    if (!replaced.isEmpty()) {
+      Map.Entry<Path, Path> first = replaced.firstEntry();
+      omissions.add(
+          "new copies of %d damaged files, and has earlier ones instead: replace %s with %s"
+              .formatted(replaced.size(), first.getKey(), first.getValue()));
+    }
+    return omissions;
   }
 
   /** A clause with the numbers of this copy. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.schedule.CronLine;
+import io.mycelium.audit.proof.SealEvent;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.operator.WardenException;
@@ -340,6 +341,58 @@ final class ScheduledBackupTest {
     Path rotten = Files.writeString(store("node-1", "once"), "rotten");
     assertThat(run(fleet).lacks()).containsExactly("1 damaged files, such as " + rotten);
     assertThat(shared(plan, text)).hasContent(text);
+  }
+
+  private Path seal(String text) throws IOException {
+    String digits = digest(text).hex().substring(0, SealEvent.Seal.NAME_DIGITS);
+    return write("archive/sealed-000000000000007-%s.export".formatted(digits), text);
+  }
+
+  @Test
+  void truncatedFiles_areNamed_andTheirEarlierCopiesStayInEachBackup() throws Exception {
+    BackupPlan plan = set(fleet, 1, false);
+    List<Path> files =
+        List.of(store("node-1", "input"), seal("events"), write("source/a.bundle", "bundle"));
+    run(fleet);
+    for (Path file : files) {
+      Files.writeString(file, Files.readString(file).substring(0, 2));
+    }
+
+    run(fleet);
+    FleetRestore.into(run(fleet).file(), temp.resolve("restored"), _ -> {});
+
+    assertThat(health(fleet).lacks())
+        .contains("3 damaged files", files.get(1) + " with " + shared(plan, "events"));
+    assertThat(files)
+        .map(
+            file ->
+                Files.readString(temp.resolve("restored").resolve(fleet.root().relativize(file))))
+        .containsExactly("input", "events", "bundle");
+  }
+
+  @Test
+  void sealedFiles_areCopiedOnce_keptWhenLost_andNeverTakenDamaged() throws Exception {
+    BackupPlan plan = set(fleet, 1, false);
+    Path linked = seal("linked");
+    Files.delete(linked);
+    Files.createLink(linked, store("node-1", "linked"));
+    Path lost = seal("lost");
+    Path rotten = Files.writeString(seal("rotten"), "ROTTEN");
+    assertThat(run(fleet).lacks()).containsExactly("1 damaged files, such as " + rotten);
+    seal("rotten");
+    Files.setLastModifiedTime(linked, FileTime.from(NOW));
+    Files.delete(lost);
+    absentArchives.add(lost);
+
+    ScheduledBackup.Taken second = run(fleet);
+    FleetRestore.into(second.file(), temp.resolve("restored"), _ -> {});
+
+    assertThat(second.lacks()).isEmpty();
+    assertThat(second.holds()).contains("4 more files", "of which 1 with");
+    assertThat(shared(plan, "ROTTEN")).doesNotExist();
+    assertThat(FinishedFiles.below(temp.resolve("restored/archive")))
+        .map(Files::readString)
+        .containsExactlyInAnyOrder("linked", "lost", "rotten");
   }
 
   @Test
