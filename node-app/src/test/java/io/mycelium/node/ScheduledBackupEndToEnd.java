@@ -3,6 +3,9 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.audit.proof.H2Log;
+import io.mycelium.audit.proof.LogSealer;
+import io.mycelium.audit.proof.SealEvent;
+import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.machine.backup.BackupFolder;
 import io.mycelium.machine.backup.BackupPlan;
 import io.mycelium.machine.backup.BackupRuns;
@@ -142,7 +145,47 @@ final class ScheduledBackupEndToEnd {
 
     String single = temp.resolve("single.backup").toString();
     fleet.done("backup", single);
-    assertThat(fleet.done("restore", "--check", single)).contains("it lacks 1 archives");
+    assertThat(fleet.refused("restore", "--check", single)).contains("lacks 1 archives");
+    assertThat(fleet.done("restore", "--check", single, "--allow-missing"))
+        .contains("it lacks 1 archives");
+  }
+
+  private Path sealAll() throws IOException {
+    Path archives = Files.createDirectories(fleet.data().resolve("archive"));
+    LogSealer.Keeper keeper =
+        new LogSealer.Keeper() {
+          @Override
+          public Path draft() {
+            return temp.resolve("draft");
+          }
+
+          @Override
+          public void keep(Path draft, SealEvent.Seal seal) throws IOException {
+            Files.move(draft, archives.resolve(seal.name()));
+          }
+        };
+    return LocalLog.with(
+        fleet.data(),
+        (log, events) -> {
+          new LogSealer(log, events, LogSealer.FILE_BYTES)
+              .sealBefore(log.clock().instant(), keeper, _ -> {});
+          return archives.resolve(log.seals().current().seals().getFirst().name());
+        });
+  }
+
+  @Test
+  void check_ofABackupWithoutItsSealedFile_isRefused() throws Exception {
+    fleet.done("restore", Program.HOME.resolve("compatibility/0.2.0/fleet.backup").toString());
+    Path sealed = sealAll();
+    String whole = temp.resolve("whole.backup").toString();
+    fleet.done("backup", whole);
+    Files.delete(sealed);
+    String lacking = temp.resolve("lacking.backup").toString();
+    fleet.done("backup", lacking);
+
+    assertThat(fleet.done("restore", "--check", whole)).contains("intact").doesNotContain("lacks");
+    assertThat(fleet.refused("restore", "--check", lacking))
+        .contains(String.valueOf(sealed.getFileName()), "--allow-missing");
   }
 
   @Test

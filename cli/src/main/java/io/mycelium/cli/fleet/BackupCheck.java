@@ -22,8 +22,18 @@ import java.util.stream.Stream;
 final class BackupCheck {
   private BackupCheck() {}
 
+  /** How a check treats the archives and sealed files that the event log names. */
+  enum Archives {
+    /** Verifies them, and refuses if one is missing. */
+    REQUIRED,
+    /** Verifies them if all are there. */
+    OPTIONAL,
+    /** Verifies only the journal. */
+    SKIPPED
+  }
+
   /** Restores a backup into a new folder below {@code work}, verifies it, and deletes it. */
-  static String of(Path backup, Path work, Consumer<String> status) {
+  static String of(Path backup, Path work, Archives archives, Consumer<String> status) {
     try {
       Path scratch = Files.createTempDirectory(work, "mycelium-check");
       // The folder holds all keys, so it must not outlive a Ctrl-C.
@@ -37,7 +47,7 @@ final class BackupCheck {
         return restored.fleet()
             + restored.components()
             + restored.shared()
-            + verifyLog(root, true, status);
+            + verifyLog(root, archives, status);
       }
     } catch (IOException e) {
       throw new WardenException(
@@ -55,21 +65,18 @@ final class BackupCheck {
     }
   }
 
-  /**
-   * Verifies the hash chains of a restored directory's event log; returns a clause on them.
-   *
-   * @param archives whether to include the archives, if the directory has all of them
-   */
-  static String verifyLog(Path root, boolean archives, Consumer<String> status) {
+  /** Verifies the hash chains of a restored directory's event log; returns a clause on them. */
+  static String verifyLog(Path root, Archives archives, Consumer<String> status) {
     status.accept("verifying the event log");
     try {
       return LocalLog.with(
           root,
           (log, _) -> {
-            List<Path> missing = archives ? missingArchives(log) : List.of();
+            boolean skips = archives == Archives.SKIPPED;
+            List<Path> missing = skips ? List.of() : missingArchives(log);
             Verdict verdict =
                 log.verdict(
-                    !archives || !missing.isEmpty(),
+                    skips || !missing.isEmpty(),
                     events -> status.accept("verified %d events".formatted(events)));
             if (verdict.fault() != null) {
               throw new WardenException(
@@ -77,14 +84,23 @@ final class BackupCheck {
                       .formatted(verdict.fault()));
             }
             return "; its %d events are intact".formatted(verdict.events())
-                + (missing.isEmpty()
-                    ? ""
-                    : "; it lacks %d archives of the event log, such as %s, so none was verified"
-                        .formatted(missing.size(), missing.getFirst().getFileName()));
+                + (missing.isEmpty() ? "" : lacking(missing, archives));
           });
     } catch (IOException e) {
       throw new WardenException("the backup's event log can't be read: " + e, e);
     }
+  }
+
+  private static String lacking(List<Path> missing, Archives archives) {
+    String lacks =
+        "lacks %d archives or sealed files of the event log, such as %s"
+            .formatted(missing.size(), missing.getFirst().getFileName());
+    if (archives == Archives.REQUIRED) {
+      throw new WardenException(
+          "the backup %s; put them into archive/ in the fleet directory and take a new backup, or add --allow-missing if other machines' backups or journal.sealed-folder have them"
+              .formatted(lacks));
+    }
+    return "; it %s, so none was verified".formatted(lacks);
   }
 
   static List<Path> missingArchives(JournalProof log) {

@@ -49,7 +49,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
               () -> copyJournal(status),
               () -> fetchBundles(status),
               this::absentArchives,
-              restored -> BackupCheck.verifyLog(restored, false, status),
+              restored -> BackupCheck.verifyLog(restored, BackupCheck.Archives.SKIPPED, status),
               FreeSpace.ofFileSystem(),
               InstantSource.system(),
               status));

@@ -66,20 +66,24 @@ public final class RestoreCommand extends FleetCommand {
   @Option(
       names = "--allow-missing",
       description =
-          "Restores a scheduled backup even if files in the folder 'shared' beside it are missing or damaged.")
+          "Restores a scheduled backup even if files in the folder 'shared' beside it are missing or damaged. With --check, accepts only that it lacks archives or sealed files.")
   private boolean allowMissing;
 
   @Override
   public Integer call() {
-    if (check ? journal != null || journalOnly || allowMissing : work != null) {
-      throw usage("--check takes only FILE and --work-dir, and --work-dir needs --check");
+    if (check ? journal != null || journalOnly : work != null) {
+      throw usage(
+          "--check takes only FILE, --work-dir and --allow-missing, and --work-dir needs --check");
     }
     if (check) {
       Path backup = file.toAbsolutePath().normalize();
       Path folder = work == null ? Path.of(System.getProperty("java.io.tmpdir")) : work;
+      BackupCheck.Archives archives =
+          allowMissing ? BackupCheck.Archives.OPTIONAL : BackupCheck.Archives.REQUIRED;
       String holds =
           withProgress(
-              "check: ", status -> BackupCheck.of(backup, folder.toAbsolutePath(), status));
+              "check: ",
+              status -> BackupCheck.of(backup, folder.toAbsolutePath(), archives, status));
       return done(
           new Resource(backup.toString(), Map.of("holds", holds)),
           "%s would restore %s".formatted(backup, holds));
