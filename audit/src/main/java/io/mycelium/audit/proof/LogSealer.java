@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Copies the oldest events that are not sealed yet into signed files, and records each file in the
@@ -49,6 +50,26 @@ public final class LogSealer {
 
     /** Returns when the draft is durable in its place. */
     void keep(Path draft, Seal seal) throws IOException;
+  }
+
+  /** A file is missing or damaged, and can't be written again. */
+  public static final class LostFileException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final String file;
+
+    private LostFileException(Seal seal, Throwable cause) {
+      super(
+          "the sealed file %s is missing or damaged, and the journal no longer has all its events"
+              .formatted(seal.name()),
+          cause);
+      this.file = seal.name();
+    }
+
+    /** The name of the file. */
+    public String file() {
+      return file;
+    }
   }
 
   /** A sealer of one log; {@code events} writes to its store. */
@@ -104,44 +125,50 @@ public final class LogSealer {
   }
 
   /**
-   * Seals again the ranges that are not freed yet, from the first whose file can't be had, as after
-   * a restore. The later ones follow, so that the last event of the log is still its last seal.
+   * Seals again the ranges that are not freed yet, and whose files are missing or damaged, as after
+   * a restore. The last seal is repeated, so that the log still ends with it.
    *
-   * @return whether a file was lost
+   * @param isGivenUp whether the operator accepts the loss of a file
+   * @return whether a file was written
+   * @throws LostFileException if the journal no longer has all events of such a file
    */
-  public boolean replaceLost(Keeper keeper) throws IOException {
+  public boolean replaceLost(Keeper keeper, Predicate<Seal> isGivenUp) throws IOException {
     SealLog.State state = log.seals().current();
+    boolean isReplaced = false;
     Optional<Seal> previous = Optional.empty();
-    boolean isLost = false;
     for (Seal seal : state.seals()) {
-      isLost |= seal.lastIndex() > state.freedIndex() && log.sealed().find(seal).isEmpty();
-      if (isLost) {
-        Path draft = keeper.draft();
-        try {
-          Seal again = rewrite(draft, previous, seal);
-          keeper.keep(draft, again);
-          state = log.seals().append(state, again, events, log.clock().instant());
-        } finally {
-          Files.deleteIfExists(draft);
+      if (seal.lastIndex() > state.freedIndex()
+          && !isGivenUp.test(seal)
+          && log.sealed().find(seal).filter(file -> SealedCheck.matches(file, seal)).isEmpty()) {
+        Seal again = replace(keeper, previous, seal);
+        state = log.seals().append(state, again, events, log.clock().instant());
+        if (again.lastIndex() < state.sealedIndex()) {
+          state = log.seals().append(state, state.seals().getLast(), events, log.clock().instant());
         }
+        isReplaced = true;
       }
       previous = Optional.of(seal);
     }
-    return isLost;
+    return isReplaced;
   }
 
-  private Seal rewrite(Path draft, Optional<Seal> previous, Seal seal) throws IOException {
+  private Seal replace(Keeper keeper, Optional<Seal> previous, Seal seal) throws IOException {
     if (!seal.signedIn(log.trust())) {
       throw notIntact("no node of this fleet has signed the seal of " + seal.name());
     }
     Leaf last = Objects.requireNonNull(new FeedCursor(log.store(), seal.lastIndex() - 1).next());
+    Path draft = keeper.draft();
     try {
-      return write(
-          draft, previous, new SealedRange(last.name(), seal.tree().subtrees(), seal.latest()));
+      Seal again =
+          write(
+              draft, previous, new SealedRange(last.name(), seal.tree().subtrees(), seal.latest()));
+      keeper.keep(draft, again);
+      return again;
     } catch (AuditException changed) {
       // The removal has begun, so only the lost file has all events.
-      var _ = log.sealed().require(seal);
-      throw changed;
+      throw new LostFileException(seal, changed);
+    } finally {
+      Files.deleteIfExists(draft);
     }
   }
 

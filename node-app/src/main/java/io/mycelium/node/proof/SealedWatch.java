@@ -7,6 +7,7 @@ import io.mycelium.audit.proof.Verdict;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.problem.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,25 +16,41 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Looks after the sealed files on one member, and checks them. One caller; calls block. */
 final class SealedWatch {
   private final JournalProof log;
   private final SealedFileKeeper files;
+  private final Supplier<ProblemSettings> problems;
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private volatile List<Seal> missing = List.of();
   private volatile Optional<String> misplaced = Optional.empty();
   private volatile Optional<String> difference = Optional.empty();
 
-  SealedWatch(JournalProof log, SealedFileKeeper files) {
+  SealedWatch(JournalProof log, SealedFileKeeper files, Supplier<ProblemSettings> problems) {
     this.log = log;
     this.files = files;
+    this.problems = problems;
+  }
+
+  /** The entry of {@code problems.ignore} that gives up one file. */
+  static String lossOf(String file) {
+    return ProblemCode.SEALED_FILE_LOST.text() + ":" + file;
+  }
+
+  /** The code alone gives up nothing: it is for files that are kept elsewhere. */
+  boolean isGivenUp(Seal seal) {
+    return problems.get().ignore().contains(lossOf(seal.name()));
   }
 
   /** Brings this machine's files to their place, and notes those that the member can't reach. */
   void tend() {
-    List<Seal> seals = log.seals().current().seals();
+    List<Seal> seals =
+        log.seals().current().seals().stream().filter(seal -> !isGivenUp(seal)).toList();
+    damaged.retainAll(seals.stream().map(Seal::name).collect(Collectors.toSet()));
     Optional<String> failure = Optional.empty();
     for (Seal seal : seals) {
       try {

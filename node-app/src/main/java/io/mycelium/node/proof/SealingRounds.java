@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ final class SealingRounds {
    * The surroundings of the rounds.
    *
    * @param retention zero while this node is not to seal
+   * @param isGivenUp whether the operator accepts the loss of a file
    * @param gate throws while a node is too old
    */
   record Ports(
@@ -55,6 +57,7 @@ final class SealingRounds {
       SealedFileKeeper files,
       Function<JobPlan, Stream<Digest>> stepKeys,
       Supplier<Duration> retention,
+      Predicate<Seal> isGivenUp,
       Runnable gate,
       SettledClock settled,
       LongSupplier nanos) {}
@@ -85,17 +88,22 @@ final class SealingRounds {
       step(retention, grace);
       failure = Optional.empty();
     } catch (IOException | RuntimeException e) {
-      String why = e instanceof IOException io ? RefusedException.reason(io) : e.getMessage();
       LOG.warn("old events stay in the journal: {}", e.toString());
-      failure =
-          Optional.of(
-              Finding.of(
-                  ProblemCode.SEALING_FAILING,
-                  "journal",
-                  "old events stay in the journal: " + why,
-                  "mend that, and sealing goes on within 10 minutes; for more room, raise files.max-bytes or set journal.sealed-folder"));
+      failure = Optional.of(findingOf(e));
       pause(grace);
     }
+  }
+
+  private static Finding findingOf(Exception e) {
+    String why = e instanceof IOException io ? RefusedException.reason(io) : e.getMessage();
+    return Finding.of(
+        ProblemCode.SEALING_FAILING,
+        "journal",
+        "old events stay in the journal: " + why,
+        e instanceof LogSealer.LostFileException lost
+            ? "put it into journal.sealed-folder or the fleet directory's archive/, or start the member that has it; to give it up, and delete the rest of its events for good, add %s to the setting problems.ignore"
+                .formatted(SealedWatch.lossOf(lost.file()))
+            : "mend that, and sealing goes on within 10 minutes; for more room, raise files.max-bytes or set journal.sealed-folder");
   }
 
   private void step(Duration retention, Duration grace) throws IOException {
@@ -110,14 +118,17 @@ final class SealingRounds {
             seal -> LOG.info("sealed the events up to {} into {}", seal.latest(), seal.name()));
         seals = ports.log().seals().current();
         for (Seal seal : seals.seals()) {
-          ports.files().tend(seal);
+          if (seal.lastIndex() > seals.freedIndex()) {
+            ports.files().tend(seal);
+          }
         }
       }
     }
     if (seals.sealedIndex() != seenIndex) {
       seenIndex = seals.sealedIndex();
       pause(seals.freedIndex() < seenIndex ? grace : Duration.ZERO);
-    } else if (seals.freedIndex() < seenIndex && !sealer.replaceLost(ports.files())) {
+    } else if (seals.freedIndex() < seenIndex
+        && !sealer.replaceLost(ports.files(), ports.isGivenUp())) {
       free(seals);
     }
   }
@@ -128,7 +139,7 @@ final class SealingRounds {
 
   private void free(SealLog.State seals) throws IOException {
     for (Seal seal : seals.seals()) {
-      if (seal.lastIndex() > seals.freedIndex()) {
+      if (seal.lastIndex() > seals.freedIndex() && !ports.isGivenUp().test(seal)) {
         ports.files().confirm(seal);
       }
     }

@@ -8,6 +8,7 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Outcome;
+import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.plugin.SystemStore;
@@ -45,7 +46,7 @@ final class SealingWiring {
     this.context = context;
     this.log = log;
     this.files = files;
-    this.watch = new SealedWatch(log, files);
+    this.watch = new SealedWatch(log, files, context.live().reading(ProblemSettings::from));
     this.check = Deadline.after(Collections.min(List.of(FIRST_CHECK, checkInterval())));
   }
 
@@ -62,6 +63,7 @@ final class SealingWiring {
                 files,
                 stepKeys,
                 this::retention,
+                watch::isGivenUp,
                 () -> gate.refusal("sealing the event log", SINCE).ifPresent(Outcome::orThrow),
                 context.folders().settledClock(),
                 System::nanoTime),

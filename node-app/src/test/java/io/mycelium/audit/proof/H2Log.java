@@ -26,7 +26,8 @@ public final class H2Log implements Tampering, AutoCloseable {
     this.store = JournalStores.open(server.connectionFile());
   }
 
-  JournalStore store() {
+  /** The served store. */
+  public JournalStore store() {
     return store;
   }
 

@@ -275,17 +275,19 @@ abstract class SealingContract {
     log.seal(2_000);
     LogSealer sealer = new LogSealer(log.proof(), store.events(), 2_000);
     List<SealEvent.Seal> seals = log.proof().seals().current().seals();
-    assertThat(sealer.replaceLost(log.keeper())).isFalse();
+    assertThat(sealer.replaceLost(log.keeper(), _ -> false)).isFalse();
     Files.delete(log.proof().sealed().require(seals.get(1)));
 
-    assertThat(sealer.replaceLost(log.keeper())).isTrue();
+    assertThat(sealer.replaceLost(log.keeper(), _ -> false)).isTrue();
 
     assertThat(log.proof().seals().current().seals()).hasSameSizeAs(seals);
+    assertThat(SealLog.sealedIndex(store.reader())).isEqualTo(seals.getLast().lastIndex());
     assertThat(log.free()).isEqualTo(20);
     assertThat(whole(log)).isEqualTo(before);
     assertThat(log.verify().fault()).isNull();
     FileTree.delete(folder.resolve("archive"));
-    assertThatThrownBy(() -> sealer.replaceLost(log.keeper())).hasMessageContaining("is missing");
+    assertThatThrownBy(() -> sealer.replaceLost(log.keeper(), _ -> false))
+        .hasMessageContaining("is missing");
   }
 
   @Test

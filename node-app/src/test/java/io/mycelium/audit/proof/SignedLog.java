@@ -42,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A store with real tasks, and one node that signs it. Each event takes a second of its clock. */
-final class SignedLog {
+public final class SignedLog {
   static final Cause CAUSE = Cause.of("olga", "test");
 
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
@@ -67,7 +67,7 @@ final class SignedLog {
   ExportAnnex annex = ExportAnnex.NONE;
 
   /** {@code folder} is the node's directory, and holds exports and archives. */
-  SignedLog(JournalStore store, Path folder) {
+  public SignedLog(JournalStore store, Path folder) {
     this.store = store;
     this.folder = folder;
     this.signer = restartedSigner();
@@ -84,7 +84,8 @@ final class SignedLog {
         new NodeIdentity("test", keys.getPrivate(), certificate, authority.certificate()));
   }
 
-  Instant now() {
+  /** The time of the next event. */
+  public Instant now() {
     return now;
   }
 
@@ -106,7 +107,7 @@ final class SignedLog {
   }
 
   /** Signs the log, and seals all of it into files of about this size. */
-  void seal(long fileBytes) throws IOException {
+  public void seal(long fileBytes) throws IOException {
     signer.sign();
     now = now.plusSeconds(1);
     new LogSealer(proof(), store.events(), fileBytes).sealBefore(now, keeper(), _ -> {});
@@ -131,13 +132,13 @@ final class SignedLog {
   }
 
   /** Removes the sealed events; returns how many entities are gone. */
-  long free() {
+  public long free() {
     long through = SealLog.sealedIndex(store.reader());
     return new SealedRemoval(store.reader(), store.removal(), through, _ -> Stream.empty()).run();
   }
 
   /** Appends events of any entity in one write. */
-  <E> void write(String id, EventCodec<E> codec, List<? extends E> events) {
+  public <E> void write(String id, EventCodec<E> codec, List<? extends E> events) {
     Audited<String> head =
         store
             .reader()
@@ -157,7 +158,8 @@ final class SignedLog {
     now = now.plusSeconds(1);
   }
 
-  JournalProof proof() {
+  /** The log with its seals and checkpoints. */
+  public JournalProof proof() {
     Witnesses node =
         () ->
             new Witnesses.Collected(
@@ -199,7 +201,7 @@ final class SignedLog {
   }
 
   /** A whole task of three events. */
-  void run(String task) {
+  public void run(String task) {
     begin(task);
     end(task);
   }

@@ -9,6 +9,7 @@ import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.machine.settings.RetentionSettings;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class SealedFileKeeperTest {
   }
 
   /** A fleet in which two nodes have every file. */
-  private record TwoHolders(FileFolder own) implements FileStore {
+  record TwoHolders(FileFolder own) implements FileStore {
     @Override
     public StoredFile add(Path file) {
       return own.add(file);
@@ -67,7 +68,9 @@ final class SealedFileKeeperTest {
 
     @Override
     public Path fetch(StoredFile file, Progress progress) {
-      return own.open(file.digest()).orElseThrow();
+      return own.open(file.digest())
+          .orElseThrow(
+              () -> new FileStoreException(FileStoreException.Reason.ABSENT, "no node has it"));
     }
 
     @Override

@@ -1,0 +1,140 @@
+package io.mycelium.node.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.audit.proof.H2Log;
+import io.mycelium.audit.proof.LogSealer;
+import io.mycelium.audit.proof.SealEvent.Seal;
+import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.distribution.cache.FreeSpace;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.machine.settings.ProblemSettings;
+import io.mycelium.machine.settings.RetentionSettings;
+import io.mycelium.persistence.EventRemoval;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A removal goes on after the loss of a file, and deletes no last copy unasked. */
+final class SealingRoundsTest {
+  private H2Log h2;
+  private SignedLog log;
+  private SealedWatch watch;
+  private SealingRounds rounds;
+  private Set<String> ignored = Set.of();
+  private long nanos;
+
+  @BeforeEach
+  void start(@TempDir Path journal, @TempDir Path node) throws IOException {
+    h2 = new H2Log(journal);
+    log = new SignedLog(h2.store(), node);
+    Path archive = node.resolve("archive");
+    FileLimits limits = new FileLimits(1 << 30, 0, Duration.ofDays(1), Duration.ZERO);
+    FileFolder own =
+        new FileFolder(node.resolve("files"), limits, FreeSpace.ofFileSystem(), log::now);
+    RetentionSettings settings = new RetentionSettings(Duration.ofDays(90), Optional.of(archive));
+    SealedFileKeeper files =
+        new SealedFileKeeper(
+            archive,
+            node.resolve("draft"),
+            own,
+            new SealedFileKeeperTest.TwoHolders(own),
+            () -> settings);
+    watch = new SealedWatch(log.proof(), files, () -> new ProblemSettings(ignored, Duration.ZERO));
+    rounds =
+        new SealingRounds(
+            new SealingRounds.Ports(
+                log.proof(),
+                h2.store(),
+                files,
+                _ -> Stream.empty(),
+                settings::retention,
+                watch::isGivenUp,
+                () -> {},
+                log::now,
+                () -> nanos),
+            LogSealer.FILE_BYTES);
+    for (String task : List.of("a", "b", "c")) {
+      log.run(task);
+    }
+    log.seal(LogSealer.FILE_BYTES);
+  }
+
+  @AfterEach
+  void stop() {
+    h2.close();
+  }
+
+  @Test
+  void damagedFile_isWrittenAgain_whileTheJournalHasItsEvents() throws IOException {
+    Files.writeString(file(), "damaged");
+
+    runRounds();
+
+    assertThat(rounds.failure()).isEmpty();
+    assertThat(tasks()).isEmpty();
+    assertThat(log.proof().verdict(false, _ -> {}).fault()).isNull();
+  }
+
+  @Test
+  void fileLostDuringItsRemoval_stopsIt_untilThatFileIsGivenUp() throws IOException {
+    Path file = file();
+    String word = "sealed-file-lost:" + file.getFileName();
+    var _ =
+        h2.store()
+            .removal()
+            .remove(
+                List.of(EventRemoval.Last.of(h2.store().reader().last("Task|a").orElseThrow())));
+    Files.writeString(file, "damaged");
+    ignored = Set.of("sealed-file-lost");
+
+    runRounds();
+    watch.check();
+
+    assertThat(rounds.failure().orElseThrow().problem().toString())
+        .contains("no longer has all its events", word);
+    assertThat(tasks()).containsExactly("Task|b", "Task|c");
+    assertThat(watch.findings("node-1")).hasSize(1);
+
+    ignored = Set.of(word);
+    Files.delete(file);
+    runRounds();
+    watch.tend();
+
+    assertThat(rounds.failure()).isEmpty();
+    assertThat(tasks()).isEmpty();
+    assertThat(watch.findings("node-1")).isEmpty();
+
+    log.run("later");
+    log.seal(LogSealer.FILE_BYTES);
+    runRounds();
+    assertThat(tasks()).isEmpty();
+    assertThat(log.proof().verdict(true, _ -> {}).fault()).isNull();
+  }
+
+  private Path file() {
+    Seal seal = log.proof().seals().current().seals().getFirst();
+    return log.proof().sealed().require(seal);
+  }
+
+  private List<String> tasks() {
+    return h2.store().reader().persistenceIds("Task|", "", 9);
+  }
+
+  private void runRounds() {
+    for (int round = 0; round < 3; round++) {
+      nanos += Duration.ofHours(1).toNanos();
+      rounds.round();
+    }
+  }
+}
