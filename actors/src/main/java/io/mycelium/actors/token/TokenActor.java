@@ -24,7 +24,8 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
   /** The codec of the stored events. */
   public static final EventCodec<TokenEvent> EVENTS = EventCodec.of(TokenEvent.class);
 
-  static final EventCodec<TokenState> STATES = EventCodec.of(TokenState.class);
+  /** The codec of snapshots. */
+  public static final EventCodec<TokenState> STATES = EventCodec.of(TokenState.class);
 
   /** The cause of changes that were made in a machine's directory. */
   public static final Cause FROM_DIRECTORY = Cause.of("core:tokens", "merge");

@@ -1,6 +1,7 @@
 package io.mycelium.actors.token;
 
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Folding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
  */
 @EventType(name = "token.state")
 public record TokenState(
-    List<TokenHash> valid, Set<String> revoked, List<TokenHash> expiring, long ends) {
+    List<TokenHash> valid, Set<String> revoked, List<TokenHash> expiring, long ends)
+    implements Folding<TokenEvent, TokenState> {
   /** The most valid tokens, without the logins of people. */
   public static final int MAX_TOKENS = 64;
 
@@ -28,7 +30,8 @@ public record TokenState(
   /** The most valid logins of one person; a new one replaces the oldest. */
   static final int MAX_LOGINS_OF_PERSON = 16;
 
-  static final TokenState EMPTY = new TokenState(List.of(), Set.of(), List.of(), 0);
+  /** The state before the first token. */
+  public static final TokenState EMPTY = new TokenState(List.of(), Set.of(), List.of(), 0);
 
   /** Copies the collections. */
   public TokenState {
@@ -37,7 +40,8 @@ public record TokenState(
     expiring = List.copyOf(expiring);
   }
 
-  TokenState after(TokenEvent event) {
+  @Override
+  public TokenState after(TokenEvent event) {
     return switch (event) {
       case TokenEvent.Created(var name, var role, var sha256, var components, var expires) -> {
         List<TokenHash> more = new ArrayList<>(valid);

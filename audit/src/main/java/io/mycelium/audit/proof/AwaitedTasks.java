@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the predecessors whose outputs a dependant has not stored yet; a stub lists none. */
 public final class AwaitedTasks {
@@ -22,7 +23,12 @@ public final class AwaitedTasks {
     }
     TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
     if (event instanceof TaskEvent.Submitted submitted) {
-      submitted.body().work().options().after().forEach(id -> of(id).add(envelope.persistenceId()));
+      submitted
+          .body()
+          .work()
+          .options()
+          .predecessors()
+          .forEach(id -> of(id).add(envelope.persistenceId()));
     } else if (event instanceof TaskEvent.PredecessorSucceeded done) {
       of(done.predecessor()).remove(envelope.persistenceId());
       dependants.remove(TaskRows.PREFIX + done.predecessor(), Set.of());
@@ -32,6 +38,11 @@ public final class AwaitedTasks {
   /** Whether any task awaits the one with this persistence id, or would on a retry. */
   public boolean contains(String task) {
     return dependants.containsKey(task);
+  }
+
+  /** The persistence ids for which {@link #contains} holds. */
+  public Stream<String> all() {
+    return dependants.keySet().stream();
   }
 
   /** Removes from these tasks each one that a task outside of them awaits, or would on a retry. */

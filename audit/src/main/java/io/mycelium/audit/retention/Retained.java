@@ -23,9 +23,12 @@ import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenState;
 import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Sorts the types of entities by what the journal retains of their sealed events. */
@@ -56,6 +59,7 @@ public final class Retained {
           SCHEDULE,
           TrimmedType.of(ServiceActor.TYPE),
           TrimmedType.of(ResidentActor.TYPE),
+          new TrimmedType<>(TokenActor.KEY, TokenActor.EVENTS, TokenActor.STATES, TokenState.EMPTY),
           new TrimmedType<>(
               ReleaseActor.KEY, ReleaseActor.EVENTS, ReleaseState.STORED, ReleaseState.EMPTY),
           new TrimmedType<>(
@@ -66,6 +70,10 @@ public final class Retained {
 
   /** The fleet reads the events of its own stores, such as the history of the settings. */
   private static final String CORE_STORES = prefixOf(KeyValueActor.KEY) + "core:";
+
+  /** Of these it reads only the present values. */
+  private static final Set<String> WITHOUT_HISTORY =
+      Set.of(CORE_STORES + "webhooks", CORE_STORES + "ports", CORE_STORES + "kubernetes");
 
   private Retained() {}
 
@@ -87,7 +95,7 @@ public final class Retained {
 
   /** The type of an entity that may have a base. */
   public static Optional<TrimmedType<?, ?>> trimmed(String persistenceId) {
-    return persistenceId.startsWith(CORE_STORES)
+    return persistenceId.startsWith(CORE_STORES) && !WITHOUT_HISTORY.contains(persistenceId)
         ? Optional.empty()
         : TRIMMED.stream().filter(type -> is(type.key(), persistenceId)).findFirst();
   }

@@ -7,6 +7,7 @@ import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.proof.AwaitedTasks;
 import io.mycelium.audit.retention.Retained;
@@ -31,6 +32,7 @@ final class NeededWork {
   private final Set<String> tasks = new HashSet<>();
   private final Set<String> runs = new HashSet<>();
   private final Set<JobName> jobs = new HashSet<>();
+  private final Set<String> jobsOfRecentTasks = new HashSet<>();
   private final Set<String> pages = new HashSet<>();
   private final BitSet steps = new BitSet();
 
@@ -59,8 +61,14 @@ final class NeededWork {
   void addTaskEvent(StoredRow row, boolean isRecent) {
     awaited.add(row.envelope());
     if (isRecent) {
-      addStep(Retained.nameOf(row.persistenceId()));
+      String task = Retained.nameOf(row.persistenceId());
+      addStep(task);
+      JobName.ofTask(new TaskId(task)).ifPresent(job -> jobsOfRecentTasks.add(job.value()));
     }
+  }
+
+  void addOpenTask(String task) {
+    tasks.add(task);
   }
 
   void addRun(String run, StepsRecorded recorded) {
@@ -69,7 +77,9 @@ final class NeededWork {
   }
 
   void addJob(JobName name, JobPlan plan) {
-    jobs.add(name);
+    if (!jobs.add(name)) {
+      return;
+    }
     addPlan(plan);
     if (plan.recipe() != null) {
       stepKeys.apply(plan).forEach(key -> addStep(StepId.of(key, 1).value()));
@@ -78,7 +88,7 @@ final class NeededWork {
 
   private void addPlan(JobPlan plan) {
     plan.pages().forEach(page -> pages.add(page.digest().hex()));
-    plan.template().work().options().after().forEach(task -> tasks.add(task.value()));
+    plan.template().work().options().predecessors().forEach(task -> tasks.add(task.value()));
   }
 
   private void addStep(String task) {
@@ -100,8 +110,23 @@ final class NeededWork {
         || JobName.ofTask(new TaskId(task)).filter(jobs::contains).isPresent();
   }
 
-  boolean hasJob(String job) {
-    return runs.contains(job);
+  /** A task that stayed without its job would keep a new job from taking that name. */
+  Set<String> neededJobs() {
+    Set<String> names = new HashSet<>(runs);
+    names.addAll(jobsOfRecentTasks);
+    Stream.concat(tasks.stream(), awaited.all().map(Retained::nameOf))
+        .flatMap(NeededWork::jobsIn)
+        .forEach(names::add);
+    return names;
+  }
+
+  /** The id of an item names its job, and as a predecessor {@code job.NAME} is a whole job. */
+  private static Stream<String> jobsIn(String task) {
+    return task.startsWith(TaskQueue.ITEM_PREFIX)
+        ? Stream.concat(
+            JobName.ofTask(new TaskId(task)).map(JobName::value).stream(),
+            Stream.of(task.substring(TaskQueue.ITEM_PREFIX.length())))
+        : Stream.empty();
   }
 
   boolean hasPage(String digest) {

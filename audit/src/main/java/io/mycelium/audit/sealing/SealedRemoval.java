@@ -93,8 +93,7 @@ public final class SealedRemoval {
     forEachId(
         ScheduleActor.KEY,
         id -> needed.addSchedule(Retained.SCHEDULE.upTo(journal, id, Long.MAX_VALUE).state()));
-    removeSealed(JobActor.KEY, job -> !needed.hasJob(job));
-    forEachId(JobActor.KEY, this::addJob);
+    removeJobs();
     removeSealed(StepLogActor.KEY, this::isRemovableRun);
     forEachId(StepLogActor.KEY, this::addRun);
     removeTasks();
@@ -154,6 +153,28 @@ public final class SealedRemoval {
     }
   }
 
+  /** Only a job in use keeps other jobs, or a chain of them would stay for ever. */
+  private void removeJobs() {
+    JournalCopies.forEachId(
+        after -> journal.openIds(Retained.prefixOf(TaskActor.KEY), after, PAGE),
+        id -> needed.addOpenTask(Retained.nameOf(id)));
+    forEachId(
+        JobActor.KEY,
+        id -> {
+          if (isInUse(id)) {
+            addJob(id);
+          }
+        });
+    removeSealed(JobActor.KEY, not(needed.neededJobs()::contains));
+    forEachId(JobActor.KEY, this::addJob);
+  }
+
+  /** Whether an entity is open, or has an event that is not sealed. */
+  private boolean isInUse(String id) {
+    return journal.last(id).filter(last -> last.ordering() > through).isPresent()
+        || journal.openIds(id, "", 1).contains(id);
+  }
+
   private void addJob(String id) {
     for (Envelope first : journal.envelopes(id, 1, 1, 1)) {
       needed.addJob(
@@ -164,10 +185,7 @@ public final class SealedRemoval {
 
   /** The record of a run goes just before its task, so that no new run finds it. */
   private boolean isRemovableRun(String run) {
-    String task = Retained.prefixOf(TaskActor.KEY) + run;
-    return !needed.hasTask(run)
-        && journal.last(task).filter(last -> last.ordering() > through).isEmpty()
-        && !journal.openIds(task, "", 1).contains(task);
+    return !needed.hasTask(run) && !isInUse(Retained.prefixOf(TaskActor.KEY) + run);
   }
 
   private void addRun(String id) {
