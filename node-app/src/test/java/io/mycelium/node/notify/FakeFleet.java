@@ -25,7 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** The stores, the clock and the receiver of a fleet whose members a test starts. */
-final class FakeFleet {
+public final class FakeFleet {
   static final Principal ADMIN = new Principal("ada", Role.ADMIN);
   static final String URL = "https://chat.invalid/hooks/s3cret";
 
@@ -35,9 +35,11 @@ final class FakeFleet {
   final List<JsonNode> taken = new CopyOnWriteArrayList<>();
   final List<String> attempts = new CopyOnWriteArrayList<>();
   final FleetSecrets secrets;
-  final Webhooks webhooks;
   boolean complete = true;
   boolean receiverIsUp = true;
+
+  /** The webhooks in {@link #hooks}. */
+  public final Webhooks webhooks;
 
   private final MemoryStore batches = new MemoryStore();
   private final List<KeyValueEvent.Put> written = new ArrayList<>();
@@ -45,7 +47,8 @@ final class FakeFleet {
       new NoticeLog(() -> batches, version -> written.stream().skip(version));
   private Duration uptime = Duration.ZERO;
 
-  FakeFleet(Path folder) {
+  /** A fleet whose keys are in a folder. */
+  public FakeFleet(Path folder) {
     MemoryStore none = new MemoryStore();
     MemoryStore active = new MemoryStore();
     SecureRandom random = new SecureRandom();
