@@ -137,6 +137,19 @@ public final class SealedJournal implements JournalReader {
     return later;
   }
 
+  /** The first events of all sealed entities that have had an id. */
+  public synchronized List<StoredRow> firstEvents(String id) {
+    List<StoredRow> rows = new ArrayList<>();
+    for (Seal seal : log.current().seals()) {
+      SealedFile file = file(seal);
+      int from = file.from(id);
+      if (from < file.after(id) && file.at(from).sequenceNr() == 1) {
+        rows.add(file.at(from));
+      }
+    }
+    return rows;
+  }
+
   private boolean hasBegun(StoredRow first) {
     return !first.envelope().time().wall().isAfter(asOf);
   }

@@ -116,7 +116,11 @@ public final class JobVerbsCommand extends CommandGroup {
       description =
           "Destroys the inputs, results, files and logs of an ended job for good. It must have been submitted with tasks.erasable on.")
   int erase(
-      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    return Erasing.run(verb, JobsApi.ERASE_JOB.at(name), "job " + name);
+      @Mixin FleetCommand verb,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(names = "--all", description = "Also erases sealed jobs that had this name.")
+          boolean all) {
+    return Erasing.run(
+        verb, JobsApi.ERASE_JOB.at(name).query("all", all ? true : null), "job " + name);
   }
 }

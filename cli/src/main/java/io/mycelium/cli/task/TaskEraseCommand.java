@@ -3,6 +3,7 @@ package io.mycelium.cli.task;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.TasksApi;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Erases a task. It takes no prefix of an id, since a mistake can't be undone. */
@@ -15,8 +16,12 @@ final class TaskEraseCommand extends FleetCommand {
   @Parameters(paramLabel = "TASK", description = "Its whole id.")
   private String task = "";
 
+  @Option(names = "--all", description = "Also erases sealed tasks that had this id.")
+  private boolean all;
+
   @Override
   public Integer call() {
-    return Erasing.run(this, TasksApi.ERASE_TASK.at(task), "task " + task);
+    return Erasing.run(
+        this, TasksApi.ERASE_TASK.at(task).query("all", all ? true : null), "task " + task);
   }
 }

@@ -90,7 +90,10 @@ public final class JobsApi {
               TasksApi.ErasureFacts.class,
               "Destroys the inputs, results, files and logs of an erasable job; repeat it until it is done")
           .needs(Access.ADMIN)
-          .with(Detail.IDEMPOTENT);
+          .with(
+              Detail.query(
+                  "all", boolean.class, "Whether to erase sealed jobs with the same name too"),
+              Detail.IDEMPOTENT);
 
   public static final Operation<Void, ListPage> LIST_ITEMS =
       API.get(

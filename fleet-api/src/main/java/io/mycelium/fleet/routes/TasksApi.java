@@ -98,7 +98,9 @@ public final class TasksApi {
               ErasureFacts.class,
               "Destroys the input, result, files and logs of an erasable task, item or run with its steps; repeat it until it is done")
           .needs(Access.ADMIN)
-          .with(Detail.IDEMPOTENT);
+          .with(
+              query("all", boolean.class, "Whether to erase sealed tasks with the same id too"),
+              Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> RERUN_TASK =
       API.order(

@@ -148,7 +148,11 @@ final class MemberApi implements AutoCloseable {
     routes.addAll(kinds(regions, settings));
     routes.addAll(
         ErasureWiring.start(
-            context, agent.erasure(), agent.files().fleet(), features.files, proof.journal()));
+            context,
+            agent.erasure(),
+            agent.files().fleet(),
+            features.files,
+            new ErasureWiring.Journals(proof.journal(), proof.log())));
     routes.addAll(
         named(
             new RemovalWiring(context, roster, fleet, settings, security)

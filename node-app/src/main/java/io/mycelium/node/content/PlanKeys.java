@@ -203,6 +203,11 @@ public record PlanKeys(KeyRecords records, PageUploads uploads) {
     }
   }
 
+  /** The {@link JobPlan#keys} of the plan to which a record belongs. */
+  public static String planOf(String name) {
+    return firstIn(name) < 0 ? name : name.substring(0, name.lastIndexOf(' '));
+  }
+
   /** The first item in the name of a page's record; -1 for the record of the common input. */
   private static int firstIn(String name) {
     int last = name.lastIndexOf(' ');

@@ -58,6 +58,10 @@ record EntityEvents(JournalReader journal) {
         .map(TaskEvent.Submitted.class::cast);
   }
 
+  boolean isPlain(TaskId task) {
+    return submission(task).filter(first -> first.encryption() == null).isPresent();
+  }
+
   boolean isArchived(TaskId task) {
     return journal.stub(prefix(TaskActor.KEY) + task).isPresent();
   }

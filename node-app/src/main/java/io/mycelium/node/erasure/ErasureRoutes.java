@@ -27,17 +27,24 @@ import java.util.function.Supplier;
 
 /** Serves the requests to erase. One that finds the work under way reports its progress. */
 final class ErasureRoutes {
-  private static final Duration ANSWER_AFTER = Duration.ofSeconds(5);
-
-  /** An outcome that nobody fetches must not answer for later work with the same name. */
-  private static final Executor AFTER_OUTCOME_IS_OLD =
-      CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
   private final Targets targets;
   private final TaskEraser eraser;
   private final Function<String, ErasureLog> logs;
   private final BiConsumer<ScheduleName, Cause> removal;
+  private final Delays delays;
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
+
+  /**
+   * How long a request and an outcome wait.
+   *
+   * @param answer the time after which a request reports the progress
+   * @param expiry drops an outcome that nobody fetches, which must not answer for later work
+   */
+  record Delays(Duration answer, Executor expiry) {
+    static final Delays DEFAULT =
+        new Delays(Duration.ofSeconds(5), CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES));
+  }
 
   private record Run(CompletableFuture<TasksApi.ErasureFacts> end, Tally tally) {}
 
@@ -51,7 +58,9 @@ final class ErasureRoutes {
       Targets targets,
       TaskEraser eraser,
       Function<String, ErasureLog> logs,
-      BiConsumer<ScheduleName, Cause> removal) {
+      BiConsumer<ScheduleName, Cause> removal,
+      Delays delays) {
+    this.delays = delays;
     this.targets = targets;
     this.eraser = eraser;
     this.logs = logs;
@@ -64,13 +73,15 @@ final class ErasureRoutes {
             TasksApi.ERASE_TASK,
             request -> {
               TaskId task = new TaskId(request.path("task"));
-              return answer("task", task.value(), request, () -> targets.task(task));
+              boolean all = request.flag("all");
+              return answer("task", task.value(), request, () -> targets.task(task, all));
             }),
         Route.of(
             JobsApi.ERASE_JOB,
             request -> {
               JobName job = new JobName(request.path("job"));
-              return answer("job", job.value(), request, () -> targets.job(job));
+              boolean all = request.flag("all");
+              return answer("job", job.value(), request, () -> targets.job(job, all));
             }),
         Route.of(
             SchedulesApi.ERASE_SCHEDULE,
@@ -92,17 +103,18 @@ final class ErasureRoutes {
 
   private Resource answer(String kind, String name, ApiRequest request, Supplier<Target> target) {
     String what = kind + " " + name;
-    Run run = runs.computeIfAbsent(what, _ -> start(target, logs.apply(request.who().name())));
+    String key = what + " " + request.flag("all");
+    Run run = runs.computeIfAbsent(key, _ -> start(target, logs.apply(request.who().name())));
     boolean ended =
         run.end()
             .handle((_, _) -> true)
-            .completeOnTimeout(false, ANSWER_AFTER.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(false, delays.answer().toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (!ended) {
-      var _ = run.end().whenCompleteAsync((_, _) -> runs.remove(what, run), AFTER_OUTCOME_IS_OLD);
+      var _ = run.end().whenCompleteAsync((_, _) -> runs.remove(key, run), delays.expiry());
       return Resource.of(name, run.tally().progress());
     }
-    runs.remove(what, run);
+    runs.remove(key, run);
     if (run.end().state() == Future.State.SUCCESS) {
       return Resource.of(name, run.end().resultNow());
     }

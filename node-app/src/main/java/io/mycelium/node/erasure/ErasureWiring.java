@@ -7,6 +7,7 @@ import io.mycelium.actors.schedule.ScheduleReply;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
@@ -15,6 +16,7 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,9 @@ public final class ErasureWiring {
   private static final Duration ENTITY_LIMIT = Duration.ofSeconds(5);
   private static final int TRIES = 4;
 
+  /** The journal with its archives, and with its sealed files. */
+  public record Journals(JournalReader archived, JournalProof log) {}
+
   private ErasureWiring() {}
 
   /** Starts to follow the log of erasures, and returns the routes. */
@@ -43,11 +48,17 @@ public final class ErasureWiring {
       LocalErasure local,
       FleetFiles store,
       FileWiring files,
-      JournalReader archived) {
+      Journals journals) {
+    JournalReader archived = journals.archived();
     NodeRelay relay = NodeRelay.of(context);
     StoredTaskKeys keys = StoredTaskKeys.of(context);
     PlanKeys plans = PlanKeys.of(KeyRecords.of(context));
-    Targets targets = new Targets(new EntityEvents(archived), plans, keys);
+    Targets targets =
+        new Targets(
+            new EntityEvents(archived),
+            plans,
+            keys,
+            new Namesakes(archived, () -> journals.log().withSealed(Instant.MAX)));
     Supplier<Set<NodeId>> known = () -> store.peers().names().get().keySet();
     Function<String, ErasureLog> logs =
         who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
@@ -96,7 +107,8 @@ public final class ErasureWiring {
                       ScheduleActor.KEY,
                       name.value(),
                       replyTo -> new ScheduleCommand.Remove(cause, replyTo));
-            })
+            },
+            ErasureRoutes.Delays.DEFAULT)
         .routes();
   }
 

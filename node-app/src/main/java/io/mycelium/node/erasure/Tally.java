@@ -59,7 +59,7 @@ final class Tally {
     }
     if (withoutEvents > 0) {
       all.add(
-          "the keys are destroyed, but this node lacks the events of %d of its tasks; their files and logs go when they expire, or if you put their archive back and repeat the command"
+          "the keys are destroyed, but this node lacks the events of %d of its tasks; their files and logs go when they expire, or, unless they are sealed, if you put their archive back and repeat the command"
               .formatted(withoutEvents));
     }
     return new TasksApi.ErasureFacts(

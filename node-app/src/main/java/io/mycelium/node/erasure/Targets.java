@@ -31,26 +31,36 @@ import java.util.stream.Stream;
  * Finds what a request erases, by the events that are left and by the names of the keys. Changes
  * nothing. Calls block, and throw their refusals.
  */
-record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
+record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesakes namesakes) {
   /** The commands with which jobs and schedules submit their tasks. */
   private static final Set<String> OF_PLANS = Set.of("job", "schedule");
 
-  /** A task with its steps. For an item or a batch of an erasable job, also their inputs. */
-  Target task(TaskId task) {
+  /**
+   * A task with its steps. For an item or a batch of an erasable job, also their inputs.
+   *
+   * @param all whether sealed work with the same id may be erased
+   */
+  Target task(TaskId task, boolean all) {
     JobName job = JobName.ofTask(task).filter(_ -> !isForeign(task)).orElse(null);
-    Optional<Target> items = job == null ? Optional.empty() : items(job, task);
+    Optional<Target> items = job == null ? Optional.empty() : items(job, task, all);
     if (items.isPresent()) {
       return items.get();
     }
     List<String> links = new StepLinks(plans.records()).of(task);
     Optional<TaskEvent.Submitted> first = events.submission(task);
+    Optional<byte[]> key = keys.read(task);
     if (first
         .map(is -> is.encryption() == null)
         .orElseGet(
             () -> job != null && events.plan(job).filter(is -> !is.isErasable()).isPresent())) {
-      throw plain("task " + task, ", or by a service or resident");
+      boolean hasNamesake = (key.isPresent() || !links.isEmpty()) && namesakes.arePossible();
+      if (!hasNamesake || !all) {
+        throw plain("task " + task, ", or by a service or resident", hasNamesake);
+      }
+    } else if (!all && key.isPresent()) {
+      namesakes.requireOneTask(task, key.get());
     }
-    if (first.isEmpty() && links.isEmpty() && keys.read(task).isEmpty() && !wasAsked(task)) {
+    if (first.isEmpty() && links.isEmpty() && key.isEmpty() && !wasAsked(task)) {
       throw events.isArchived(task)
           ? new ApiException(
               ApiError.CONFLICT,
@@ -71,7 +81,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
   }
 
   /** Empty unless the job has keys for the items of this task. */
-  private Optional<Target> items(JobName job, TaskId task) {
+  private Optional<Target> items(JobName job, TaskId task, boolean all) {
     Found found = find(job::equals, _ -> false, events.names(TaskActor.KEY, job.taskPrefix()));
     int from = JobName.itemOf(task);
     int to = endOf(task);
@@ -80,6 +90,10 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
       return Optional.empty();
     }
     requireEnded(job::equals);
+    Optional<JobPlan> present = events.plan(job);
+    if (!all) {
+      namesakes.requireOneJob(job, present, pages);
+    }
     Predicate<TaskId> within = id -> JobName.itemOf(id) >= from && endOf(id) <= to;
     for (TaskId batch : found.tasks()) {
       if (!within.test(batch) && JobName.itemOf(batch) <= from && endOf(batch) > from) {
@@ -98,7 +112,8 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
             task,
             withSteps(found.tasks().stream().filter(within), links),
             digests(
-                events.plan(job).stream().flatMap(plan -> events.files(plan, from, to).stream())),
+                present.filter(JobPlan::isErasable).stream()
+                    .flatMap(plan -> events.files(plan, from, to).stream())),
             links,
             () -> plans.destroyItems(pages, from, to),
             notesOfRun(job.value())));
@@ -111,12 +126,12 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
         : JobName.itemOf(task) + 1;
   }
 
-  /** A job with its tasks and their steps. */
-  Target job(JobName job) {
+  /** A job with its tasks and their steps; {@code all} as for a task. */
+  Target job(JobName job, boolean all) {
     TaskId id = new TaskId("job." + job);
     Optional<JobPlan> plan = events.plan(job);
     if (plan.filter(is -> !is.isErasable()).isPresent()) {
-      throw plain("job " + job, "");
+      return behindPlain(id, job, all);
     }
     requireEnded(job::equals);
     Found found = find(job::equals, _ -> false, events.names(TaskActor.KEY, job.taskPrefix()));
@@ -125,7 +140,21 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
           ApiError.NOT_FOUND,
           "there is no job '%s' with keys; 'mycelium get jobs' lists the jobs".formatted(job));
     }
+    if (!all) {
+      namesakes.requireOneJob(job, plan, found.plans());
+    }
     return whole(id, found, plan.stream().toList(), notesOfRun(job.value()));
+  }
+
+  /** The sealed jobs whose name a plain one has taken. */
+  private Target behindPlain(TaskId id, JobName job, boolean all) {
+    Found found = find(job::equals, _ -> false, Stream.empty());
+    boolean hasNamesake = !found.isEmpty() && namesakes.arePossible();
+    if (!hasNamesake || !all) {
+      throw plain("job " + job, "", hasNamesake);
+    }
+    requireEnded(job::equals);
+    return whole(id, found, List.of(), List.of("the present job %s stays in plain".formatted(job)));
   }
 
   private static List<String> notesOfRun(String run) {
@@ -155,7 +184,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
               ApiError.NOT_FOUND,
               "there is no schedule '%s' with keys; 'mycelium get schedules' lists the schedules"
                   .formatted(schedule))
-          : plain("schedule " + schedule, "");
+          : plain("schedule " + schedule, "", false);
     }
     List<String> notes =
         rules.stream().allMatch(JobPlan::isErasable)
@@ -211,8 +240,12 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
               }
             });
     withEvents.map(TaskId::new).filter(isOwn).forEach(found.tasks()::add);
+    // The key of a plain task is that of a sealed one.
     Set<TaskId> foreign =
-        found.tasks().stream().filter(this::isForeign).collect(Collectors.toSet());
+        found.tasks().stream()
+            .filter(this::isForeign)
+            .filter(task -> !events.isPlain(task) || keys.read(task).isEmpty())
+            .collect(Collectors.toSet());
     found.tasks().removeAll(foreign);
     found.links().removeIf(name -> StepLinks.userOf(name).filter(foreign::contains).isPresent());
     return found;
@@ -271,7 +304,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
     List<TaskId> erased =
         entry.tasks().stream()
             .filter(task -> keys.read(task).isEmpty())
-            .filter(task -> events.submission(task).filter(is -> is.encryption() == null).isEmpty())
+            .filter(task -> !events.isPlain(task))
             .toList();
     return erased.isEmpty()
         ? new Erasure(entry.task(), true, 0, entry.nodes(), entry.files(), entry.untilMs())
@@ -289,11 +322,16 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys) {
         .collect(Collectors.toSet());
   }
 
-  private static ApiException plain(String what, String orElse) {
+  private static ApiException plain(String what, String orElse, boolean hasNamesake) {
     return new ApiException(
         ApiError.CONFLICT,
-        "%s can't be erased: its content lies in plain in hashed events, because it was submitted while tasks.erasable was off%s; 'mycelium config set tasks.erasable true' covers later work"
-            .formatted(what, orElse));
+        "%s can't be erased: its content lies in plain in hashed events, because it was submitted while tasks.erasable was off%s; 'mycelium config set tasks.erasable true' covers later work%s"
+            .formatted(
+                what,
+                orElse,
+                hasNamesake
+                    ? ". Sealed work of the same name has keys; add --all to erase that"
+                    : ""));
   }
 
   static ApiException open(TaskId task) {

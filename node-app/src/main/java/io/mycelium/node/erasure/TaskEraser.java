@@ -105,6 +105,7 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
         kind -> part.stream().filter(task -> kinds.get(task) == kind).toList();
     List<TaskId> going =
         Stream.of(Kind.ERASABLE, Kind.WITHOUT_EVENTS).map(of).flatMap(List::stream).toList();
+    destroySealedKeys(of.apply(Kind.PLAIN), log, tally);
     if (!going.isEmpty()) {
       log.request(going, printed(of.apply(Kind.ERASABLE)));
     }
@@ -114,6 +115,16 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
     return going.isEmpty()
         ? Optional.empty()
         : Optional.of(new Group(going, TaskTraces.ofAll(traces)));
+  }
+
+  /** The key of a plain task is that of a sealed one, while the files and logs are its own. */
+  private void destroySealedKeys(List<TaskId> plain, ErasureLog log, Tally tally) {
+    List<TaskId> keyed = plain.stream().filter(task -> keys.read(task).isPresent()).toList();
+    if (!keyed.isEmpty()) {
+      log.request(keyed, List.of());
+      keyed.forEach(task -> keys.destroy(task).toCompletableFuture().join());
+      tally.erased(keyed.size(), keyed.size(), 0);
+    }
   }
 
   private Kind kindOf(TaskId task) {

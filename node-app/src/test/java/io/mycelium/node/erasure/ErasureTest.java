@@ -30,6 +30,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.proof.SealLog;
+import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.StoredFile;
@@ -88,7 +90,19 @@ final class ErasureTest {
   private final PlanKeys plans = PlanKeys.of(records);
   private final StoredTaskKeys keys =
       new StoredTaskKeys(store.records(), Runnable::run, new SecureRandom());
-  private final Targets targets = new Targets(new EntityEvents(store.reader()), plans, keys);
+  private final Targets targets =
+      new Targets(
+          new EntityEvents(store.reader()),
+          plans,
+          keys,
+          new Namesakes(
+              store.reader(),
+              () ->
+                  new SealedJournal(
+                      store.reader(),
+                      new SealLog(store.reader()),
+                      _ -> Optional.empty(),
+                      Instant.MAX)));
   private final ErasureLog log = new ErasureLog(store.reader(), ErasureTest::append);
   private final Set<Digest> deleted = new HashSet<>();
   private boolean crashes;
@@ -117,7 +131,7 @@ final class ErasureTest {
     List<TaskId> own = List.of(keyed("job.gone.1"), keyed("job.gone.2"), step);
     TaskId foreign = keyed("job.gone.1.1");
 
-    TasksApi.ErasureFacts facts = erase(targets.job(new JobName("gone")));
+    TasksApi.ErasureFacts facts = erase(targets.job(new JobName("gone"), false));
 
     assertThat(facts.erasedTasks()).isEqualTo(3);
     assertThat(facts.notes()).singleElement().asString().contains("keys are destroyed");
@@ -130,8 +144,9 @@ final class ErasureTest {
     }
     assertThat(keys.read(foreign)).isPresent();
     assertThat(input(other, page, 1)).contains("bob");
-    assertThat(erase(targets.job(new JobName("gone"))).done()).as("a repetition").isTrue();
-    assertThatThrownBy(() -> targets.job(new JobName("never"))).hasMessageContaining("no job");
+    assertThat(erase(targets.job(new JobName("gone"), false)).done()).as("a repetition").isTrue();
+    assertThatThrownBy(() -> targets.job(new JobName("never"), false))
+        .hasMessageContaining("no job");
   }
 
   @Test
@@ -142,19 +157,19 @@ final class ErasureTest {
     TaskId batch = keyed("job.items.5-6");
     List<TaskId> tasks = List.of(keyed("job.items.3"), keyed("job.items.4"), batch);
 
-    var _ = erase(targets.task(new TaskId("job.items.4")));
+    var _ = erase(targets.task(new TaskId("job.items.4"), false));
 
     assertThat(tasks).map(task -> keys.read(task).isPresent()).containsExactly(true, false, true);
     PageKeys left = plans.page(plan, 2).orElseThrow();
     assertThat(Arrays.copyOfRange(left.keys(), 32, 64)).containsOnly(0);
     assertThat(left.content()).isEmpty();
     assertThat(readable(plan, second)).containsExactly("c", "e", "f");
-    assertThatThrownBy(() -> targets.task(new TaskId("job.items.6")))
+    assertThatThrownBy(() -> targets.task(new TaskId("job.items.6"), false))
         .hasMessageContaining("task erase job.items.5-6");
-    assertThatThrownBy(() -> targets.task(new TaskId("job.items.7")))
+    assertThatThrownBy(() -> targets.task(new TaskId("job.items.7"), false))
         .hasMessageContaining("no task");
 
-    var _ = erase(targets.task(batch));
+    var _ = erase(targets.task(batch, false));
 
     assertThat(readable(plan, second)).containsExactly("c");
     assertThat(input(plan, first, 1)).contains("b");
@@ -166,7 +181,7 @@ final class ErasureTest {
     ItemPage page = plans.uploads().encrypted(page("nightly"));
     JobPlan first = plans.encrypted(PlanKeys.owner(name), plan(page), null);
     JobPlan run = plans.forRun(new JobName("nightly.manual-1"), first);
-    var _ = erase(targets.job(new JobName("nightly.manual-1")));
+    var _ = erase(targets.job(new JobName("nightly.manual-1"), false));
     assertThat(plans.template(run)).isEmpty();
     JobPlan second = plans.encrypted(PlanKeys.owner(name), plan(page), first);
     assertThat(input(plans.forRun(new JobName("nightly.manual-2"), second), page, 0))
@@ -251,11 +266,11 @@ final class ErasureTest {
                 0,
                 keys.read(task).isPresent() ? bytes("printed") : null);
     crashes = true;
-    assertThatThrownBy(() -> erase(targets.task(run))).hasMessage("crash");
+    assertThatThrownBy(() -> erase(targets.task(run, false))).hasMessage("crash");
     assertThat(keys.read(step)).isEmpty();
 
     crashes = false;
-    var _ = erase(targets.task(run));
+    var _ = erase(targets.task(run, false));
 
     assertThat(deleted).containsExactly(Digest.of(bytes("printed")));
     assertThat(new StepLinks(records).of(run)).isEmpty();
@@ -316,7 +331,7 @@ final class ErasureTest {
       String link = links.add(item, step);
       assertThat(links.add(item, step)).isEqualTo(link);
 
-      Target target = targets.job(new JobName("again"));
+      Target target = targets.job(new JobName("again"), false);
       assertThat(target.tasks()).containsExactly(item, step);
       target.tasks().forEach(task -> again.destroy(task).toCompletableFuture().join());
       target.links().forEach(links.records()::delete);

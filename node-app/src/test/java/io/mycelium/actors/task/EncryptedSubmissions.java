@@ -1,0 +1,14 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.api.TaskId;
+
+/** Gives the tests of other packages real events of erasable tasks. */
+public final class EncryptedSubmissions {
+  private EncryptedSubmissions() {}
+
+  /** The first event of a task with this key. */
+  public static TaskEvent of(TaskId task, NetworkTask body, Cause cause, byte[] key) {
+    return TaskCipher.of(key, body.work()).submitted(task, body, cause);
+  }
+}

@@ -1,0 +1,268 @@
+package io.mycelium.node.erasure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.task.EncryptedSubmissions;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.proof.H2Log;
+import io.mycelium.audit.proof.LogSealer;
+import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.node.api.http.ApiRequest;
+import io.mycelium.node.api.http.ApiResponse;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
+import io.mycelium.persistence.JournalReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Erasures of ids and names that sealing has freed, through the routes. */
+final class NamesakesTest {
+  private static final Submitter ADA = new Submitter("ada", "ADMIN", "");
+  private static final NetworkTask BODY =
+      new NetworkTask.RunComponent(
+          new ComponentId("c"),
+          VersionRange.ANY,
+          new Work(
+              "run",
+              new byte[1],
+              Work.Requirements.NONE,
+              new Work.OnCutOff.Stop(),
+              Duration.ofHours(1)));
+
+  private final List<Erasure> entries = new CopyOnWriteArrayList<>();
+  private final List<TaskEraser.Group> deleted = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<Runnable> expiries = new LinkedBlockingQueue<>();
+  private CompletableFuture<Boolean> deletion = CompletableFuture.completedFuture(true);
+
+  private H2Log h2;
+  private SignedLog log;
+  private StoredTaskKeys keys;
+  private PlanKeys plans;
+
+  @BeforeEach
+  void start(@TempDir Path journal, @TempDir Path node) {
+    h2 = new H2Log(journal);
+    log = new SignedLog(h2.store(), node);
+    keys = new StoredTaskKeys(h2.store().records(), Runnable::run, new SecureRandom());
+    plans = PlanKeys.of(new KeyRecords(h2.store().records()));
+  }
+
+  @AfterEach
+  void stop() {
+    h2.close();
+  }
+
+  @Test
+  void taskWithASealedNamesake_isErasedOnlyWithIt() throws IOException {
+    List.of("twice", "once", "erased").forEach(task -> run(task, true, "submit"));
+    sealAndFree();
+    var _ = erase(TasksApi.ERASE_TASK, "erased", false);
+    List.of("twice", "erased").forEach(task -> run(task, true, "submit"));
+    log.seal(LogSealer.FILE_BYTES);
+
+    assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "twice", false))
+        .hasMessageContainingAll("2 submissions", "--all");
+    assertThat(hasKey("twice")).isTrue();
+    var _ = erase(TasksApi.ERASE_TASK, "erased", false);
+    var _ = erase(TasksApi.ERASE_TASK, "twice", true);
+    Files.delete(log.proof().sealed().require(log.proof().seals().current().seals().getFirst()));
+    assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "once", false))
+        .hasMessageContainingAll("is missing", "--all");
+    var _ = erase(TasksApi.ERASE_TASK, "once", true);
+
+    assertThat(List.of("twice", "once", "erased")).noneMatch(this::hasKey);
+  }
+
+  @Test
+  void plainTask_keepsItsLogs_whileItsSealedNamesakeLosesItsKey() throws IOException {
+    run("order", true, "submit");
+    sealAndFree();
+    run("order", false, "submit");
+
+    assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "order", false))
+        .hasMessageContainingAll("in plain", "--all");
+    assertThat(erase(TasksApi.ERASE_TASK, "order", true).notes())
+        .anyMatch(note -> note.contains("in plain"));
+
+    assertThat(hasKey("order")).isFalse();
+    assertThat(entries).map(Erasure::task).contains(new TaskId("order"));
+    assertThat(deleted).isNotEmpty().allMatch(group -> group.traces().attempts() == 0);
+    assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "order", true))
+        .hasMessageContaining("in plain");
+  }
+
+  @Test
+  void jobWithASealedNamesake_isErasedOnlyWithIt_andAPlainOneIsNotInTheWay() throws IOException {
+    List<String> names = List.of("erasable", "plain");
+    List<JobPlan> sealed = names.stream().map(name -> job(name, true)).toList();
+    var _ = job("foreign", true);
+    sealAndFree();
+    names.forEach(name -> job(name, name.equals("erasable")));
+    run("job.foreign.1", false, "submit");
+
+    for (String name : names) {
+      assertThatThrownBy(() -> erase(JobsApi.ERASE_JOB, name, false)).hasMessageContaining("--all");
+      assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "job." + name + ".1", false))
+          .hasMessageContaining("--all");
+    }
+    assertThat(sealed).allMatch(plan -> plans.template(plan).isPresent());
+    names.forEach(name -> erase(JobsApi.ERASE_JOB, name, true));
+    var _ = erase(JobsApi.ERASE_JOB, "foreign", false);
+
+    assertThat(sealed).allMatch(plan -> plans.template(plan).isEmpty());
+    assertThat(List.of("job.erasable.1", "job.plain.1", "job.foreign.1")).noneMatch(this::hasKey);
+  }
+
+  @Test
+  void outcomeThatNobodyFetches_doesNotAnswerForALaterTask() throws Exception {
+    run("order", true, "submit");
+    deletion = new CompletableFuture<>();
+    ErasureRoutes routes = routes(Duration.ZERO);
+    assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).done()).isFalse();
+    deletion.complete(true);
+    Objects.requireNonNull(expiries.poll(30, TimeUnit.SECONDS)).run();
+    sealAndFree();
+    run("order", true, "submit");
+
+    deletion = new CompletableFuture<>();
+    assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).done()).isFalse();
+    deletion.complete(true);
+
+    assertThat(expiries.poll(30, TimeUnit.SECONDS)).isNotNull();
+    assertThat(hasKey("order")).isFalse();
+    assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).erasedTasks()).isEqualTo(1);
+  }
+
+  private void sealAndFree() throws IOException {
+    log.seal(LogSealer.FILE_BYTES);
+    var _ = log.free();
+  }
+
+  private boolean hasKey(String task) {
+    return keys.read(new TaskId(task)).isPresent();
+  }
+
+  private void run(String name, boolean erasable, String command) {
+    TaskId task = new TaskId(name);
+    TaskEvent first =
+        erasable
+            ? EncryptedSubmissions.of(
+                task,
+                BODY,
+                ADA.cause(command),
+                keys.find(task, true).toCompletableFuture().join().orElseThrow())
+            : new TaskEvent.Submitted(task, BODY, Envelope.GENESIS, ADA.cause(command));
+    TaskEvent placed = new TaskEvent.Placed(1, new NodeId("a".repeat(64)), 1, List.of());
+    log.write(
+        "Task|" + name, TaskActor.EVENTS, List.of(first, placed, new TaskEvent.Cancelled(1, "no")));
+  }
+
+  private JobPlan job(String name, boolean erasable) {
+    JobPlan plain = new JobPlan(BODY, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
+    JobPlan plan =
+        erasable ? plans.encrypted(PlanKeys.owner(new JobName(name)), plain, null) : plain;
+    log.write(
+        "Job|" + name,
+        JobActor.EVENTS,
+        List.of(
+            new JobEvent.Submitted(plan, ADA, log.now()),
+            new JobEvent.ItemsEnded(List.of(0), List.of()),
+            new JobEvent.Ended()));
+    run("job." + name + ".1", erasable, "job");
+    return plan;
+  }
+
+  private TasksApi.ErasureFacts erase(Operation<?, ?> operation, String name, boolean all) {
+    return send(routes(Duration.ofSeconds(30)), operation, name, all);
+  }
+
+  private static TasksApi.ErasureFacts send(
+      ErasureRoutes routes, Operation<?, ?> operation, String name, boolean all) {
+    ApiRequest request =
+        new ApiRequest(
+            Map.of("task", name, "job", name),
+            Map.of("all", "" + all),
+            new byte[0],
+            false,
+            new Principal("ada", Role.ADMIN));
+    Route route =
+        routes.routes().stream()
+            .filter(each -> operation.equals(each.operation()))
+            .findFirst()
+            .orElseThrow();
+    return ((Resource) ((ApiResponse.Json) route.handler().handle(request)).value())
+        .as(TasksApi.ErasureFacts.class);
+  }
+
+  private ErasureRoutes routes(Duration answerAfter) {
+    JournalReader journal = h2.store().reader();
+    Namesakes namesakes = new Namesakes(journal, () -> log.proof().withSealed(Instant.MAX));
+    return new ErasureRoutes(
+        new Targets(new EntityEvents(journal), plans, keys, namesakes),
+        new TaskEraser(journal, (task, _) -> new TaskReply.Unknown(task), keys, new NotedFiles()),
+        _ -> new ErasureLog(journal, entries::add),
+        (_, _) -> {},
+        new ErasureRoutes.Delays(answerAfter, expiries::add));
+  }
+
+  /** Notes each deletion, once the test lets it end. */
+  private final class NotedFiles implements TaskEraser.StoredFiles {
+    @Override
+    public byte[] read(StoredFile list) {
+      throw new UnsupportedOperationException("no task here has a list");
+    }
+
+    @Override
+    public Set<Digest> stored(List<Digest> some) {
+      return Set.of();
+    }
+
+    @Override
+    public void delete(List<TaskEraser.Group> groups, ErasureLog erasures, Tally tally) {
+      var _ = deletion.join();
+      deleted.addAll(groups);
+    }
+  }
+}
