@@ -31,6 +31,7 @@ public record JournalPassword(Path folder, JournalLogin login) {
   private static final String PENDING = "password.next";
   private static final String REPLACED = "replaced-passwords";
   private static final int BYTES = 32;
+  private static final int MAX_PENDING = 4;
 
   /** Cassandra caches logins, for 2 s by default. */
   private static final Duration CACHE_LIMIT = Duration.ofSeconds(15);
@@ -50,7 +51,7 @@ public record JournalPassword(Path folder, JournalLogin login) {
   }
 
   /**
-   * Takes all steps of a replacement that are left.
+   * Replaces the password, also after an interrupted attempt.
    *
    * @param wanted null for a random one; the store may have it already
    * @param spread has the running members take the password
@@ -62,8 +63,11 @@ public record JournalPassword(Path folder, JournalLogin login) {
           "the journal's store takes any password; make it demand one, as with Cassandra's PasswordAuthenticator");
     }
     settle();
-    String next = wanted != null ? wanted : pending().orElseGet(JournalPassword::random);
-    PrivateFiles.write(folder.resolve(PENDING), next);
+    // An earlier attempt's password may have been copied, but the store may still get it.
+    String next = wanted != null ? wanted : random();
+    PrivateFiles.write(
+        folder.resolve(PENDING),
+        Stream.concat(Stream.of(next), untaken().stream()).distinct().limit(MAX_PENDING).toList());
     done.accept("stored the new password on this machine");
     if (!login.accepts(next)) {
       login.change(next);
@@ -85,13 +89,18 @@ public record JournalPassword(Path folder, JournalLogin login) {
     return Files.exists(folder.resolve(PENDING));
   }
 
-  private Optional<String> pending() {
-    return PrivateFiles.read(folder.resolve(PENDING), String.class);
+  /** The passwords of unfinished attempts, the newest first. */
+  private List<String> pending() {
+    return listIn(PENDING);
+  }
+
+  private List<String> untaken() {
+    return pending().stream().takeWhile(next -> !next.equals(login.password())).toList();
   }
 
   /** Takes the password of an interrupted replacement, if the store has it. */
   public void settle() {
-    var _ = adopt(pending().filter(next -> !next.equals(login.password())).stream().toList());
+    var _ = adopt(untaken());
   }
 
   /** The passwords of which one works, as far as this machine knows; the newer first. */
@@ -135,9 +144,11 @@ public record JournalPassword(Path folder, JournalLogin login) {
   }
 
   private List<String> replaced() {
-    return PrivateFiles.read(folder.resolve(REPLACED), String[].class)
-        .map(List::of)
-        .orElse(List.of());
+    return listIn(REPLACED);
+  }
+
+  private List<String> listIn(String file) {
+    return PrivateFiles.read(folder.resolve(file), String[].class).map(List::of).orElse(List.of());
   }
 
   private static String digest(String password) {

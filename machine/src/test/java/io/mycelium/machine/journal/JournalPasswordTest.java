@@ -56,17 +56,17 @@ final class JournalPasswordTest {
     JournalPassword other = machine("other");
     Runnable spread = () -> other.require(own.offer());
     for (int step = 1; step <= STEPS; step++) {
-      String before = inTheStore;
       AtomicInteger left = new AtomicInteger(step);
       Consumer<String> killed = _ -> assertThat(left.decrementAndGet()).isPositive();
       assertThatThrownBy(() -> own.replace(null, spread, killed))
           .isInstanceOf(AssertionError.class);
       assertThat(own.isUnfinished()).isTrue();
-      assertThat(own.offer()).contains(inTheStore);
+      List<String> copied = own.offer();
+      assertThat(copied).contains(inTheStore);
 
       own.replace(null, spread, _ -> {});
 
-      assertThat(inTheStore).isNotEqualTo(before);
+      assertThat(inTheStore).isNotIn(copied);
       assertThat(List.of(own, other)).allMatch(each -> each.offer().equals(List.of(inTheStore)));
       assertThat(own.isUnfinished()).isFalse();
     }
@@ -81,5 +81,21 @@ final class JournalPasswordTest {
 
     assertThat(own.inPlaceOf("first")).isEqualTo("by hand");
     assertThat(own.inPlaceOf("a later one")).isEqualTo("a later one");
+  }
+
+  @Test
+  void change_thatTheStoreAppliesDuringTheNextAttempt_locksNobodyOut() throws IOException {
+    JournalPassword own = machine("own");
+    Consumer<String> killed = step -> assertThat(step).isEmpty();
+    assertThatThrownBy(() -> own.replace(null, () -> {}, killed))
+        .isInstanceOf(AssertionError.class);
+    String late = own.offer().getFirst();
+    assertThatThrownBy(() -> own.replace(null, () -> {}, killed))
+        .isInstanceOf(AssertionError.class);
+    inTheStore = late;
+
+    own.replace(null, () -> {}, _ -> {});
+
+    assertThat(own.offer()).containsExactly(inTheStore).doesNotContain(late);
   }
 }

@@ -75,6 +75,11 @@ final class JournalKeeper implements AutoCloseable {
       if (failure.isPresent()) {
         throw new SQLException(failure.get());
       }
+      if (secrets.next().isPresent()) {
+        // The database may have an interrupted attempt's password, and so may a thief.
+        journal.setPassword(Secrets.ADMINISTRATOR_USER, secrets.prepareNext());
+        secrets.promoteNext();
+      }
       String next = secrets.prepareNext();
       done.accept("made the administrator's new password");
       journal.setPassword(Secrets.ADMINISTRATOR_USER, next);

@@ -10,6 +10,7 @@ import io.mycelium.persistence.plugin.JournalStores;
 import java.nio.file.Path;
 import java.sql.SQLInvalidAuthorizationSpecException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,9 @@ final class PasswordReplacementTest {
 
     try (JournalServer server = JournalServer.start(folder, 0);
         JournalStore store = JournalStores.open(server.connectionFile())) {
+      Optional<String> pending = Secrets.in(folder).next();
       server.replacePasswords(_ -> {});
+      assertThat(Optional.of(Secrets.in(folder).administrator())).isNotEqualTo(pending);
       assertThat(store.records().get("kind", "name")).isEqualTo("kept");
       assertThat(folder.resolve(Secrets.NEXT_FILE)).doesNotExist();
     }
