@@ -57,7 +57,7 @@ final class NodeAdmission {
 
   void renew(String name) {
     NodeIdentity identity = fleet.identity(name);
-    // A node with an advertised address renews its certificate itself, while it runs.
+    // Every node renews it while it runs; one with an advertised address may lack the key here.
     if (!identity.isDue(clock.instant()) || Machine.of(fleet.root()).isPresent()) {
       return;
     }

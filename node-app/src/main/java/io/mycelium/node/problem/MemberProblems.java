@@ -52,7 +52,7 @@ public final class MemberProblems {
             member.certificateEnd(),
             now,
             Optional::empty,
-            "restart the node; its machine or a running member needs authority/authority.key")
+            "the node can't renew it, and its node.log says why; its machine or a running member needs authority/authority.key")
         .ifPresent(found::add);
     Caps.of(
             "queue/" + name,
