@@ -41,10 +41,9 @@ public record Authorities(List<X509Certificate> all, Set<String> members, Set<St
         .findFirst();
   }
 
-  /** Whether these are the earlier authorities, followed by at least one more. */
+  /** Whether these include the earlier authorities, and end with a new one. */
   public boolean follow(Authorities earlier) {
-    return all.size() > earlier.all.size()
-        && all.subList(0, earlier.all.size()).equals(earlier.all);
+    return all.containsAll(earlier.all) && !earlier.all.contains(current());
   }
 
   /** Refuses a certificate that PKIX accepts under one of the authorities, but that is void. */

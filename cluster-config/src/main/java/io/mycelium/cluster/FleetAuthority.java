@@ -66,7 +66,8 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
 
   /** The same for the fleet's authority with this number, which is part of its name from 2 on. */
   public static FleetAuthority create(String fleet, int number, Instant now, SecureRandom random) {
-    String label = number == 1 ? fleet : fleet + " " + number;
+    // After a restore, a fleet may use a number twice.
+    String label = number == 1 ? fleet : "%s %d-%08x".formatted(fleet, number, random.nextInt());
     KeyPair keys = newKeyPair(random);
     return new FleetAuthority(
         fleet, keys.getPrivate(), Certificates.authority(label, keys, now, random));

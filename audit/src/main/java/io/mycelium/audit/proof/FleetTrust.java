@@ -53,9 +53,9 @@ public record FleetTrust(
     return Digest.of(NodeCertificates.encoded(certificate));
   }
 
-  /** Whether the root has signed this authority. */
+  /** Whether the first root key proves that the root has signed this authority. */
   public boolean isEndorsed() {
-    return succession().isPresent() || isSignedByFirstKey();
+    return isProvedByFirstKey() || isSignedByFirstKey();
   }
 
   /** Whether the keys that have signed this authority still count under that root. */
@@ -65,10 +65,16 @@ public record FleetTrust(
         .orElseGet(() -> now.isAmong(List.of(root.id())));
   }
 
-  /** Whether the authority with this digest is the current one, or one that it has replaced. */
+  /** Whether the authority with this digest is the current one, or provably an earlier one. */
   public boolean hasHad(Digest earlier) {
     return earlier.equals(authorityDigest())
-        || authorities().all().stream().map(FleetTrust::digest).anyMatch(earlier::equals);
+        || (isProvedByFirstKey()
+            && authorities().all().stream().map(FleetTrust::digest).anyMatch(earlier::equals));
+  }
+
+  /** A succession without the first roots is only the word of its last authority. */
+  private boolean isProvedByFirstKey() {
+    return succession().filter(signed -> signed.chain().oldest() == 1).isPresent();
   }
 
   private Optional<Succession> succession() {

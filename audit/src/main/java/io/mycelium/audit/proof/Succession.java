@@ -8,9 +8,6 @@ import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cbor.CborReader;
 import io.mycelium.distribution.cbor.CborWriter;
 import io.mycelium.distribution.cose.CoseSign;
-import io.mycelium.distribution.release.ReleaseLog;
-import io.mycelium.distribution.release.ReleaseStatement;
-import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.Ed25519;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.KeyId;
@@ -31,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * The root's statement that a fleet has a new certificate authority. It names all authorities so
  * far and the nodes that keep their certificates, and it carries the rotations of the root. So it
- * can be verified with the first root key alone, by a node that was off or by the reader of a file.
+ * can be verified with an earlier root alone, by a node that was off or by the reader of a file.
  * One that is decoded is only well-formed.
  */
 public final class Succession {
@@ -40,14 +37,13 @@ public final class Succession {
 
   private static final String CONTENT_TYPE = "application/vnd.mycelium.succession+cbor";
   private static final int PARTS = 4;
-  private static final int FIELDS = 5;
+  private static final int FIELDS = 6;
   private static final int MAX_ITEMS = 1 << 16;
 
   /** The first byte of the encoded form, a CBOR array; a plain endorsement begins with a tag. */
   private static final byte FIRST_BYTE = (byte) (0x80 + PARTS);
 
-  private final PublicKeySet firstKey;
-  private final List<byte[]> rotations;
+  private final RootChain chain;
   private final CoseSign message;
   private final byte[] acceptance;
   private final String fleet;
@@ -56,14 +52,13 @@ public final class Succession {
 
   private Succession(
       PublicKeySet firstKey, List<byte[]> rotations, CoseSign message, byte[] acceptance) {
-    this.firstKey = firstKey;
-    this.rotations = rotations;
     this.message = message;
     this.acceptance = acceptance;
     CborReader in = new CborReader(message.payload(), MAX_BYTES);
     var _ = in.array(FIELDS);
     this.fleet = in.text(MAX_BYTES);
     boolean ofThisRoot = Arrays.equals(in.bytes(Digest.BYTES), firstKey.id().bytes());
+    this.chain = new RootChain(firstKey, in.integer(1, Integer.MAX_VALUE), rotations);
     this.links = read(in).stream().map(AuthorityLink::decode).toList();
     this.authorities =
         new Authorities(links.stream().map(AuthorityLink::authority).toList(), ids(in), ids(in));
@@ -81,31 +76,27 @@ public final class Succession {
    * @param workers the ids of the other nodes
    */
   public static Succession draft(
-      ReleaseLog log,
+      RootChain chain,
       List<AuthorityLink> earlier,
       FleetAuthority next,
       Set<String> members,
       Set<String> workers) {
-    KeyId root = log.firstKey().id();
-    CborWriter out = new CborWriter().array(FIELDS).text(next.fleet()).bytes(root.bytes());
+    KeyId root = chain.firstKey().id();
+    CborWriter out =
+        new CborWriter()
+            .array(FIELDS)
+            .text(next.fleet())
+            .bytes(root.bytes())
+            .integer(chain.oldest());
     AuthorityLink last = AuthorityLink.of(next.certificate(), next.certificate(), next.key(), root);
     write(out, Stream.concat(earlier.stream(), Stream.of(last)).map(AuthorityLink::encoded));
     write(out, members.stream().sorted().map(HexFormat.of()::parseHex));
     byte[] payload = write(out, workers.stream().sorted().map(HexFormat.of()::parseHex)).toBytes();
     return new Succession(
-        log.firstKey(),
-        rotationsOf(log),
+        chain.firstKey(),
+        chain.rotations(),
         CoseSign.unsigned(CONTENT_TYPE, payload),
         CardSigner.of(next.certificate().getPublicKey(), next.key()).sign(accepted(payload)));
-  }
-
-  private static List<byte[]> rotationsOf(ReleaseLog log) {
-    return log.root().version() == 1
-        ? List.of()
-        : log.entriesFrom(1).stream()
-            .filter(entry -> entry.other().orElse(null) instanceof ReleaseStatement.Rotate)
-            .map(entry -> entry.signed().cose())
-            .toList();
   }
 
   private static byte[] accepted(byte[] payload) {
@@ -135,8 +126,11 @@ public final class Succession {
 
   /** As CBOR. */
   public byte[] encoded() {
-    CborWriter out = new CborWriter().array(PARTS).bytes(firstKey.encoded());
-    return write(out, rotations.stream()).bytes(message.toBytes()).bytes(acceptance).toBytes();
+    CborWriter out = new CborWriter().array(PARTS).bytes(chain.firstKey().encoded());
+    return write(out, chain.rotations().stream())
+        .bytes(message.toBytes())
+        .bytes(acceptance)
+        .toBytes();
   }
 
   private static CborWriter write(CborWriter out, Stream<byte[]> items) {
@@ -178,25 +172,24 @@ public final class Succession {
     return message.claimedSigners();
   }
 
+  /** The roots up to the one that must sign. */
+  public RootChain chain() {
+    return chain;
+  }
+
   /**
-   * The roots from the first to the one that must sign.
+   * The root that must sign.
    *
    * @throws VerificationException if a rotation is not genuine
    */
-  public List<RootOfTrust> roots() {
-    ReleaseLog log = ReleaseLog.rootedIn(firstKey);
-    List<RootOfTrust> roots = new ArrayList<>(List.of(log.root()));
-    for (byte[] rotation : rotations) {
-      log = log.replayed(new SignedStatement(rotation));
-      roots.add(log.root());
-    }
-    return roots;
+  public RootOfTrust root() {
+    return chain.roots().getLast();
   }
 
   /** The same with one signature more; refuses a key whose signature would not count. */
   public Succession signedBy(SigningKey key) {
-    var _ = keyOf(roots().getLast().root(), key.id());
-    return new Succession(firstKey, rotations, message.signedBy(key), acceptance);
+    var _ = keyOf(root().root(), key.id());
+    return new Succession(chain.firstKey(), chain.rotations(), message.signedBy(key), acceptance);
   }
 
   private static PublicKeySet keyOf(KeyGroup root, KeyId id) {
@@ -207,13 +200,16 @@ public final class Succession {
                     "key %s is not of the fleet's root, which is %s".formatted(id, root)));
   }
 
-  /** Why this is not the word of the root of that fleet; empty if it is. */
+  /**
+   * Why this is not the word of the last root in its chain; empty if it is. The caller must know
+   * one of the chain's roots, since anybody can write a chain that omits the first.
+   */
   public Optional<String> fault(String ofFleet, PublicKeySet ofFirstKey) {
-    if (!fleet.equals(ofFleet) || !firstKey.equals(ofFirstKey)) {
+    if (!fleet.equals(ofFleet) || !chain.firstKey().equals(ofFirstKey)) {
       return Optional.of("it is of another fleet");
     }
     try {
-      KeyGroup root = roots().getLast().root();
+      KeyGroup root = root().root();
       if (!root.isSatisfiedBy(signers())) {
         return Optional.of(
             "%d keys of the root have signed it, and %d must"
@@ -225,7 +221,7 @@ public final class Succession {
     }
     byte[] newest = authorities.current().getPublicKey().getEncoded();
     return Ed25519.verifies(newest, accepted(message.payload()), acceptance)
-            && links.stream().allMatch(link -> link.proves(fleet, firstKey.id()))
+            && links.stream().allMatch(link -> link.proves(fleet, ofFirstKey.id()))
         ? Optional.empty()
         : Optional.of("an authority in it does not belong to this root");
   }

@@ -2,12 +2,11 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.machine.identity.Endorsement;
+import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
@@ -196,8 +195,8 @@ public final class JoinCommand extends BaseCommand {
 
   private boolean hasTokenOfAnother(FleetDirectory fleet, URI server) {
     try {
-      Optional<Digest> pin = token().map(given -> Digest.ofHex(given.authority()));
-      BooleanSupplier unknown = () -> !pin.map(Endorsement.trustOf(fleet)::hasHad).orElse(true);
+      Optional<String> pin = token().map(JoinToken::authority);
+      BooleanSupplier unknown = () -> !pin.map(new AuthorityFiles(fleet)::hasHad).orElse(true);
       // The fleet may have replaced its authority while this machine was off.
       return unknown.getAsBoolean()
           && (!new AuthorityNews(fleet).askAt(server) || unknown.getAsBoolean());

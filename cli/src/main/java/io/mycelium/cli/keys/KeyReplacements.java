@@ -29,6 +29,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
@@ -62,7 +63,17 @@ record KeyReplacements(
       // All of them: no other command shows a stranger that has joined and never started.
       List<String> members = replacement.nodes(false).values().stream().sorted().toList();
       note.accept("the fleet's members are " + TerminalText.line(String.join(", ", members)));
-      if (!isUsed(fleet) && !replacement.run(this::signed, this::spread, note)) {
+      AuthorityReplacement.Terms terms = terms();
+      if (AuthorityReplacement.isUnfinished(fleet)) {
+        note.accept(
+            "note: this finishes an interrupted replacement; if this machine or a backup was copied since, run the command once more");
+      } else if (replacement.isRestored()
+          && !options.force
+          && !terms.drafted()
+          && terms.included().isEmpty()) {
+        requireAllNodes();
+      }
+      if (!isUsed(fleet) && !replacement.run(terms, this::signed, this::spread, note)) {
         return SuccessionDraft.in(Objects.requireNonNull(options.draft)).orElseThrow().show(verb);
       }
     } catch (IOException | JournalUnavailableException e) {
@@ -76,6 +87,36 @@ record KeyReplacements(
     return verb.done(
         new Resource("authority", Map.of("ca-digest", digest)),
         "the fleet has the certificate authority " + digest);
+  }
+
+  private AuthorityReplacement.Terms terms() {
+    List<Succession> included = options.included.stream().map(KeyReplacements::included).toList();
+    return new AuthorityReplacement.Terms(
+        included, options.forgetRoots, options.draft != null && Files.exists(options.draft));
+  }
+
+  private static Succession included(Path file) {
+    return SuccessionDraft.in(file)
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "%s is missing, or names no authority after the first; if no machine has a later one, give --force instead"
+                        .formatted(file)))
+        .succession();
+  }
+
+  /** A node that knows a later authority would refuse the new one, and go on trusting that. */
+  private void requireAllNodes() {
+    List<String> unheard =
+        ask(Spread.Step.AUTHORITY).stream()
+            .filter(node -> !node.state().equals("done"))
+            .map(SpreadFacts::name)
+            .toList();
+    if (!unheard.isEmpty()) {
+      throw new RefusedException(
+          "the fleet was restored, and %s may know a later authority; copy authority/endorsement from there and give it with --include, or give --force if the authority was not replaced after the backup"
+              .formatted(names(unheard)));
+    }
   }
 
   /** Whether the draft is that of a replacement which has ended. */
@@ -105,7 +146,7 @@ record KeyReplacements(
     List<Path> files =
         options.signers.isEmpty() ? verb.fleet.rootKeyHere().stream().toList() : options.signers;
     List<SigningKey> signers = files.stream().map(keys::read).toList();
-    KeyGroup root = unsigned.roots().getLast().root();
+    KeyGroup root = unsigned.root().root();
     if (!root.isSatisfiedBy(signers.stream().map(SigningKey::id).toList())) {
       throw new RefusedException(
           "the root must sign, which is %s; name its keys with --key, or write a draft for several signers with --draft FILE"

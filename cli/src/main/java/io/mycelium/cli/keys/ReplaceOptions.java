@@ -29,10 +29,31 @@ final class ReplaceOptions {
           "For a journal in Cassandra: has the new password, which may be set there already (default: a random one).")
   @Nullable Path passwordFile;
 
+  @Option(
+      names = "--include",
+      paramLabel = "FILE",
+      description =
+          "For authority, after a restore: the authority/endorsement of a machine that knows a later authority; may be repeated.")
+  List<Path> included = new ArrayList<>();
+
+  @Option(
+      names = "--force",
+      description = "For authority, after a restore: goes on although nodes are off.")
+  boolean force;
+
+  @Option(
+      names = "--forget-roots",
+      description =
+          "For authority: leaves out all but about 30 rotations of the root. Auditors then need --authority, and witnesses a new file.")
+  boolean forgetRoots;
+
   /** Why the options do not fit this key; empty if they do. */
   String notFor(String key) {
     if (!key.equals("authority") && (draft != null || !signers.isEmpty())) {
       return "--key and --draft are only for 'keys replace authority'";
+    }
+    if (!key.equals("authority") && (force || forgetRoots || !included.isEmpty())) {
+      return "--include, --force and --forget-roots are only for 'keys replace authority'";
     }
     return !key.equals("journal") && passwordFile != null
         ? "--password-file is only for 'keys replace journal'"

@@ -52,7 +52,7 @@ record SuccessionDraft(Path file, Succession succession) {
   }
 
   private KeyGroup root() {
-    return succession.roots().getLast().root();
+    return succession.root().root();
   }
 
   /** The statement for a signer. */
@@ -66,6 +66,8 @@ record SuccessionDraft(Path file, Succession succession) {
             .formatted(
                 next.workers().size(),
                 next.members().stream().sorted().collect(Collectors.joining(", "))),
+        "It carries the roots %d to %d."
+            .formatted(succession.chain().oldest(), succession.chain().newest()),
         "%d keys have signed; needed are %s.".formatted(succession.signers().size(), root()));
   }
 

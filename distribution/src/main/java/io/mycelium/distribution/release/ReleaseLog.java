@@ -204,6 +204,13 @@ public final class ReleaseLog {
         : rootedIn(firstKey()).with(entriesFrom(1, Math.toIntExact(index)));
   }
 
+  /** This log as if it had this root, for verifying later rotations; nothing is verified here. */
+  public ReleaseLog under(RootOfTrust root) {
+    return new ReleaseLog(
+        new LogState(
+            state.history(), state.authority().rotated(root, lastIndex()), state.catalogue()));
+  }
+
   /** The statement with which the root vouches for this log as it is. */
   public ReleaseStatement.Summary summary() {
     return new ReleaseStatement.Summary(lastIndex(), state.history().outlinesUpTo(lastIndex()));

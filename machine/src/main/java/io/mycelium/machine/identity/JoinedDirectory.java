@@ -1,5 +1,6 @@
 package io.mycelium.machine.identity;
 
+import io.mycelium.audit.proof.Succession;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeIdentity;
@@ -105,6 +106,8 @@ public final class JoinedDirectory {
     }
     if (admitted.endorsement().length > 0) {
       DurableFile.replace(directory.endorsement(), admitted.endorsement());
+      AuthorityFiles files = new AuthorityFiles(directory);
+      files.succession().map(Succession::root).ifPresent(files::remember);
     }
     KeyFiles.writePublic(root.resolve("root.pub"), admitted.root());
     PrivateFiles.write(

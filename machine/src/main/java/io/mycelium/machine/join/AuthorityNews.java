@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public record AuthorityNews(FleetDirectory fleet, RootOfTrust root) {
   private static final Logger LOG = LoggerFactory.getLogger(AuthorityNews.class);
 
-  /** For a caller that has not read the release log. */
+  /** For a caller that has not read the release log; the root in the directory counts then. */
   public AuthorityNews(FleetDirectory fleet) {
     this(fleet, RootOfTrust.first(fleet.rootPublicKey()));
   }

@@ -1,6 +1,8 @@
 package io.mycelium.machine.rotation;
 
 import io.mycelium.audit.proof.AuthorityLink;
+import io.mycelium.audit.proof.CheckpointFile;
+import io.mycelium.audit.proof.RootChain;
 import io.mycelium.audit.proof.Succession;
 import io.mycelium.cluster.Authorities;
 import io.mycelium.cluster.FleetAuthority;
@@ -9,7 +11,9 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.cose.CoseSign;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -22,7 +26,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,12 +38,21 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Replaces the certificate authority, on a member's machine. The new key waits in {@code
  * authority/next-N}, and issues nothing before all running members trust it.
  */
 public final class AuthorityReplacement {
+  /** The remedy for a succession that is too long. */
+  public static final String SHORTEN = "run 'mycelium keys replace authority --forget-roots'";
+
+  /** The longest succession without the root's signatures. */
+  public static final int MAX_DRAFT_BYTES =
+      Succession.MAX_BYTES - KeyGroup.MAX_KEYS * CoseSign.MAX_SIGNER_BYTES;
+
+  private static final int KEPT_ROOT_BYTES = Succession.MAX_BYTES / 4;
   private static final String PENDING = "next-";
 
   private final FleetDirectory fleet;
@@ -45,6 +61,18 @@ public final class AuthorityReplacement {
   private final ReleaseLog log;
   private final Set<String> revoked;
   private final InstantSource clock;
+
+  /**
+   * The operator's choices.
+   *
+   * @param included the successions of machines that know authorities which this one lacks
+   * @param forgetRoots whether the oldest roots are left out
+   * @param drafted whether a draft exists, whose key must be kept
+   */
+  public record Terms(List<Succession> included, boolean forgetRoots, boolean drafted) {
+    /** No choice. */
+    public static final Terms USUAL = new Terms(List.of(), false, false);
+  }
 
   /** A replacement under the current root of this log. */
   public AuthorityReplacement(
@@ -67,15 +95,19 @@ public final class AuthorityReplacement {
    * @return whether the authority was replaced
    */
   public boolean run(
-      Function<Succession, Optional<Succession>> signing, Spread spread, Consumer<String> done)
+      Terms terms,
+      Function<Succession, Optional<Succession>> signing,
+      Spread spread,
+      Consumer<String> done)
       throws IOException {
     SuccessionRecord record = new SuccessionRecord(files, store);
     spread.toAll(Spread.Step.CHECK);
     record.sync(log.root());
+    take(terms.included(), record);
     if (!isPending(files.authorities())) {
-      FleetAuthority next = prepare();
+      Succession draft = draft(terms, earlier(terms, record));
       done.accept("made the new key");
-      Optional<Succession> signed = signing.apply(draft(next));
+      Optional<Succession> signed = signing.apply(draft);
       if (signed.isEmpty()) {
         return false;
       }
@@ -104,6 +136,25 @@ public final class AuthorityReplacement {
     return Files.exists(pending(fleet, new AuthorityFiles(fleet).authorities().all().size()));
   }
 
+  /** About the length of the succession that a replacement would have now. */
+  public static long nextBytes(FleetDirectory fleet, ReleaseLog log) {
+    return new AuthorityFiles(fleet)
+        .succession()
+        .map(own -> own.encoded().length + RootChain.bytesFrom(log, own.chain().newest() + 1))
+        .orElseGet(() -> RootChain.bytesFrom(log, 1));
+  }
+
+  /**
+   * Whether the journal was restored under the current authority, which may have had a successor.
+   */
+  public boolean isRestored() {
+    Instant made =
+        files.authorities().current().getNotBefore().toInstant().plus(FleetAuthority.CLOCK_MARGIN);
+    return fleet.nodeNames().stream()
+        .map(name -> CheckpointFile.restoreOf(fleet.node(name)))
+        .anyMatch(made::isBefore);
+  }
+
   private static Path pending(FleetDirectory fleet, int number) {
     return fleet.authority().resolve(PENDING + number);
   }
@@ -115,8 +166,7 @@ public final class AuthorityReplacement {
   }
 
   /** INVARIANT: a folder of that name is whole, because it comes and goes by a rename. */
-  private FleetAuthority prepare() throws IOException {
-    int number = files.authorities().all().size() + 1;
+  private FleetAuthority prepare(int number) throws IOException {
     Path folder = pending(fleet, number);
     if (Files.notExists(folder)) {
       Path draft = scratch();
@@ -144,10 +194,63 @@ public final class AuthorityReplacement {
     return scratch;
   }
 
-  private Succession draft(FleetAuthority next) {
-    List<AuthorityLink> earlier =
-        files.succession().map(Succession::links).orElseGet(() -> List.of(firstLink()));
-    return Succession.draft(log, earlier, next, nodes(false).keySet(), nodes(true).keySet());
+  /** All authorities that a machine may know, so that each of them can take the next. */
+  private List<AuthorityLink> earlier(Terms terms, SuccessionRecord record) {
+    Map<X509Certificate, AuthorityLink> links = new LinkedHashMap<>();
+    Stream.concat(
+            files
+                .succession()
+                .map(Succession::links)
+                .orElseGet(() -> List.of(firstLink()))
+                .stream(),
+            Stream.concat(record.genuine(log.root()).stream(), terms.included().stream())
+                .flatMap(other -> other.links().stream()))
+        .forEach(link -> links.putIfAbsent(link.authority(), link));
+    return List.copyOf(links.values());
+  }
+
+  /** A later succession is taken first, so that the nodes which joined under it can return. */
+  private void take(List<Succession> included, SuccessionRecord record) {
+    boolean taken = false;
+    for (Succession other : included) {
+      Optional<String> fault = other.fault(fleet.fleet(), log.firstKey());
+      if (fault.isPresent()) {
+        throw new WardenException(
+            "the file of --include is refused: %s; copy authority/endorsement from a machine of this fleet"
+                .formatted(fault.get()));
+      }
+      taken |= files.install(other, log.root()).isEmpty();
+    }
+    if (taken) {
+      record.sync(log.root());
+      throw new WardenException(
+          "this machine now knows the later authority; repeat the command once 'mycelium get nodes' shows the nodes that joined after the backup, or they must join again");
+    }
+  }
+
+  private Succession draft(Terms terms, List<AuthorityLink> earlier) throws IOException {
+    RootChain all =
+        RootChain.of(log, files.succession().map(own -> own.chain().oldest()).orElse(1L));
+    RootChain chain = terms.forgetRoots() ? all.shortenedTo(KEPT_ROOT_BYTES) : all;
+    Optional<String> refusal = files.refusal(chain, log.root());
+    if (refusal.isPresent()) {
+      throw new WardenException(
+          "the release log lacks a root that this machine knows: " + refusal.get());
+    }
+    int number = earlier.size() + 1;
+    if (!terms.drafted()) {
+      // The key of an abandoned attempt may have been copied since.
+      deletePending(number);
+    }
+    Succession draft =
+        Succession.draft(
+            chain, earlier, prepare(number), nodes(false).keySet(), nodes(true).keySet());
+    if (draft.encoded().length > MAX_DRAFT_BYTES) {
+      throw new WardenException(
+          "the root's statement would have %d bytes, the limit is %d; %s"
+              .formatted(draft.encoded().length, MAX_DRAFT_BYTES, SHORTEN));
+    }
+    return draft;
   }
 
   /** The first authority's key may be on the stolen machine, so a node vouches for it. */

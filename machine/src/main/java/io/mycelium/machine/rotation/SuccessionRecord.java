@@ -31,25 +31,24 @@ public record SuccessionRecord(AuthorityFiles files, SharedRecords store) {
     files
         .succession()
         .filter(own -> !textOf(own).equals(text))
-        .filter(own -> stored.map(is -> givesWay(is, own)).orElse(true))
+        .filter(own -> stored.map(is -> givesWay(is, own, root)).orElse(true))
         .ifPresent(own -> store.swap(KIND, NAME, text, textOf(own)));
   }
 
   /** A thief can write the record until the journal has a new password. */
-  private boolean givesWay(Succession stored, Succession own) {
-    return own.authorities().follow(stored.authorities())
-        || stored.fault(files.fleet().fleet(), files.fleet().rootPublicKey()).isPresent();
+  private boolean givesWay(Succession stored, Succession own, RootOfTrust root) {
+    return own.authorities().follow(stored.authorities()) || files.fault(stored, root).isPresent();
+  }
+
+  /** The store's succession, if the root has signed it. It may be one that the machine lacks. */
+  Optional<Succession> genuine(RootOfTrust root) {
+    return decoded(store.get(KIND, NAME)).filter(stored -> files.fault(stored, root).isEmpty());
   }
 
   /** Makes a succession the fleet's; refuses one that the nodes would not take. */
   void publish(Succession next, RootOfTrust root) {
     String text = store.get(KIND, NAME);
     var _ = adopt(text, root);
-    if (next.encoded().length > Succession.MAX_BYTES) {
-      throw new WardenException(
-          "the root's statement has %d bytes, the limit is %d; remove workers that are gone"
-              .formatted(next.encoded().length, Succession.MAX_BYTES));
-    }
     Optional<String> refusal = files.refusal(next, root);
     if (refusal.isPresent() || !store.swap(KIND, NAME, text, textOf(next))) {
       throw new WardenException(

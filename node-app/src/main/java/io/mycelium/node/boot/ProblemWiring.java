@@ -17,6 +17,7 @@ import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
+import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.settings.CacheSettings;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.machine.settings.ProblemSettings;
@@ -196,7 +197,15 @@ final class ProblemWiring {
             context.self().tls().authorities().current().getNotAfter().toInstant(),
             now,
             Optional::empty,
-            "nodes go on, but other TLS clients may refuse it; run 'mycelium keys replace authority'")
+            "nodes go on, but other TLS clients may refuse it; run 'mycelium keys replace authority' on a member, with the root's keys")
+        .ifPresent(found::add);
+    Caps.of(
+            "certificate-authority",
+            AuthorityReplacement.nextBytes(
+                context.self().directory(), context.registry().verified()),
+            AuthorityReplacement.MAX_DRAFT_BYTES,
+            "bytes of earlier roots and authorities",
+            AuthorityReplacement.SHORTEN)
         .ifPresent(found::add);
     return found;
   }

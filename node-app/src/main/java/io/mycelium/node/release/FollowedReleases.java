@@ -13,10 +13,13 @@ import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyGroup;
+import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.ReleasesApi.WitnessFacts;
 import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
+import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
@@ -46,6 +50,7 @@ public final class FollowedReleases {
   private final OutsideWitnesses outside;
 
   private final CountDownLatch caughtUp = new CountDownLatch(1);
+  private final AtomicLong rememberedRoot = new AtomicLong(1);
 
   /** Reads from disk the log that this node had reached. */
   public FollowedReleases(NodeContext context) {
@@ -74,8 +79,25 @@ public final class FollowedReleases {
             context.blocking(),
             context.self().expulsion()::obey,
             caughtUp::countDown,
-            announce,
+            announce.andThen(_ -> rememberRoot()),
             every));
+  }
+
+  private void rememberRoot() {
+    RootOfTrust root = registry.verified().root();
+    if (root.version() > rememberedRoot.get()) {
+      context
+          .blocking()
+          .execute(
+              () -> {
+                try {
+                  new AuthorityFiles(context.self().directory()).remember(root);
+                  rememberedRoot.set(root.version());
+                } catch (WardenException e) {
+                  LOG.error("the fleet's root can't be saved: {}", e.getMessage());
+                }
+              });
+    }
   }
 
   /** The index up to which the log is used, what the node waits for, and each witness's head. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.audit.proof.NodeCheckpoints;
+import io.mycelium.audit.proof.RootChain;
 import io.mycelium.audit.proof.Succession;
 import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cluster.FleetAuthority;
@@ -26,6 +27,7 @@ import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.rotation.AuthorityReplacement;
+import io.mycelium.machine.rotation.AuthorityReplacement.Terms;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.machine.rotation.SuccessionRecord;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -82,7 +84,9 @@ final class AuthorityReplacementTest {
   }
 
   private void replace(Consumer<String> done) throws IOException {
-    assertThat(replacement().run(draft -> Optional.of(draft.signedBy(root)), this::spread, done))
+    assertThat(
+            replacement()
+                .run(Terms.USUAL, draft -> Optional.of(draft.signedBy(root)), this::spread, done))
         .isTrue();
   }
 
@@ -103,7 +107,10 @@ final class AuthorityReplacementTest {
     var _ =
         replacement()
             .run(
-                draft -> Optional.of(draft).filter(_ -> !drafts.add(draft)), this::spread, _ -> {});
+                Terms.USUAL,
+                draft -> Optional.of(draft).filter(_ -> !drafts.add(draft)),
+                this::spread,
+                _ -> {});
     return drafts.getFirst();
   }
 
@@ -204,7 +211,7 @@ final class AuthorityReplacementTest {
     FleetAuthority next = FleetAuthority.create(fleet.fleet(), 2, CLOCK.instant(), RANDOM);
     Succession forged =
         Succession.draft(
-                ReleaseLog.rootedIn(stranger.publicKeys()),
+                RootChain.of(ReleaseLog.rootedIn(stranger.publicKeys()), 1),
                 unsigned().links().subList(0, 1),
                 next,
                 Set.of(),
@@ -235,8 +242,8 @@ final class AuthorityReplacementTest {
                 firstRoot,
                 root));
 
-    assertThat(files.install(byTheOldRoot, log.root()))
-        .hasValue("the root that it names has been replaced");
+    assertThat(files.install(byTheOldRoot, log.root()).orElseThrow())
+        .startsWith("the root that it names has been replaced");
     replace(_ -> {});
     assertThat(Endorsement.trustOf(fleet).isEndorsedUnder(log.root())).isTrue();
   }
@@ -246,7 +253,14 @@ final class AuthorityReplacementTest {
     Succession draft = unsigned().signedBy(root);
     var _ = worker("late");
 
-    assertThatThrownBy(() -> replacement().run(_ -> Optional.of(draft), this::spread, _ -> {}))
+    assertThatThrownBy(
+            () ->
+                replacement()
+                    .run(
+                        new Terms(List.of(), false, true),
+                        _ -> Optional.of(draft),
+                        this::spread,
+                        _ -> {}))
         .hasMessageContainingAll("late joined", "new --draft");
     assertThat(files.succession()).isEmpty();
   }
