@@ -35,11 +35,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -132,6 +135,14 @@ final class KeyReplacementEndToEnd {
     Program restored = new Program(temp, "restored");
     restored.done("restore", file("backup"));
     restored.done("audit", "verify");
+    Stream.of(b, c, a).forEach(KeyReplacementEndToEnd::cutPower);
+    try {
+      restored.done("up", "--detach");
+      assertThat(restored.refused("keys", "replace", "authority")).contains("sleeper", "--include");
+      restored.done("keys", "replace", "authority", "--include", file("c/authority/endorsement"));
+    } finally {
+      cutPower(restored);
+    }
   }
 
   @Test
@@ -153,6 +164,7 @@ final class KeyReplacementEndToEnd {
       a.doneAlone("keys", "sign", file("root"), "--key", file(key), "--yes");
     }
     a.done("keys", "submit", file("root"));
+    await().atMost(Program.LIMIT).until(() -> Files.exists(temp.resolve("a/authority/root.json")));
     assertThat(a.refused("keys", "replace", "authority")).contains("--draft FILE");
 
     String[] replace = {"keys", "replace", "authority", "--draft", file("next")};
@@ -183,58 +195,64 @@ final class KeyReplacementEndToEnd {
                 "authenticator: PasswordAuthenticator")
             .awaitReady()) {
       found(server);
-      Joining second =
+      Running second =
           joining(
               b,
               "--name",
-              "stolen",
+              "cellar",
               "--token-file",
               token("--authority"),
               "--advertise",
               "127.0.0.82");
-      join(c, "--name", "cellar", "--token-file", token(), "--advertise", "127.0.0.83");
+      join(c, "--name", "attic", "--token-file", token(), "--advertise", "127.0.0.83");
       second.await();
       String earlierToken = token("--worker");
       setSecret();
       Digest earlierKey = Digest.of(Files.readAllBytes(secretKeys(a, "node-1")));
-      await().atMost(Program.LIMIT).until(() -> Files.exists(secretKeys(b, "stolen")));
+      await()
+          .atMost(Program.LIMIT)
+          .until(
+              () -> Files.exists(secretKeys(b, "cellar")) && Files.exists(secretKeys(c, "attic")));
       b.done("down");
-      Thief thief = new Thief(directory(b), directory(a));
+      Thief thief = new Thief(directory(b), directory(c));
       assertThat(thief.opensTheJournal()).isTrue();
       assertThat(thief.fetches(earlierKey, thief.forged())).isTrue();
 
-      a.done("keys", "revoke-node", "stolen", "--reason", "stolen");
-      awaitUp(a, "cellar", "node-1");
-      c.done("down");
-      a.done("keys", "replace", "authority");
       // A store connects on first use, as that of a node does again after a lost connection.
-      try (JournalStore earlier = JournalStores.open(FleetStore.connectionFile(directory(a)))) {
-        a.done("keys", "replace", "journal");
+      String admin;
+      try (JournalStore earlier = JournalStores.open(FleetStore.connectionFile(directory(c)))) {
+        admin = followThePage();
         await().atMost(Program.LIMIT).until(() -> !thief.opensTheJournal());
         earlier.reader().check();
       }
-      String replaced = a.done("keys", "replace", "secrets", "-o", "json");
-      Digest key = Digest.ofHex(replaced.replaceFirst("(?s).*\"key\" ?: ?\"(\\w+)\".*", "$1"));
+      byte[] keys = Files.readAllBytes(secretKeys(c, "attic"));
+      Digest key =
+          Stream.of(0, Digest.BYTES)
+              .map(at -> Digest.of(Arrays.copyOfRange(keys, at, at + Digest.BYTES)))
+              .filter(each -> !each.equals(earlierKey))
+              .findFirst()
+              .orElseThrow();
 
       assertThat(thief.fetches(key, thief.own())).isFalse();
       assertThat(thief.fetches(key, thief.forged())).isFalse();
-      assertThat(thief.fetches(key, directory(c).identity("cellar")))
+      assertThat(thief.fetches(key, directory(a).identity("node-1")))
           .as("an honest member")
           .isTrue();
-      assertThat(Files.size(secretKeys(b, "stolen")))
+      assertThat(Files.size(secretKeys(b, "cellar")))
           .as("one key, the earlier")
           .isEqualTo(Digest.BYTES);
-      assertThat(a.done("join-token", "list"))
+      assertThat(shell(admin, "mycelium join-token list"))
           .doesNotContain(
               JoinTokens.idOf(JoinToken.parse(Files.readString(Path.of(earlierToken))).secret()));
 
-      // The member that was off returns, and then replaces all keys beside the founder.
-      c.done("up", "--detach");
-      awaitRenewed(c, "cellar");
-      c.done("keys", "replace", "authority", "--key", file("a/root.key"));
-      c.done("keys", "replace", "journal");
+      // The founder, which was off, returns and replaces all keys again.
+      a.done("up", "--detach");
+      awaitRenewed(a, "node-1");
+      a.done("keys", "replace", "authority");
+      a.done("keys", "replace", "journal");
       assertThat(a.done("keys", "replace", "secrets")).contains("encrypted 1 values");
-      assertThat(directory(a).identity("node-1").isOfReplacedAuthority()).isFalse();
+
+      assertThat(directory(c).identity("attic").isOfReplacedAuthority()).isFalse();
       assertThat(password(a)).isEqualTo(password(c));
       assertThat(
               CassandraSetup.settings(
@@ -250,15 +268,49 @@ final class KeyReplacementEndToEnd {
     }
   }
 
+  /** Runs the page's commands on a member that has joined, and returns their API token. */
+  private String followThePage() throws Exception {
+    Files.copy(
+        directory(a).rootKey(), temp.resolve("root.key"), StandardCopyOption.COPY_ATTRIBUTES);
+    String page = Files.readString(Program.HOME.resolve("docs/operating/stolen.md"));
+    List<String> steps = page.split("```(sh\n)?", -1)[1].lines().toList();
+    String token =
+        shell("", steps.getFirst() + "; printenv MYCELIUM_TOKEN").lines().toList().getLast();
+    for (String step : steps.subList(1, steps.size())) {
+      shell(token, step);
+      if (step.contains("revoke-node")) {
+        awaitUp(a, "attic", "node-1");
+        a.done("down");
+      }
+    }
+    assertThat(temp.resolve("after-theft.backup")).exists();
+    return token;
+  }
+
+  private String shell(String token, String line) throws Exception {
+    Path output = Files.createTempFile(temp, "output", ".txt");
+    ProcessBuilder shell = new ProcessBuilder("sh", "-ec", line).directory(temp.toFile());
+    Map<String, String> variables = shell.environment();
+    variables.merge("PATH", Program.HOME.toString(), (path, home) -> home + ":" + path);
+    variables.put("MYCELIUM_SKIP_BUILD", "1");
+    variables.put("MYCELIUM_DATA", c.data().toString());
+    if (!token.isEmpty()) {
+      variables.put("MYCELIUM_TOKEN", token);
+    }
+    new Running(shell.redirectErrorStream(true).redirectOutput(output.toFile()).start(), output)
+        .await();
+    return Files.readString(output);
+  }
+
   /** The holder of a stolen directory, who also knows the fleet's public files. */
-  private record Thief(FleetDirectory stolen, FleetDirectory founder) {
+  private record Thief(FleetDirectory stolen, FleetDirectory member) {
     boolean opensTheJournal() {
       CassandraLogin login = new CassandraLogin(FleetStore.connectionFile(stolen));
       return login.accepts(login.password());
     }
 
     NodeIdentity own() {
-      return stolen.identity("stolen");
+      return stolen.identity("cellar");
     }
 
     /** A new key, with a member's certificate of the stolen authority. */
@@ -273,18 +325,18 @@ final class KeyReplacementEndToEnd {
           authority.certificate());
     }
 
-    /** Whether the founder hands a key for secrets to this node. */
+    /** Whether the remaining member hands a key for secrets to this node. */
     boolean fetches(Digest key, NodeIdentity node) {
       MutualTls tls =
-          new MutualTls(node.under(new AuthorityFiles(founder).authorities()), _ -> true);
-      NodeAddress at = NodeAddress.of(founder, "node-1");
+          new MutualTls(node.under(new AuthorityFiles(member).authorities()), _ -> true);
+      NodeAddress at = NodeAddress.of(member, "attic");
       MemberSettings settings =
           new MemberSettings(
-              "node-1",
+              "attic",
               node,
               at,
-              FleetStore.connectionFile(founder),
-              founder.root().resolve(FleetDirectory.OPERATOR_FILE));
+              FleetStore.connectionFile(member),
+              member.root().resolve(FleetDirectory.OPERATOR_FILE));
       DataPlaneSettings plane = NodeSettings.from(settings.config()).dataPlane();
       NodeChannels channels =
           new NodeChannels(
@@ -294,7 +346,7 @@ final class KeyReplacementEndToEnd {
       try (Link link =
           new WireLink(
               channels.connect(
-                  new NodeId(founder.identity("node-1").nodeId()),
+                  new NodeId(member.identity("attic").nodeId()),
                   new InetSocketAddress(at.ip(), at.dataPort()),
                   Purposes.SECRET_KEY),
               () -> true)) {
@@ -320,7 +372,7 @@ final class KeyReplacementEndToEnd {
     a.done("up", "--journal", journal, "--advertise", "127.0.0.81", "--detach");
   }
 
-  private record Joining(Process process, Path output) {
+  private record Running(Process process, Path output) {
     void await() throws Exception {
       int code = process.waitFor();
       assertThat(code).as(Files.readString(output)).isZero();
@@ -331,12 +383,12 @@ final class KeyReplacementEndToEnd {
     joining(machine, options).await();
   }
 
-  private Joining joining(Program machine, String... options) throws IOException {
+  private Running joining(Program machine, String... options) throws IOException {
     Path output = Files.createTempFile(temp, "output", ".txt");
     String[] command =
         Stream.concat(Stream.of("join", FOUNDER, "--detach"), Stream.of(options))
             .toArray(String[]::new);
-    return new Joining(machine.start(output, command), output);
+    return new Running(machine.start(output, command), output);
   }
 
   private String token(String... options) throws Exception {
@@ -389,7 +441,7 @@ final class KeyReplacementEndToEnd {
                     .authority()
                     .getSubjectX500Principal()
                     .getName()
-                    .endsWith(" 2"));
+                    .contains(" 2-"));
   }
 
   private static void awaitNothingUnfinished(Program machine) {
