@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.eclipse.jetty.server.Request;
 
 /** The fleet's own volumes, for one task on any node. */
 final class FleetVolumes implements NodeVolumes {
