@@ -22,39 +22,29 @@ class GroupStoreTest {
   }
 
   @Test
-  void group_inAStoreThatHasForgottenKeys_formsAndChanges() {
+  void entries_inAStoreThatHasForgottenKeys_areReadFromTheLog_upToTheLargestSize() {
+    String bytes = "" + KeyValueStore.MAX_VALUE_BYTES;
     forgetDeletedKeys();
 
     assertThat(harness.run("form", "1")).isEqualTo("epoch 1, first of 1");
     assertThat(harness.run("advance", "2")).isEqualTo("epoch 3, first of 1");
+    assertThat(harness.run("large", bytes)).isEqualTo(bytes);
   }
 
   @Test
-  void oldEpochs_leaveTheStore_andAreStillRead() {
+  void entries_thatAreRewrittenOrLeaveTheStore_countAsTheyWereFirst() {
     harness.run("form", "1");
-    harness.run("advance", "" + (GroupStore.STORED_EPOCHS + 9));
+    harness.run("advance", "1");
+    Encoder others = new Encoder().small(1).list(SimulatedGroup.members(2, SimulatedGroup.DIGESTS));
+    harness.store().set(FIRST, others.toBytes().array());
+    assertThat(harness.run("read", "0")).isEqualTo("epoch 2, first of 1");
+
+    harness.run("advance", "" + (GroupStore.STORED_EPOCHS + 8));
     forgetDeletedKeys();
 
     assertThat(harness.store().list("bft/main/epoch/")).hasSize(GroupStore.STORED_EPOCHS);
     assertThat(harness.store().get(FIRST)).isEmpty();
     assertThat(harness.run("form", "2"))
         .isEqualTo("epoch %d, first of 1".formatted(GroupStore.STORED_EPOCHS + 10));
-  }
-
-  @Test
-  void entry_thatWasRewritten_countsAsItWasFirst() {
-    harness.run("form", "1");
-    harness.run("advance", "1");
-    Encoder others = new Encoder().small(1).list(SimulatedGroup.members(2, SimulatedGroup.DIGESTS));
-    harness.store().set(FIRST, others.toBytes().array());
-
-    assertThat(harness.run("read", "0")).isEqualTo("epoch 2, first of 1");
-  }
-
-  @Test
-  void entry_ofTheLargestSize_fitsIntoTheLog() {
-    String bytes = "" + KeyValueStore.MAX_VALUE_BYTES;
-
-    assertThat(harness.run("large", bytes)).isEqualTo(bytes);
   }
 }
