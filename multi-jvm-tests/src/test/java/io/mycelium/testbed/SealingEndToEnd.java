@@ -45,6 +45,7 @@ final class SealingEndToEnd {
 
   @Test
   void oldWork_leavesTheJournal_andIsStillExplainedAndProved() throws IOException {
+    submitErasable("twice");
     done("schedule add yearly --cron @yearly" + OPERATION);
     done("schedule trigger yearly");
     done("task submit --id first --wait" + OPERATION);
@@ -91,6 +92,10 @@ final class SealingEndToEnd {
     assertExplained(before);
     assertThat(done("get problems")).doesNotContain("seal", "audit");
 
+    submitErasable("twice");
+    assertThat(refused("task erase twice")).contains("2 submissions", "--all");
+    assertThat(done("task erase twice --all")).contains("erased task twice");
+
     Path file = folder.resolve(names(folder).getFirst());
     Files.write(file, new byte[1], StandardOpenOption.APPEND);
     await(
@@ -98,6 +103,21 @@ final class SealingEndToEnd {
         () ->
             done("get problems").contains("sealed-file-lost")
                 || fleet.verbs().run("audit", "verify").code() == 0);
+  }
+
+  private void submitErasable(String task) {
+    setErasable(true);
+    done("task submit --wait --id " + task + OPERATION);
+    setErasable(false);
+  }
+
+  private void setErasable(boolean on) {
+    done("config set tasks.erasable " + on);
+    for (String node : List.of("node-1", "node-2")) {
+      await(
+          "the setting",
+          () -> done("config get tasks.erasable --node " + node).contains("in force"));
+    }
   }
 
   private void assertExplained(Instant before) {
