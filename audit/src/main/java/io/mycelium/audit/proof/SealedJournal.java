@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A store together with its sealed files, as if no event had been removed. The id of a removed
@@ -148,6 +150,17 @@ public final class SealedJournal implements JournalReader {
       }
     }
     return rows;
+  }
+
+  /** Visits the first events of all sealed entities whose ids begin with a text. */
+  public synchronized void forEachFirst(String prefix, Consumer<StoredRow> visitor) {
+    for (Seal seal : log.current().seals()) {
+      SealedFile file = file(seal);
+      IntStream.range(file.from(prefix), file.from(prefix + Character.MAX_VALUE))
+          .mapToObj(file::at)
+          .filter(row -> row.sequenceNr() == 1)
+          .forEach(visitor);
+    }
   }
 
   private boolean hasBegun(StoredRow first) {

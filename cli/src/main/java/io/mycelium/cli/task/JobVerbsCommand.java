@@ -118,7 +118,7 @@ public final class JobVerbsCommand extends CommandGroup {
   int erase(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(names = "--all", description = "Also erases sealed jobs that had this name.")
+      @Option(names = "--all", description = "Also erases sealed work with its name or ids.")
           boolean all) {
     return Erasing.run(
         verb, JobsApi.ERASE_JOB.at(name).query("all", all ? true : null), "job " + name);

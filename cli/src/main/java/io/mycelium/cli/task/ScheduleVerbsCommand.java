@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verbs of schedules. */
@@ -77,8 +78,14 @@ public final class ScheduleVerbsCommand extends CommandGroup {
       description =
           "Removes a schedule, and destroys its input and the content of all its runs for good. It must have been added with tasks.erasable on.")
   int erase(
-      @Mixin FleetCommand verb, @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    return Erasing.run(verb, SchedulesApi.ERASE_SCHEDULE.at(name), "schedule " + name);
+      @Mixin FleetCommand verb,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(names = "--all", description = "Also erases other sealed tasks with its ids.")
+          boolean all) {
+    return Erasing.run(
+        verb,
+        SchedulesApi.ERASE_SCHEDULE.at(name).query("all", all ? true : null),
+        "schedule " + name);
   }
 
   private static Optional<ScheduleFacts> describe(FleetOptions fleet, String name) {

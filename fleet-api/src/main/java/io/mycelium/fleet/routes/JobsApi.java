@@ -92,7 +92,7 @@ public final class JobsApi {
           .needs(Access.ADMIN)
           .with(
               Detail.query(
-                  "all", boolean.class, "Whether to erase sealed jobs with the same name too"),
+                  "all", boolean.class, "Whether to erase sealed work with its name or ids too"),
               Detail.IDEMPOTENT);
 
   public static final Operation<Void, ListPage> LIST_ITEMS =

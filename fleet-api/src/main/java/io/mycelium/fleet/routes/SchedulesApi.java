@@ -61,7 +61,12 @@ public final class SchedulesApi {
               TasksApi.ErasureFacts.class,
               "Removes an erasable schedule, and erases its input and all its runs; repeat it until it is done")
           .needs(Access.ADMIN)
-          .with(Detail.IDEMPOTENT);
+          .with(
+              Detail.query(
+                  "all",
+                  boolean.class,
+                  "Whether to erase other sealed tasks with the ids of its runs too"),
+              Detail.IDEMPOTENT);
 
   private SchedulesApi() {}
 

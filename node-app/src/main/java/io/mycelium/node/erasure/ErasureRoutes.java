@@ -93,12 +93,13 @@ final class ErasureRoutes {
 
   /** A run may begin for as long as the schedule has keys, so the last search follows their end. */
   private Target removed(ScheduleName name, ApiRequest request) {
-    Target before = targets.schedule(name);
+    Target before = targets.schedule(name, request.flag("all"));
     String who = request.who().name();
     logs.apply(who).request(List.of(before.id()), List.of());
     removal.accept(name, new Cause(who, "erase-schedule", null, UUID.randomUUID().toString()));
     before.destroyPlans().run();
-    return targets.schedule(name);
+    // The sealed files were searched before anything was erased.
+    return targets.schedule(name, true);
   }
 
   private Resource answer(String kind, String name, ApiRequest request, Supplier<Target> target) {

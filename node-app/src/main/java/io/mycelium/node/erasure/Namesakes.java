@@ -19,6 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -48,6 +51,48 @@ record Namesakes(JournalReader journal, Supplier<SealedJournal> sealed) {
     }
     requireOne(
         "task " + task, firsts.stream().filter(row -> hasKey(row, key)).map(StoredRow::ordering));
+  }
+
+  /**
+   * Refuses the key of a sealed task to which somebody gave the id of an item or a run.
+   *
+   * @param prefixes each of the ids begins with one of them
+   */
+  void requireNoForeign(Set<TaskId> tasks, List<String> prefixes, StoredTaskKeys keys) {
+    if (tasks.isEmpty() || !arePossible()) {
+      return;
+    }
+    Set<TaskId> foreign = new TreeSet<>();
+    Consumer<StoredRow> note =
+        row -> {
+          TaskId task = new TaskId(Retained.nameOf(row.persistenceId()));
+          if (tasks.contains(task)
+              && TaskActor.EVENTS.decode(row.envelope().payload())
+                  instanceof TaskEvent.Submitted first
+              && isForeign(first)
+              && keys.read(task).filter(key -> hasKey(row, key)).isPresent()) {
+            foreign.add(task);
+          }
+        };
+    try (SealedJournal files = sealed.get()) {
+      prefixes.forEach(start -> files.forEachFirst(Retained.prefixOf(TaskActor.KEY) + start, note));
+    } catch (AuditException e) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "nothing was erased, because a sealed task of other work may have the id of an item or a run, and %s; or add --all to erase every task with such an id"
+              .formatted(e.getMessage()));
+    }
+    if (!foreign.isEmpty()) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "nothing was erased, because %d sealed tasks of other work have the id of an item or a run, first %s; add --all to erase them too, with all sealed work of the same name"
+              .formatted(foreign.size(), foreign.iterator().next()));
+    }
+  }
+
+  /** Whether neither a job nor a schedule has submitted a task. */
+  static boolean isForeign(TaskEvent.Submitted first) {
+    return !Set.of("job", "schedule").contains(first.cause().command());
   }
 
   private static boolean hasKey(StoredRow first, byte[] key) {

@@ -32,8 +32,7 @@ import java.util.stream.Stream;
  * nothing. Calls block, and throw their refusals.
  */
 record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesakes namesakes) {
-  /** The commands with which jobs and schedules submit their tasks. */
-  private static final Set<String> OF_PLANS = Set.of("job", "schedule");
+  private static final int MAX_NOTED = 20;
 
   /**
    * A task with its steps. For an item or a batch of an erasable job, also their inputs.
@@ -91,10 +90,13 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     }
     requireEnded(job::equals);
     Optional<JobPlan> present = events.plan(job);
+    Predicate<TaskId> within = id -> JobName.itemOf(id) >= from && endOf(id) <= to;
+    Set<TaskId> tasks =
+        found.tasks().stream().filter(within).collect(Collectors.toCollection(TreeSet::new));
     if (!all) {
+      namesakes.requireNoForeign(tasks, List.of(job.taskPrefix()), keys);
       namesakes.requireOneJob(job, present, pages);
     }
-    Predicate<TaskId> within = id -> JobName.itemOf(id) >= from && endOf(id) <= to;
     for (TaskId batch : found.tasks()) {
       if (!within.test(batch) && JobName.itemOf(batch) <= from && endOf(batch) > from) {
         throw new ApiException(
@@ -110,7 +112,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     return Optional.of(
         new Target(
             task,
-            withSteps(found.tasks().stream().filter(within), links),
+            withSteps(tasks.stream(), links),
             digests(
                 present.filter(JobPlan::isErasable).stream()
                     .flatMap(plan -> events.files(plan, from, to).stream())),
@@ -141,6 +143,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
           "there is no job '%s' with keys; 'mycelium get jobs' lists the jobs".formatted(job));
     }
     if (!all) {
+      namesakes.requireNoForeign(found.tasks(), List.of(job.taskPrefix()), keys);
       namesakes.requireOneJob(job, plan, found.plans());
     }
     return whole(id, found, plan.stream().toList(), notesOfRun(job.value()));
@@ -166,18 +169,21 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         .toList();
   }
 
-  /** A schedule with all its rules and runs, also those from before a removal. */
-  Target schedule(ScheduleName schedule) {
+  /**
+   * A schedule with all its rules and runs, also those from before a removal; {@code all} as for a
+   * task.
+   */
+  Target schedule(ScheduleName schedule, boolean all) {
     TaskId id = new TaskId("schedule." + schedule);
     Predicate<String> isRun = run -> ScheduleName.ofRun(run).filter(schedule::equals).isPresent();
     List<JobPlan> rules = events.plans(schedule);
     requireEnded(job -> isRun.test(job.value()));
+    List<String> prefixes = List.of(schedule + ".", TaskQueue.ITEM_PREFIX + schedule + ".");
     Found found =
         find(
             job -> isRun.test(job.value()),
             isRun.or(name -> name.startsWith(PlanKeys.owner(schedule))),
-            Stream.of(schedule + ".", TaskQueue.ITEM_PREFIX + schedule + ".")
-                .flatMap(start -> events.names(TaskActor.KEY, start)));
+            prefixes.stream().flatMap(start -> events.names(TaskActor.KEY, start)));
     if (found.plans().isEmpty() && rules.stream().noneMatch(JobPlan::isErasable) && !wasAsked(id)) {
       throw rules.isEmpty()
           ? new ApiException(
@@ -185,6 +191,9 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
               "there is no schedule '%s' with keys; 'mycelium get schedules' lists the schedules"
                   .formatted(schedule))
           : plain("schedule " + schedule, "", false);
+    }
+    if (!all) {
+      namesakes.requireNoForeign(found.tasks(), prefixes, keys);
     }
     List<String> notes =
         rules.stream().allMatch(JobPlan::isErasable)
@@ -207,11 +216,27 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         digests(files),
         found.links(),
         () -> plans.destroy(found.plans()),
-        notes);
+        Stream.concat(notes.stream(), notesOfSpared(found.spared())).toList());
   }
 
-  /** The tasks of some jobs or runs, and the names of the records of their plans and steps. */
-  private record Found(Set<TaskId> tasks, List<String> plans, List<String> links) {
+  /** Such a task has the key of a sealed item or run with its id. */
+  private Stream<String> notesOfSpared(Set<TaskId> spared) {
+    return spared.stream()
+        .filter(task -> keys.read(task).isPresent() && namesakes.arePossible())
+        .limit(MAX_NOTED)
+        .map(
+            task ->
+                "task %s is other work and stays, as does a sealed item or run with its id; 'mycelium task erase %s --all' erases both"
+                    .formatted(task, task));
+  }
+
+  /**
+   * The tasks of some jobs or runs, and the names of the records of their plans and steps.
+   *
+   * @param spared the tasks of other work in the journal that have such ids
+   */
+  private record Found(
+      Set<TaskId> tasks, List<String> plans, List<String> links, Set<TaskId> spared) {
     boolean isEmpty() {
       return tasks.isEmpty() && plans.isEmpty() && links.isEmpty();
     }
@@ -226,7 +251,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
   private Found find(Predicate<JobName> jobs, Predicate<String> others, Stream<String> withEvents) {
     Predicate<TaskId> isOwn =
         task -> others.test(task.value()) || JobName.ofTask(task).filter(jobs).isPresent();
-    Found found = new Found(new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+    Found found = new Found(new TreeSet<>(), new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
     plans
         .records()
         .forEachName(
@@ -241,22 +266,20 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
             });
     withEvents.map(TaskId::new).filter(isOwn).forEach(found.tasks()::add);
     // The key of a plain task is that of a sealed one.
-    Set<TaskId> foreign =
-        found.tasks().stream()
-            .filter(this::isForeign)
-            .filter(task -> !events.isPlain(task) || keys.read(task).isEmpty())
-            .collect(Collectors.toSet());
-    found.tasks().removeAll(foreign);
-    found.links().removeIf(name -> StepLinks.userOf(name).filter(foreign::contains).isPresent());
+    found.tasks().stream()
+        .filter(this::isForeign)
+        .filter(task -> !events.isPlain(task) || keys.read(task).isEmpty())
+        .forEach(found.spared()::add);
+    found.tasks().removeAll(found.spared());
+    found
+        .links()
+        .removeIf(name -> StepLinks.userOf(name).filter(found.spared()::contains).isPresent());
     return found;
   }
 
   /** Whether somebody has given a task of their own the id of an item or a run. */
   private boolean isForeign(TaskId task) {
-    return events
-        .submission(task)
-        .filter(first -> !OF_PLANS.contains(first.cause().command()))
-        .isPresent();
+    return events.submission(task).filter(Namesakes::isForeign).isPresent();
   }
 
   /** Refuses open tasks, and steps that an open run uses. */

@@ -190,7 +190,7 @@ final class ErasureTest {
         List.of(
             keyed("job.nightly.manual-2.1"), keyed("nightly.20270101T0130Z"), keyed("nightly.own"));
 
-    var _ = erase(targets.schedule(name));
+    var _ = erase(targets.schedule(name, false));
 
     assertThat(tasks).map(task -> keys.read(task).isPresent()).containsExactly(false, false, true);
     assertThat(names()).noneMatch(each -> each.contains(":nightly"));
@@ -210,7 +210,7 @@ final class ErasureTest {
     write(id, ScheduleActor.EVENTS.encode(new ScheduleEvent.Paused()));
     store.removal().trim(Retained.SCHEDULE.baseAt(store.reader(), id, 3), 2);
 
-    var _ = erase(targets.schedule(name));
+    var _ = erase(targets.schedule(name, false));
 
     assertThat(plans.template(erasable)).isEmpty();
     assertThat(new EntityEvents(store.reader()).plans(name))

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.EncryptedSubmissions;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
@@ -30,6 +33,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
@@ -38,6 +42,7 @@ import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -156,6 +161,56 @@ final class NamesakesTest {
   }
 
   @Test
+  void sealedTaskNamedLikeAnItemOrARun_isErasedWithThemOnlyWithAll() throws IOException {
+    List<String> foreign = List.of("job.books.1", "nightly.manual-1", "job.daily.manual-1.1");
+    foreign.forEach(task -> run(task, true, "submit"));
+    run("weekly.manual-1", true, "schedule");
+    run("weekly.own", true, "submit");
+    sealAndFree();
+    JobPlan books = job("books", true);
+    List<String> schedules = List.of("nightly", "daily");
+    List<JobPlan> rules = schedules.stream().map(this::rule).toList();
+    var _ = rule("weekly");
+
+    assertThatThrownBy(() -> erase(JobsApi.ERASE_JOB, "books", false))
+        .hasMessageContainingAll("first job.books.1", "--all");
+    assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "job.books.1", false))
+        .hasMessageContainingAll("first job.books.1", "--all");
+    for (String name : schedules) {
+      assertThatThrownBy(() -> erase(SchedulesApi.ERASE_SCHEDULE, name, false))
+          .hasMessageContainingAll(name + ".manual-1", "--all");
+    }
+    assertThat(foreign).allMatch(this::hasKey);
+    assertThat(rules).allMatch(plan -> plans.template(plan).isPresent());
+    assertThat(plans.template(books)).isPresent();
+    assertThat(entries).isEmpty();
+    var _ = erase(SchedulesApi.ERASE_SCHEDULE, "weekly", false);
+    assertThat(List.of("weekly.manual-1", "weekly.own"))
+        .map(this::hasKey)
+        .containsExactly(false, true);
+
+    Files.delete(log.proof().sealed().require(log.proof().seals().current().seals().getFirst()));
+    assertThatThrownBy(() -> erase(JobsApi.ERASE_JOB, "books", false))
+        .hasMessageContainingAll("is missing", "--all");
+    var _ = erase(JobsApi.ERASE_JOB, "books", true);
+    schedules.forEach(name -> erase(SchedulesApi.ERASE_SCHEDULE, name, true));
+    assertThat(foreign).noneMatch(this::hasKey);
+  }
+
+  @Test
+  void sealedItemWhoseKeyALaterTaskUses_isReportedToStay() throws IOException {
+    var _ = job("books", true);
+    sealAndFree();
+    run("job.books.1", true, "submit");
+
+    assertThat(erase(JobsApi.ERASE_JOB, "books", false).notes())
+        .anyMatch(note -> note.contains("task erase job.books.1 --all"));
+    assertThat(hasKey("job.books.1")).isTrue();
+    var _ = erase(TasksApi.ERASE_TASK, "job.books.1", true);
+    assertThat(hasKey("job.books.1")).isFalse();
+  }
+
+  @Test
   void outcomeThatNobodyFetches_doesNotAnswerForALaterTask() throws Exception {
     run("order", true, "submit");
     deletion = new CompletableFuture<>();
@@ -173,6 +228,15 @@ final class NamesakesTest {
     assertThat(expiries.poll(30, TimeUnit.SECONDS)).isNotNull();
     assertThat(hasKey("order")).isFalse();
     assertThat(send(routes, TasksApi.ERASE_TASK, "order", false).erasedTasks()).isEqualTo(1);
+  }
+
+  private void append(Erasure entry) {
+    entries.add(entry);
+    log.write(
+        Erasure.ENTITY,
+        EventCodec.of(KeyValueEvent.class),
+        List.of(
+            new KeyValueEvent.Put(Erasure.KEY, entry.json().getBytes(StandardCharsets.UTF_8), 1)));
   }
 
   private void sealAndFree() throws IOException {
@@ -199,6 +263,11 @@ final class NamesakesTest {
         "Task|" + name, TaskActor.EVENTS, List.of(first, placed, new TaskEvent.Cancelled(1, "no")));
   }
 
+  private JobPlan rule(String schedule) {
+    return plans.encrypted(
+        PlanKeys.owner(new ScheduleName(schedule)), new JobPlan(BODY, List.of(), 1), null);
+  }
+
   private JobPlan job(String name, boolean erasable) {
     JobPlan plain = new JobPlan(BODY, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
     JobPlan plan =
@@ -222,7 +291,7 @@ final class NamesakesTest {
       ErasureRoutes routes, Operation<?, ?> operation, String name, boolean all) {
     ApiRequest request =
         new ApiRequest(
-            Map.of("task", name, "job", name),
+            Map.of("task", name, "job", name, "schedule", name),
             Map.of("all", "" + all),
             new byte[0],
             false,
@@ -242,7 +311,7 @@ final class NamesakesTest {
     return new ErasureRoutes(
         new Targets(new EntityEvents(journal), plans, keys, namesakes),
         new TaskEraser(journal, (task, _) -> new TaskReply.Unknown(task), keys, new NotedFiles()),
-        _ -> new ErasureLog(journal, entries::add),
+        _ -> new ErasureLog(journal, this::append),
         (_, _) -> {},
         new ErasureRoutes.Delays(answerAfter, expiries::add));
   }
