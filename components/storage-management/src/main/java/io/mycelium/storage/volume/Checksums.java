@@ -45,6 +45,7 @@ public final class Checksums implements Closeable {
   private final AtomicLong failures = new AtomicLong();
   private volatile ChecksumHeader header;
   private volatile BitSet unknown;
+  private volatile boolean isNew;
 
   /** The last label that has reached the copy for certain. */
   private ChecksumHeader.Stamp written;
@@ -173,9 +174,17 @@ public final class Checksums implements Closeable {
     return secondEntry == sum || secondEntry == ~sum;
   }
 
-  /** Whether a checked page may have been damaged before it got its checksum. */
+  /** Notes that the copy had no checksums before this file was opened. */
+  public void markNew() {
+    isNew = true;
+  }
+
+  /**
+   * Whether a checked page may have been damaged while the copy had no checksums. A page that was
+   * adopted after a crash does not count: it was most likely being written.
+   */
   public boolean isAdopted(long offset) throws IOException {
-    return entries(1, offset, 1)[0] == ~entries(0, offset, 1)[0];
+    return isNew && entries(1, offset, 1)[0] == ~entries(0, offset, 1)[0];
   }
 
   /** The marked ones of these pages. */
