@@ -205,6 +205,27 @@ class ReleaseLogActorTest {
   }
 
   @Test
+  void recovery_afterAFailedRead_goesOnFromWhatItHasVerified() {
+    List<Envelope> events = List.of(event("acme.*"), event("beta.*"), event("gamma.*"));
+    List<Long> asked = new CopyOnWriteArrayList<>();
+    ReleaseLogReplay replay =
+        replay(
+            ReleaseLog.rootedIn(ROOT.publicKeys()),
+            events,
+            from -> {
+              asked.add(from);
+              if (asked.size() == 3) {
+                throw new IllegalStateException("the journal is down");
+              }
+            });
+
+    assertThatThrownBy(replay.state(Duration.ofMinutes(1))::join).hasMessageContaining("is down");
+
+    assertThat(replay.state(Duration.ofMinutes(1)).join().sequenceNr()).isEqualTo(3);
+    assertThat(asked).containsExactly(1L, 2L, 3L, 2L, 3L, 4L);
+  }
+
+  @Test
   void append_ofTheSameBytes_isTheSamePlace() {
     byte[] statement = delegation("acme.*");
     append(statement);

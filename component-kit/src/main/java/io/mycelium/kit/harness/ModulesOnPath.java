@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.runtime.layer.LoadCheck;
 import io.mycelium.runtime.loader.ClassPathIndex;
+import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -184,7 +185,7 @@ final class ModulesOnPath {
       try (Stream<Path> found = Files.walk(home)) {
         found.filter(Files::isRegularFile).sorted().forEach(files::add);
       }
-      try (OutputStream file = Files.newOutputStream(jar);
+      try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(jar));
           JarOutputStream out = new JarOutputStream(file)) {
         for (Path each : files) {
           out.putNextEntry(

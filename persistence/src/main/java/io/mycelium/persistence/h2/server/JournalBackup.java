@@ -15,6 +15,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -63,6 +64,7 @@ final class JournalBackup {
     try (ZipFile database = new ZipFile(raw.toFile());
         OutputStream bytes = Files.newOutputStream(target);
         ZipOutputStream out = new ZipOutputStream(bytes)) {
+      out.setLevel(Deflater.BEST_SPEED);
       ZipEntry data = entry(database, JournalDatabase.DATA_FILE);
       out.putNextEntry(new ZipEntry(JournalDatabase.DATA_FILE));
       try (InputStream in = database.getInputStream(data)) {
