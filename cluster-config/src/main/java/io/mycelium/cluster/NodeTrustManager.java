@@ -110,6 +110,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return trusted.pkix().getAcceptedIssuers();
+    // A node has one certificate, and the names of some hundred authorities fit into no handshake.
+    return new X509Certificate[0];
   }
 }

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -56,6 +58,21 @@ class MutualTlsTest {
       shakeHands(client, server.createServerSSLEngine("127.0.0.1", 1));
       assertThat(client.getSession().getPeerCertificates()[0]).isEqualTo(renewed);
     }
+  }
+
+  @Test
+  void handshake_afterHundredsOfAuthorities_ends() throws Exception {
+    SecureRandom random = new SecureRandom();
+    NodeIdentity node = fleet.newNode();
+    List<X509Certificate> all = new ArrayList<>();
+    for (int number = 2; number < 450; number++) {
+      all.add(FleetAuthority.create("x".repeat(31), number, TestFleet.NOW, random).certificate());
+    }
+    all.add(node.authority());
+    MutualTls tls = new MutualTls(node.under(new Authorities(all, Set.of(), Set.of())), _ -> true);
+
+    shakeHands(
+        tls.createClientSSLEngine("127.0.0.1", 1), tls.createServerSSLEngine("127.0.0.1", 1));
   }
 
   @Test
