@@ -46,7 +46,8 @@ import java.util.stream.Stream;
  */
 public final class AuthorityReplacement {
   /** The remedy for a succession that is too long. */
-  public static final String SHORTEN = "run 'mycelium keys replace authority --forget-roots'";
+  public static final String SHORTEN =
+      "run 'mycelium keys replace authority --forget-roots'; if that is not enough, as after some 2,000 authorities, move to a new fleet";
 
   /** The longest succession without the root's signatures. */
   public static final int MAX_DRAFT_BYTES =
