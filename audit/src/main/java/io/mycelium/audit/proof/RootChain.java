@@ -1,5 +1,6 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
@@ -9,6 +10,7 @@ import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.VerificationException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,12 @@ import java.util.stream.Stream;
  *     names that root
  */
 public record RootChain(PublicKeySet firstKey, long oldest, List<byte[]> rotations) {
+  /** One replacement asks a dozen times for the roots of the same chain. */
+  private static final AtomicReference<Verified> LAST_VERIFIED =
+      new AtomicReference<>(new Verified(List.of(), List.of()));
+
+  private record Verified(List<Object> chain, List<RootOfTrust> roots) {}
+
   /** Copies the list. */
   public RootChain {
     rotations = List.copyOf(rotations);
@@ -74,6 +82,16 @@ public record RootChain(PublicKeySet firstKey, long oldest, List<byte[]> rotatio
    * @throws VerificationException if one does not follow from the one before
    */
   public List<RootOfTrust> roots() {
+    List<Object> asked = List.of(firstKey, oldest, rotations.stream().map(Digest::of).toList());
+    Verified last = LAST_VERIFIED.get();
+    if (!last.chain().equals(asked)) {
+      last = new Verified(asked, List.copyOf(verifiedRoots()));
+      LAST_VERIFIED.set(last);
+    }
+    return last.roots();
+  }
+
+  private List<RootOfTrust> verifiedRoots() {
     ReleaseLog log = ReleaseLog.rootedIn(firstKey).under(oldestRoot());
     List<RootOfTrust> roots = new ArrayList<>(List.of(log.root()));
     for (byte[] rotation : rotations.subList(oldest == 1 ? 0 : 1, rotations.size())) {

@@ -18,6 +18,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -194,6 +195,18 @@ final class SuccessionTest {
     assertThat(own.files().install(forged, firstRoot)).isPresent();
     assertThat(claimed.isEndorsed()).isFalse();
     assertThat(claimed.hasHad(Endorsement.trustOf(own.fleet()).authorityDigest())).isFalse();
+  }
+
+  @Test
+  void changedRotation_isRefused_alsoAfterTheGenuineOneWasVerified() {
+    rotate();
+    RootChain genuine = RootChain.of(log, 1);
+    assertThat(genuine.roots()).endsWith(log.root());
+    byte[] changed = genuine.rotations().getFirst().clone();
+    changed[changed.length - 1] ^= 1;
+
+    assertThatThrownBy(new RootChain(log.firstKey(), 1, List.of(changed))::roots)
+        .isInstanceOf(VerificationException.class);
   }
 
   @Test
