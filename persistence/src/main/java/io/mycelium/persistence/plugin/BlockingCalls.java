@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
@@ -59,6 +60,32 @@ final class BlockingCalls implements AutoCloseable {
               return Done.DONE;
             });
     return FutureConverters.asScala(done).map(_ -> null, context);
+  }
+
+  /**
+   * Repeats a step while it returns true. Each has the time limit for itself, so that long work can
+   * end, and none follows a failed one.
+   */
+  @SuppressWarnings("NullAway") // the one value of Void
+  Future<Void> inSteps(String what, BooleanSupplier step) {
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    repeat(what, step, done);
+    return FutureConverters.asScala(done).map(_ -> null, context);
+  }
+
+  private void repeat(String what, BooleanSupplier step, CompletableFuture<Done> done) {
+    var _ =
+        submit(what, step::getAsBoolean)
+            .whenComplete(
+                (hasMore, failure) -> {
+                  if (failure != null) {
+                    done.completeExceptionally(failure);
+                  } else if (hasMore) {
+                    repeat(what, step, done);
+                  } else {
+                    done.complete(Done.DONE);
+                  }
+                });
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -124,21 +125,27 @@ public final class JournalPlugin extends AsyncWriteJournal {
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> replay) {
-    return reads.run(
+    return reads.inSteps(
         "replay " + persistenceId,
-        () -> {
-          long from = fromSequenceNr;
-          long left = max;
-          while (left > 0 && from <= toSequenceNr) {
+        new BooleanSupplier() {
+          private long from = fromSequenceNr;
+          private long left = max;
+
+          @Override
+          public boolean getAsBoolean() {
+            if (left <= 0 || from > toSequenceNr) {
+              return false;
+            }
             int limit = (int) Math.min(PAGE, left);
             List<StoredRow> page = store.reader().events(persistenceId, from, toSequenceNr, limit);
             page.forEach(row -> replay.accept(event(row)));
             if (page.isEmpty()) {
               replayStub(persistenceId, from, replay);
-              return;
+              return false;
             }
             left -= page.size();
             from = page.getLast().sequenceNr() + 1;
+            return left > 0 && from <= toSequenceNr;
           }
         });
   }
