@@ -42,17 +42,19 @@ final class LongReleaseLogEndToEnd {
   private final Program member;
   private final Program early;
   private final Program late;
+  private final Program restored;
 
   LongReleaseLogEndToEnd(@TempDir Path temp) {
     this.temp = temp;
     this.member = new Program(temp, "member");
     this.early = new Program(temp, "early");
     this.late = new Program(temp, "late");
+    this.restored = new Program(temp, "restored");
   }
 
   @AfterEach
   void stop() throws Exception {
-    for (Program machine : List.of(late, early, member)) {
+    for (Program machine : List.of(late, early, member, restored)) {
       if (WardenClient.find(machine.data()).isPresent()) {
         machine.done("down");
       }
@@ -88,12 +90,27 @@ final class LongReleaseLogEndToEnd {
     assertThat(member.done("release", "proof", "bulk", "1.70.0")).contains("bulk@1.70.0");
     assertThat(member.done("get", "releases", "--state", "yanked")).contains("hello@0.1.1");
 
+    Path backup = temp.resolve("fleet.backup");
+    member.done("backup", backup.toString());
     for (String save : List.of("first", "second")) {
       spawned(member, "dev", program(save), "--once", "--replace");
     }
     assertThat(member.done("get", "statements", "-o", "json"))
         .contains("and yanks 0.1.2")
         .doesNotContain("hello 0.1.2 gets no new tasks");
+
+    assertThat(run("worker-2", "*")).contains("second");
+    late.done("down");
+    member.done("down");
+    restored.done("restore", backup.toString());
+    restored.done("up", "--detach");
+    Path refusal = temp.resolve("refusal.txt");
+    assertThat(late.start(refusal, "up", "--detach").waitFor()).isNotZero();
+    assertThat(refusal).content().contains("rolled back", "journal accept-restore");
+    late.done("journal", "accept-restore");
+    spawned(late, "up", "--detach");
+    assertThat(restored.done("run", "hello", "main", "--on", "worker-2", "--timeout", "60"))
+        .contains("old");
   }
 
   private void join(Program worker, Path token) throws Exception {

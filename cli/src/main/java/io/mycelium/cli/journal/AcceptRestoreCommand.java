@@ -46,6 +46,9 @@ public final class AcceptRestoreCommand extends FleetCommand {
    */
   public static String accept(Path data, @Nullable String address) {
     FleetDirectory here = DirectoryAccess.open(data);
+    if (here.isWorker() && address == null) {
+      return acceptOnWorker(here);
+    }
     here.requireMember("journal");
     Optional<CassandraSettings> current = CassandraSetup.current(data);
     CassandraSettings keyspace =
@@ -73,11 +76,24 @@ public final class AcceptRestoreCommand extends FleetCommand {
         var _ = JournalFiles.retire(here.journal());
       }
     } catch (IOException e) {
-      throw new RefusedException(
-          "%s can't be changed: %s; correct that, and repeat the command"
-              .formatted(data, RefusedException.reason(e)),
-          e);
+      throw unchanged(data, e);
     }
     return "this machine accepts the restored journal at " + keyspace;
+  }
+
+  private static String acceptOnWorker(FleetDirectory worker) {
+    try {
+      JournalRestore.acceptOnWorker(worker);
+    } catch (IOException e) {
+      throw unchanged(worker.root(), e);
+    }
+    return "this worker accepts the release log of the restored fleet";
+  }
+
+  private static RefusedException unchanged(Path data, IOException e) {
+    return new RefusedException(
+        "%s can't be changed: %s; correct that, and repeat the command"
+            .formatted(data, RefusedException.reason(e)),
+        e);
   }
 }

@@ -14,7 +14,7 @@ public final class ReleaseAdvice {
     if (Arrays.stream(LogFault.values()).anyMatch(fault -> text.contains(fault.name()))) {
       return Optional.of(
           "restore the journal that has the missing statements; if their loss is intended,"
-              + " stop the nodes and delete nodes/NAME/releases.seen of each, or on Cassandra run 'mycelium journal accept-restore'");
+              + " run 'mycelium down' and 'mycelium journal accept-restore', or for an embedded journal delete nodes/NAME/releases.seen of each of its stopped nodes");
     }
     return Arrays.stream(HeadWitnesses.Reason.values())
         .filter(reason -> text.contains(reason.name()))

@@ -98,10 +98,9 @@ public final class JournalRestore {
     Files.deleteIfExists(fleet.root().resolve(LastVerification.FILE));
     for (String name : fleet.nodeNames()) {
       Path node = fleet.node(name);
-      Path aside = node.resolve("before-restore").resolve(Long.toString(now.toEpochMilli()));
-      PrivateFiles.createDirectories(aside);
+      Path aside = setReleasesAside(node, now);
       NodeFolders folders = new NodeFolders(node);
-      moveAll(List.of(folders.seenReleases(), folders.witnesses(), folders.taskList()), aside);
+      moveAll(List.of(folders.taskList()), aside);
       // These saved views would not notice a change to an event before their last one.
       moveAll(List.of(folders.timeline(), folders.replayPoints()), aside);
       moveAll(CheckpointFile.filesOf(node), aside);
@@ -113,6 +112,23 @@ public final class JournalRestore {
     PrivateFiles.createDirectories(fleet.journal());
     keyspace.write(FleetStore.connectionFile(fleet));
     Files.deleteIfExists(CassandraSetup.restoreMarker(fleet));
+  }
+
+  /** Lets a stopped worker follow a release log that lacks statements which it has seen. */
+  public static void acceptOnWorker(FleetDirectory worker) throws IOException {
+    for (String name : worker.nodeNames()) {
+      var _ = setReleasesAside(worker.node(name), InstantSource.system().instant());
+      DurableFile.force(worker.node(name));
+    }
+  }
+
+  /** Moves a node's position in the release log into a new folder, and returns that. */
+  private static Path setReleasesAside(Path node, Instant now) throws IOException {
+    Path aside = node.resolve("before-restore").resolve(Long.toString(now.toEpochMilli()));
+    PrivateFiles.createDirectories(aside);
+    NodeFolders folders = new NodeFolders(node);
+    moveAll(List.of(folders.seenReleases(), folders.witnesses()), aside);
+    return aside;
   }
 
   private static void moveAll(List<Path> files, Path folder) throws IOException {

@@ -109,8 +109,8 @@ final class LiveNode implements AutoCloseable {
       }
       if (!features.agent.releases().await(limit)) {
         throw new WardenException(
-            "node %s could not read the release log within %s. %s"
-                .formatted(context.node().shortForm(), limit, context.registry().waitsFor()));
+            "node %s could not read the release log. %s"
+                .formatted(context.node().shortForm(), context.registry().waitsFor()));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

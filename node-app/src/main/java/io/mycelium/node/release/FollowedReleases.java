@@ -11,6 +11,7 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.RootOfTrust;
@@ -42,6 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class FollowedReleases {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedReleases.class);
   private static final Duration WITNESSES_LIMIT = Duration.ofSeconds(5);
+
+  private static final Duration REFUSAL_CHECK = Duration.ofSeconds(3);
 
   private final NodeContext context;
   private final SporeBoard spores;
@@ -156,17 +159,22 @@ public final class FollowedReleases {
   }
 
   /**
-   * Waits until the release log has been read to its end once; false after the limit has passed
-   * without progress. Then waits briefly for the witnesses; without them, the node keeps the
-   * releases that it used before.
+   * Waits until the release log has been read to its end once; false if it is refused, or after the
+   * limit has passed without progress. Then waits briefly for the witnesses; without them, the node
+   * keeps the releases that it used before.
    */
   public boolean await(Duration limit) throws InterruptedException {
     long steps = registry.store().steps();
-    while (!caughtUp.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+    Deadline deadline = Deadline.after(limit);
+    while (!caughtUp.await(REFUSAL_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
       // A refused log is read again and again.
-      if (registry.store().steps() == steps || isRefused()) {
+      if (isRefused() || (deadline.isOver() && registry.store().steps() == steps)) {
         return false;
       }
+      if (!deadline.isOver()) {
+        continue;
+      }
+      deadline = Deadline.after(limit);
       steps = registry.store().steps();
       LOG.info(
           "still reading the release log; 'mycelium release summarize' shortens that for new nodes");
@@ -184,7 +192,8 @@ public final class FollowedReleases {
     }
   }
 
-  private boolean isRefused() {
+  /** Whether the fleet's log was refused as a whole. */
+  public boolean isRefused() {
     return Stream.of(LogFault.values())
         .map(LogFault::name)
         .anyMatch(registry.waitsFor()::startsWith);

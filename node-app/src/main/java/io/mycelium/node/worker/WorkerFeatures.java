@@ -129,8 +129,11 @@ final class WorkerFeatures implements AutoCloseable {
     Duration limit = context.settings().startLimit();
     if (!agent.releases().await(limit)) {
       throw new WardenException(
-          "the worker could not read the release log within %s. %s"
-              .formatted(limit, context.registry().waitsFor()));
+          agent.releases().isRefused()
+              ? context.registry().waitsFor()
+                  + "; if the fleet was restored from a backup, run 'mycelium down', 'mycelium journal accept-restore' and 'mycelium up' here"
+              : "the worker could not read the release log within %s. %s"
+                  .formatted(limit, context.registry().waitsFor()));
     }
     started.tell(new NodeAgent.Command.Incarnated(incarnation));
     context.blocking().execute(offline::report);

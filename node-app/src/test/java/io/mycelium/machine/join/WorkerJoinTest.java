@@ -18,6 +18,7 @@ import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
@@ -308,7 +309,13 @@ final class WorkerJoinTest {
     assertThat(run(worker, "token", "create", "ada", "--role", "admin")).contains("has no API");
     assertThat(run(worker, "backup", temp.resolve("backup").toString()))
         .contains("run 'mycelium backup' on a member");
-    assertThat(run(worker, "journal", "accept-restore")).contains("has no journal");
+    assertThat(run(worker, "journal", "accept-restore", "--journal", "cassandra://127.0.0.1/a"))
+        .contains("has no journal");
+    Path seen =
+        Files.writeString(
+            new NodeFolders(worker.node(worker.nodeNames().getFirst())).seenReleases(), "");
+    assertThat(run(worker, "journal", "accept-restore")).contains("accepts the release log");
+    assertThat(seen).doesNotExist();
     assertThat(run(worker, "up", "--advertise", "127.0.0.3")).contains("listens on no address");
     assertThat(run(worker, "up", "--http-port", "8000"))
         .contains("leave --journal and --http-port out");
