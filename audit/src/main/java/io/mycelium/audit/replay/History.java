@@ -274,6 +274,13 @@ final class History {
     return counted(journal.events(persistenceId, 1, 1, 1)).stream().findFirst();
   }
 
+  /** Whether a read by this event's id finds a later entity, as it can after sealing. */
+  boolean isIdReused(Envelope event) {
+    return first(event.persistenceId())
+        .filter(first -> first.envelope().time().compareTo(event.time()) > 0)
+        .isPresent();
+  }
+
   /** The ids of all entities with a prefix, without that. */
   Set<String> allIds(String prefix) {
     Set<String> ids = new HashSet<>();

@@ -166,6 +166,12 @@ final class Lineage {
     if (made.isEmpty()) {
       return;
     }
+    if (history.isIdReused(envelope)) {
+      notes.add(
+          "An earlier task with the id %s made '%s'; 'mycelium audit why file %s --all' goes on from there."
+              .formatted(id, made.getFirst().name(), made.getFirst().digest().hex()));
+      return;
+    }
     TracedTask task = task(id);
     Set<String> received = new HashSet<>();
     lists

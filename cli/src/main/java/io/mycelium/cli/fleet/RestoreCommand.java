@@ -32,7 +32,7 @@ public final class RestoreCommand extends FleetCommand {
   private static final String REPEATED_WORK =
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
   private static final String RETURNING_WORKERS =
-      "; any worker that has left or was removed since the backup can return, so remove it again with 'mycelium node remove'";
+      "; any worker that has left or was removed since the backup can return, so remove it again with 'mycelium node remove'; one that has seen later releases needs 'mycelium journal accept-restore'";
 
   @Parameters(paramLabel = "FILE", description = "A file written by 'backup' or 'backup-schedule'.")
   private Path file = Path.of("");
