@@ -99,6 +99,11 @@ public record JournalProof(
       Verdict verdict =
           reading(
               () -> {
+                Optional<Fault> damage =
+                    skipArchives ? Optional.empty() : damageAfter(0, () -> progress.accept(0));
+                if (damage.isPresent()) {
+                  return Verdict.unread(trust(), damage.get());
+                }
                 Witnesses.Collected signed = witnesses.collect();
                 Verifier.Source source =
                     new Verifier.Source(
@@ -120,6 +125,27 @@ public record JournalProof(
     return seals.current().upTo(sizes.stream().reduce(Long.MAX_VALUE, Math::min), trust());
   }
 
+  /**
+   * The first sealed file after an index that differs from its genuine seal. Its events would look
+   * like changes of the journal. Refuses if a file is missing.
+   */
+  private Optional<Fault> damageAfter(long index, Runnable progress) {
+    for (Seal seal : seals.current().seals()) {
+      if (seal.lastIndex() > index) {
+        progress.run();
+        Path file = sealed.require(seal);
+        if (!SealedCheck.matches(file, seal) && seal.signedIn(trust())) {
+          return Optional.of(
+              new Fault(
+                  null,
+                  "the sealed file %s is damaged; replace it with its copy from a backup or another member"
+                      .formatted(file)));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   private Optional<Fault> sealedFault(Runnable progress) {
     SealedCheck check = new SealedCheck(store);
     Optional<Seal> previous = Optional.empty();
@@ -127,7 +153,7 @@ public record JournalProof(
       progress.run();
       Path file = sealed.require(seal);
       Optional<Fault> fault =
-          seal.signedIn(trust()) && SealedCheck.matches(file, seal)
+          seal.signedIn(trust())
               ? check.fault(file, previous, seal)
               : Optional.of(new Fault(null, file + " is not the file that was sealed"));
       if (fault.isPresent()) {
@@ -146,9 +172,10 @@ public record JournalProof(
     try (SealedJournal withSealed = withSealed(Instant.MAX);
         ArchivedJournal all = new ArchivedJournal(withSealed, archives)) {
       JournalReader journal = reading(() -> needsArchives(order) ? whole(all) : store);
-      reading(seals::current).seals().stream()
-          .filter(seal -> seal.lastIndex() > after)
-          .forEach(sealed::require);
+      Optional<Fault> damage = reading(() -> damageAfter(after, () -> {}));
+      if (damage.isPresent()) {
+        throw new AuditException(Outcome.Reason.CONFLICT, damage.get().reason());
+      }
       Instant to = order.to();
       if (to != null) {
         requireBegun(journal, to);

@@ -40,6 +40,12 @@ public record Verdict(
     notes = List.copyOf(notes);
   }
 
+  /** The verdict on a log whose fault was found before any event was read. */
+  static Verdict unread(FleetTrust trust, Fault fault) {
+    List<String> notes = List.of("no event was checked; --skip-archives checks the journal alone");
+    return new Verdict(trust, 0, 0, fault, null, null, notes, Instant.EPOCH, Map.of());
+  }
+
   /** The number of events after the last good checkpoint. */
   public long unproven() {
     return events + omitted - (lastGood == null ? 0 : lastGood.size());

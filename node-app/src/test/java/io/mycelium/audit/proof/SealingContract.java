@@ -52,6 +52,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -401,7 +402,11 @@ abstract class SealingContract {
 
     Files.writeString(
         file, new String(sealed, ISO_8859_1).replace("input of old", "input of OLD"), ISO_8859_1);
-    assertThat(log.verify().fault()).isNotNull();
+    assertThat(log.verify().fault()).asString().contains(file + " is damaged");
+    assertThatThrownBy(log::export).hasMessageContaining(file + " is damaged");
+    assertThat(Verifier.ofFile(log.export(RECENT), _ -> {}).fault()).isNull();
+    Files.write(file, Arrays.copyOf(sealed, 9));
+    assertThat(log.verify().fault()).asString().contains(file + " is damaged");
     Files.write(file, sealed);
     tampering().delete(log.rows("open").getLast());
     assertThat(log.verify().fault())
