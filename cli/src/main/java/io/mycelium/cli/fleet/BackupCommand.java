@@ -1,5 +1,7 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.audit.proof.ArchivedJournal;
+import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.FleetOptions;
@@ -8,12 +10,14 @@ import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.backup.SealedGaps;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
@@ -81,6 +85,15 @@ public final class BackupCommand extends FleetCommand {
         var _ = fetchBundles(directory, missing);
       }
       done = write(target);
+      List<String> gaps = new ArrayList<>();
+      if (findGaps(directory, target, true, gaps)) {
+        note("backup: starting again, with the sealed files that are back in archive/");
+        Files.delete(target);
+        done = write(target);
+        gaps.clear();
+        var _ = findGaps(directory, target, false, gaps);
+      }
+      leftOut.addAll(gaps);
       components.recordUnsaved();
       // A release may have been published between the fetch and the copy of the journal.
       if (shared && missing.isEmpty() && fetchBundles(directory, missing) > 0) {
@@ -97,6 +110,37 @@ public final class BackupCommand extends FleetCommand {
     }
     leftOut.addAll(neverIncluded(fleet.data(), false));
     return report(this, target, done, leftOut);
+  }
+
+  /**
+   * Names the archives and sealed files that a written backup lacks; true if some were put back. It
+   * runs after the backup, since opening a stopped journal may migrate or create it.
+   */
+  private boolean findGaps(
+      FleetDirectory directory, Path backup, boolean putBack, List<String> gaps) {
+    if (Files.notExists(directory.archives()) && WardenClient.find(fleet.data()).isEmpty()) {
+      return false;
+    }
+    try {
+      return LocalLog.with(
+          directory.root(),
+          (log, _) -> {
+            try (ArchivedJournal all = new ArchivedJournal(log.store(), log.archives())) {
+              all.missing()
+                  .forEach(it -> gaps.add(it + ": put this archive back, and repeat the backup"));
+            }
+            SealedGaps sealed =
+                SealedGaps.of(directory, backup, log.seals().current().seals(), log.sealed());
+            gaps.addAll(sealed.omissions());
+            return putBack && sealed.putBack();
+          });
+    } catch (IOException | RuntimeException e) {
+      // The backup is valid without this check, and a damaged log must not fail it.
+      gaps.add(
+          "any archives or sealed files that archive/ lacks (%s): 'mycelium restore --check' finds them"
+              .formatted(OperatorWords.of(e)));
+      return false;
+    }
   }
 
   /** The kinds of data that no backup of this machine holds. */

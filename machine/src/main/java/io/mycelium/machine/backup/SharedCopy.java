@@ -88,8 +88,10 @@ final class SharedCopy {
     if (known.keySet().stream().anyMatch(name -> name.startsWith(name(fleet.archives())))) {
       for (Path archive : absentArchives.get()) {
         SharedEntry before = known.remove(name(archive));
-        if (before != null && shared.has(before)) {
+        if (before != null && shared.check(before, isScrubbed(before.digest()))) {
           write(before, list);
+        } else if (before != null) {
+          lost.add(archive);
         }
       }
     }
@@ -141,9 +143,7 @@ final class SharedCopy {
     progress.accept("%d files, %d of them copied; now %s".formatted(listed, copied, name));
     if (expected != null) {
       SharedEntry entry = new SharedEntry(expected, is.size(), modifiedMs, name);
-      if (isScrubbed(expected)
-          ? shared.read(entry, OutputStream.nullOutputStream())
-          : shared.has(entry)) {
+      if (shared.check(entry, isScrubbed(expected))) {
         return Optional.of(entry);
       }
     }
@@ -192,13 +192,20 @@ final class SharedCopy {
   }
 
   private boolean isOnSomeNode(Digest digest) throws IOException {
-    for (String node : fleet.nodeNames()) {
-      Path files = new NodeFolders(fleet.node(node)).files();
-      if (holds(files.resolve(digest.hex().substring(0, 2)).resolve(digest.hex()), digest)) {
+    for (Path stored : storedPaths(fleet, digest)) {
+      if (holds(stored, digest)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** The places where this machine's nodes would store a file. */
+  static List<Path> storedPaths(FleetDirectory fleet, Digest digest) {
+    return fleet.nodeNames().stream()
+        .map(node -> new NodeFolders(fleet.node(node)).files())
+        .map(files -> files.resolve(digest.hex().substring(0, 2)).resolve(digest.hex()))
+        .toList();
   }
 
   private static boolean holds(Path file, Digest digest) throws IOException {

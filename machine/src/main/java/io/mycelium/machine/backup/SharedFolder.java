@@ -26,6 +26,12 @@ record SharedFolder(Path root) {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{2})/\\1[0-9a-f]{62}");
   private static final int KEY_DIGITS = 16;
 
+  /**
+   * A file that was copied or hashed has its modification time rounded down to a multiple of this.
+   * A later write therefore shows without an index, and whatever the clocks say.
+   */
+  private static final long CHECKED_MULTIPLE_MS = 10_000_000;
+
   /** The folder that belongs to the backups in a folder. */
   static SharedFolder in(Path folder) {
     return new SharedFolder(folder.resolve("shared"));
@@ -43,6 +49,31 @@ record SharedFolder(Path root) {
   boolean has(SharedEntry entry) throws IOException {
     return Files.isRegularFile(path(entry.digest()))
         && Files.size(path(entry.digest())) == entry.bytes();
+  }
+
+  /** Whether the file is intact; it is hashed if that is asked for, or if it was written to. */
+  boolean check(SharedEntry entry, boolean hash) throws IOException {
+    Path file = path(entry.digest());
+    if (!hash && has(entry) && modifiedMs(file) % CHECKED_MULTIPLE_MS == 0) {
+      return true;
+    }
+    boolean intact = read(entry, OutputStream.nullOutputStream());
+    if (intact) {
+      markChecked(file);
+    }
+    return intact;
+  }
+
+  /** On a file system that refuses this, each backup hashes the file. */
+  private static void markChecked(Path file) throws IOException {
+    long modifiedMs = modifiedMs(file);
+    if (modifiedMs > 0 && modifiedMs % CHECKED_MULTIPLE_MS != 0) {
+      var _ = file.toFile().setLastModified(modifiedMs - modifiedMs % CHECKED_MULTIPLE_MS);
+    }
+  }
+
+  private static long modifiedMs(Path file) throws IOException {
+    return Files.getLastModifiedTime(file).toMillis();
   }
 
   /** Writes a file's content to a stream; false if the file is missing or damaged. */
@@ -63,6 +94,7 @@ record SharedFolder(Path root) {
       DurableFile.force(draft());
       createPrivate(path(digest).resolveSibling(""));
       AtomicFile.rename(draft(), path(digest));
+      markChecked(path(digest));
     }
     return digest;
   }

@@ -328,7 +328,9 @@ final class ScheduledBackupTest {
     store("node-2", "twice");
     Path first = run(fleet).file();
     assertThat(health(fleet).lacks()).isEmpty();
+    FileTime checked = Files.getLastModifiedTime(shared(plan, text));
     Files.writeString(shared(plan, text), "x".repeat(text.length()));
+    Files.setLastModifiedTime(shared(plan, text), checked);
 
     for (SharedRestore strict : List.of(SharedRestore.ALL, SharedRestore.LINKS)) {
       assertThatThrownBy(() -> FleetRestore.into(first, temp.resolve("a"), strict, _ -> {}))
@@ -341,6 +343,21 @@ final class ScheduledBackupTest {
     Path rotten = Files.writeString(store("node-1", "once"), "rotten");
     assertThat(run(fleet).lacks()).containsExactly("1 damaged files, such as " + rotten);
     assertThat(shared(plan, text)).hasContent(text);
+  }
+
+  @Test
+  void sharedFiles_thatWereWrittenTo_areMendedOrNamedByTheNextBackup() throws Exception {
+    BackupPlan plan = set(fleet, 1, false);
+    store("node-1", "input");
+    Path lost = seal("lost");
+    run(fleet);
+    Files.delete(lost);
+    absentArchives.add(lost);
+    Files.writeString(shared(plan, "input"), "INPUT");
+    Files.writeString(shared(plan, "lost"), "LOST");
+
+    assertThat(run(fleet).lacks()).containsExactly("1 damaged files, such as " + lost);
+    assertThat(shared(plan, "input")).hasContent("input");
   }
 
   private Path seal(String text) throws IOException {
