@@ -56,7 +56,7 @@ public final class DamageProblems {
                   ProblemCode.VOLUME_DAMAGED,
                   subject,
                   damage.repaired(),
-                  "no data is lost, but check that node's disk; 'mycelium volume move' takes the copy away")
+                  "that repair has lost nothing, but check that node's disk; 'mycelium volume move' takes the copy away")
               .since(damage.repairedAt()));
     }
     if (!damage.unchecked().isEmpty()) {

@@ -222,7 +222,7 @@ abstract class SealingContract {
     var answer =
         new TieredAudit(audit.apply(log.proof().store()), log.proof()).answer(query, _ -> {});
 
-    assertThat(String.valueOf(answer.get("steps")))
+    assertThat(String.valueOf(answer.get("items")))
         .contains("list.txt")
         .doesNotContain(again.toString());
     assertThatThrownBy(() -> audit.apply(ExportReader.open(log.export())).answer(query, _ -> {}))

@@ -106,7 +106,7 @@ public final class Blocks {
 
   private static VolumeException damaged(VolumeRecord snapshot, String how) {
     return VolumeException.unavailable(
-        "snapshot %s from node %s is damaged: %s; use another one, or import an export of it"
+        "snapshot %s from node %s is damaged: %s; use another one, or import an earlier export of it"
             .formatted(snapshot.name(), snapshot.copies().primary(), how));
   }
 
