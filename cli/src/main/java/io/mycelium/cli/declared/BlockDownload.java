@@ -54,7 +54,9 @@ final class BlockDownload {
         cause = String.valueOf(e.getMessage());
       }
       if (!image.isWhole) {
-        throw new RefusedException("the transfer has failed: " + cause);
+        throw new RefusedException(
+            "the transfer has failed: %s; if it fails again, the source may be damaged"
+                .formatted(cause));
       }
       out.force(true);
     }
