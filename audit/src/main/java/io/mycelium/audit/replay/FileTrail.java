@@ -92,10 +92,6 @@ final class FileTrail {
                   lists.failure().map(failure -> ". " + failure).orElse(""),
                   lists.failure().isPresent() ? "such a file, or " : ""));
     }
-    Mention origin = trail.origin();
-    if (history.isIdReused(origin.envelope())) {
-      throw new ReusedIdException(origin.task(), origin.envelope().time().wall());
-    }
     return trail;
   }
 

@@ -169,8 +169,6 @@ public final class JournalAudit implements FleetAudit {
     } catch (JournalUnavailableException e) {
       throw new AuditException(
           Outcome.Reason.UNAVAILABLE, "the event log can't be reached: " + e.getMessage(), e);
-    } catch (ReusedIdException e) {
-      throw new AuditException(Outcome.Reason.CONFLICT, String.valueOf(e.getMessage()), e);
     } catch (BrokenChainException | EventFormatException e) {
       throw new AuditException(
           Outcome.Reason.CONFLICT,

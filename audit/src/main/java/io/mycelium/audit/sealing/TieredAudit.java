@@ -9,7 +9,6 @@ import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.JournalAudit;
-import io.mycelium.audit.replay.ReusedIdException;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
@@ -93,18 +92,7 @@ public record TieredAudit(JournalAudit recent, JournalProof log) implements Flee
   }
 
   private Map<String, Object> whole(AuditQuery query, LongConsumer progress) {
-    try {
-      return whole(query, progress, JournalProof.reading(() -> asOf(query)));
-    } catch (AuditException e) {
-      if (e.getCause() instanceof ReusedIdException earlier) {
-        return whole(query, progress, earlier.time());
-      }
-      throw e;
-    }
-  }
-
-  private Map<String, Object> whole(AuditQuery query, LongConsumer progress, Instant asOf) {
-    try (SealedJournal sealed = log.withSealed(asOf);
+    try (SealedJournal sealed = log.withSealed(JournalProof.reading(() -> asOf(query)));
         ArchivedJournal all = new ArchivedJournal(sealed, log.archives())) {
       return recent.answer(query, progress, all);
     }

@@ -10,7 +10,6 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.StoredSnapshot;
-import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
@@ -26,21 +25,16 @@ import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.TaskId;
-import io.mycelium.audit.replay.AuditQuery;
-import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.retention.TrimmedType;
 import io.mycelium.audit.sealing.SealedRemoval;
-import io.mycelium.audit.sealing.TieredAudit;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.MerkleRange;
 import io.mycelium.distribution.file.FileFolder;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
-import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.SecondWriterException;
@@ -58,7 +52,6 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -202,31 +195,6 @@ abstract class SealingContract {
       log.seal(2_000);
       var _ = log.free();
     }
-  }
-
-  @Test
-  void whyFile_afterItsTasksIdWasUsedAgain_isAboutTheEarlierTask(@TempDir Path folder)
-      throws IOException {
-    SignedLog log = new SignedLog(emptyStore(), folder);
-    TaskFile file = new TaskFile("list.txt", 1, Digest.of(new byte[1]));
-    log.append("a", SignedLog.submitted("a", List.of(file)));
-    log.append("a", new TaskEvent.Cancelled(0, "no"));
-    log.seal(2_000);
-    var _ = log.free();
-    Instant again = log.now();
-    log.run("a");
-    var query = new AuditQuery.WhyFile(file.digest().hex(), log.now(), false);
-    Function<JournalReader, JournalAudit> audit =
-        journal -> new JournalAudit(journal, () -> ReleaseLog.rootedIn(SignedLog.TRUST.root()));
-
-    var answer =
-        new TieredAudit(audit.apply(log.proof().store()), log.proof()).answer(query, _ -> {});
-
-    assertThat(String.valueOf(answer.get("items")))
-        .contains("list.txt")
-        .doesNotContain(again.toString());
-    assertThatThrownBy(() -> audit.apply(ExportReader.open(log.export())).answer(query, _ -> {}))
-        .hasMessageContainingAll("a later task has the same id", "--to");
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
-import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
@@ -229,14 +228,9 @@ public final class SignedLog {
   }
 
   static TaskEvent submitted(String task, TaskId... after) {
-    return submitted(task, List.of(), after);
-  }
-
-  static TaskEvent submitted(String task, List<TaskFile> files, TaskId... after) {
     byte[] input = ("input of " + task).getBytes(UTF_8);
     Work work =
         new Work("o", input, Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1))
-            .withFiles(files)
             .with(new Scheduling(0, 0, null, List.of(after), 0, List.of()));
     var body = new NetworkTask.RunComponent(new ComponentId("c"), VersionRange.ANY, work);
     return new TaskEvent.Submitted(new TaskId(task), body, Digest.of(input), CAUSE);
