@@ -10,6 +10,7 @@ import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueCommand;
@@ -34,6 +35,8 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.Expiries;
 import io.mycelium.node.problem.Finding;
@@ -56,6 +59,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -83,7 +87,8 @@ public final class EntityChecks {
       JournalReader journal,
       Supplier<Set<NodeId>> reachable,
       Supplier<ReleaseLog> releases,
-      LongSupplier maxLogBytes) {}
+      LongSupplier maxLogBytes,
+      Predicate<JobPlan> isErased) {}
 
   /** The checks of one member. */
   public EntityChecks(NodeContext context, InstantSource clock) {
@@ -93,7 +98,8 @@ public final class EntityChecks {
             context.journal(),
             NodeRelay.of(context)::reachable,
             context.registry()::verified,
-            () -> ReleaseLogLimit.from(context.config())),
+            () -> ReleaseLogLimit.from(context.config()),
+            plan -> PlanKeys.of(KeyRecords.of(context)).template(plan).isEmpty()),
         clock);
   }
 
@@ -107,7 +113,10 @@ public final class EntityChecks {
         new FailedJobs(
             parts.journal(),
             asking.names(JobActor.KEY).prefix(),
-            name -> JobQueries.find(asking, new JobName(name)).map(JobReply.Description::state));
+            name ->
+                JobQueries.find(asking, new JobName(name))
+                    .map(JobReply.Description::state)
+                    .filter(job -> !parts.isErased().test(job.plan())));
   }
 
   /**

@@ -5,6 +5,8 @@ import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.WorkProblems;
 import io.mycelium.persistence.JournalReader;
@@ -16,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The jobs that have failed in the last day, without the runs of schedules. It follows the feed, so
- * it asks each job once, and never lists all jobs. Not thread-safe; calls block.
+ * it asks a job again only after an erasure or a sealing, and never lists all jobs. Not
+ * thread-safe; calls block.
  */
 final class FailedJobs {
   private static final int PAGE = 1_000;
@@ -30,6 +34,7 @@ final class FailedJobs {
   private final Map<String, Instant> unasked = new HashMap<>();
   private final Map<String, Finding> failed = new HashMap<>();
   private long read = -1;
+  private List<Long> removals = List.of();
 
   /** Follows the entities with this prefix of their ids; {@code states} asks one. */
   FailedJobs(JournalReader journal, String prefix, Function<String, Optional<JobState>> states) {
@@ -40,6 +45,9 @@ final class FailedJobs {
 
   List<Finding> at(Instant now) {
     follow(now);
+    if (!unasked.isEmpty() || !failed.isEmpty()) {
+      askAgainAfterRemovals();
+    }
     unasked.values().removeIf(ended -> !isRecent(ended, now));
     for (Map.Entry<String, Instant> job : Map.copyOf(unasked).entrySet()) {
       states
@@ -50,6 +58,19 @@ final class FailedJobs {
     }
     failed.values().removeIf(finding -> !isRecent(finding.problem().since(), now));
     return List.copyOf(failed.values());
+  }
+
+  /** Erasing or sealing a job adds no event to it, and either ends with one in its own log. */
+  private void askAgainAfterRemovals() {
+    List<Long> latest =
+        Stream.of(Erasure.ENTITY, SealLog.ID)
+            .map(log -> journal.last(log).map(StoredRow::sequenceNr).orElse(0L))
+            .toList();
+    if (!latest.equals(removals)) {
+      failed.forEach((job, finding) -> unasked.put(job, finding.problem().since()));
+      failed.clear();
+      removals = latest;
+    }
   }
 
   /** A job that ended under a clock that was years ahead must not be listed for years. */

@@ -103,7 +103,8 @@ final class EntityChecksTest {
             () -> {
               throw new IllegalStateException("this fleet has no release log");
             },
-            () -> 1);
+            () -> 1,
+            _ -> false);
     new EntityChecks(sources, () -> now).addTo(board, Map::of, () -> tokens);
     return board;
   }

@@ -36,6 +36,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.node.problem.Finding;
@@ -215,6 +217,27 @@ final class ProblemStartsTest {
     assertThat(jobs.at(hour(53))).extracting(is -> is.problem().since()).containsExactly(hour(30));
     assertThat(jobs.at(hour(54))).isEmpty();
     assertThat(asked).containsExactlyInAnyOrder("books", "retried");
+  }
+
+  @Test
+  void job_thatIsErasedOrSealed_isNoLongerListed() {
+    JobState failed =
+        JobState.EMPTY
+            .after(new JobEvent.Submitted(PLAN, ADA, START))
+            .after(new JobEvent.ItemsEnded(List.of(), List.of(new JobEvent.Failure(0, ""))));
+    List<String> left = new ArrayList<>(List.of("erased", "sealed", "other"));
+    FailedJobs jobs =
+        new FailedJobs(
+            journal, "Job|", name -> Optional.of(failed).filter(_ -> left.contains(name)));
+    Payload any = JobActor.EVENTS.encode(new JobEvent.Ended());
+    left.forEach(name -> journal.write("Job|" + name, 1, any));
+    assertThat(jobs.at(hour(2))).hasSize(3);
+
+    for (String log : List.of(Erasure.ENTITY, SealLog.ID)) {
+      left.removeFirst();
+      journal.write(log, 2, any);
+      assertThat(jobs.at(hour(3))).hasSize(left.size());
+    }
   }
 
   /** A journal in memory, without lists of entities. */
