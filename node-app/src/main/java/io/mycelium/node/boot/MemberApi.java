@@ -2,6 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
@@ -24,6 +25,7 @@ import io.mycelium.node.api.http.PolicyRoutes;
 import io.mycelium.node.api.http.RecordedRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
+import io.mycelium.node.api.http.SealedHints;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.apply.FleetFileRoutes;
@@ -168,9 +170,11 @@ final class MemberApi implements AutoCloseable {
         context.self().keptPort(),
         remote.tokens().with(login),
         OpenApi.serving(
-            new ComponentScope(
-                    fleet.queries()::describe, this::runsSteps, agent.files().fleet()::read)
-                .over(RecordedRoutes.over(all, security::record))),
+            SealedHints.over(
+                new ComponentScope(
+                        fleet.queries()::describe, this::runsSteps, agent.files().fleet()::read)
+                    .over(RecordedRoutes.over(all, security::record)),
+                () -> SealLog.sealedIndex(context.journal()) > 0)),
         security::refused);
   }
 
