@@ -12,6 +12,7 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
@@ -35,7 +36,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -148,30 +151,44 @@ final class CauseChain {
   }
 
   private void addErasure(TaskId task) {
+    addErasure(
+        (erasure, who) ->
+            !erasure.tasks().contains(task)
+                ? Optional.empty()
+                : Optional.of(
+                    erasure.done()
+                        ? "%s erased the input, the result and %d files of task %s%s."
+                            .formatted(
+                                who,
+                                erasure.files().size(),
+                                task,
+                                erasure.others().isEmpty()
+                                    ? ""
+                                    : " and %d more".formatted(erasure.others().size()))
+                        : "%s asked to erase task %s.".formatted(who, task)));
+  }
+
+  /** Adds the requests to erase a job or a schedule. */
+  private void addErasure(String kind, String name) {
+    addErasure(
+        (erasure, who) ->
+            !erasure.done() && erasure.task().value().equals(kind + "." + name)
+                ? Optional.of("%s asked to erase %s %s.".formatted(who, kind, name))
+                : Optional.empty());
+  }
+
+  /** Adds the entries for which there is a sentence, given the entry and its author. */
+  private void addErasure(BiFunction<Erasure, String, Optional<String>> sentence) {
     history.chain(
         Erasure.ENTITY,
         time,
         (index, envelope) ->
             Erasure.of(envelope)
-                .filter(erasure -> erasure.tasks().contains(task))
+                .flatMap(erasure -> sentence.apply(erasure, Sentences.who(envelope.cause())))
                 .ifPresent(
-                    erasure ->
+                    text ->
                         steps
-                            .add(
-                                index,
-                                envelope.time(),
-                                envelope.cause(),
-                                (erasure.done()
-                                    ? "%s erased the input, the result and %d files of task %s%s."
-                                        .formatted(
-                                            Sentences.who(envelope.cause()),
-                                            erasure.files().size(),
-                                            task,
-                                            erasure.others().isEmpty()
-                                                ? ""
-                                                : " and %d more".formatted(erasure.others().size()))
-                                    : "%s asked to erase task %s."
-                                        .formatted(Sentences.who(envelope.cause()), task)))
+                            .add(index, envelope.time(), envelope.cause(), text)
                             .putAll(
                                 new CauseStepFacts.Source(
                                         Erasure.ENTITY,
@@ -194,6 +211,12 @@ final class CauseChain {
 
   /** Collects the steps of a resource such as a job, and returns its state in a sentence. */
   String ofResource(Trail trail, String name) {
+    if (trail instanceof JobTrail) {
+      addErasure("job", name);
+      ScheduleName.ofRun(name).ifPresent(schedule -> addErasure("schedule", schedule.value()));
+    } else if (trail instanceof ScheduleTrail) {
+      addErasure("schedule", name);
+    }
     return trail.explain(name, trailSteps());
   }
 
