@@ -94,7 +94,10 @@ final class SealingEndToEnd {
 
     submitErasable("twice");
     assertThat(refused("task erase twice")).contains("2 submissions", "--all");
-    assertThat(done("task erase twice --all")).contains("erased task twice");
+    assertThat(done("task erase twice --all"))
+        .contains("erased task twice")
+        .doesNotContain("lacks", "missing");
+    assertThat(refused("job status many")).contains("audit why job many");
 
     Path file = folder.resolve(names(folder).getFirst());
     Files.write(file, new byte[1], StandardOpenOption.APPEND);

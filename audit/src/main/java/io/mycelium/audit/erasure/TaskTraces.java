@@ -14,6 +14,7 @@ import io.mycelium.persistence.StoredRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,12 @@ public record TaskTraces(
     List<TaskEvent> events = new ArrayList<>();
     journal.forEach(
         PREFIX + task, 1, row -> events.add(TaskActor.EVENTS.decode(row.envelope().payload())));
+    return of(events, lists);
+  }
+
+  /** The traces in a task's events, from the first on. Blocks. */
+  public static Optional<TaskTraces> of(
+      List<TaskEvent> events, Function<StoredFile, byte[]> lists) {
     TaskState state = new TaskState.Absent();
     Set<NodeId> nodes = new TreeSet<>();
     Set<Digest> files = new LinkedHashSet<>();
@@ -122,14 +129,23 @@ public record TaskTraces(
       Function<StoredFile, byte[]> lists,
       LongConsumer progress) {
     Shared shared = new Shared(new HashMap<>(), new TreeSet<>());
+    Set<TaskId> skipped = new HashSet<>(own);
     long read = 0;
     for (List<StoredRow> page = files.isEmpty() ? List.of() : journal.eventsAfter(0, PREFIX, PAGE);
         !page.isEmpty();
         page = journal.eventsAfter(page.getLast().ordering(), PREFIX, PAGE)) {
       for (StoredRow row : page) {
         TaskId task = new TaskId(row.persistenceId().substring(PREFIX.length()));
+        // A plain task keeps its files when a sealed one with its id is erased.
+        if (row.sequenceNr() == 1
+            && own.contains(task)
+            && TaskActor.EVENTS.decode(row.envelope().payload())
+                instanceof TaskEvent.Submitted first
+            && first.encryption() == null) {
+          skipped.remove(task);
+        }
         List<Digest> common =
-            own.contains(task)
+            skipped.contains(task)
                 ? List.of()
                 : files(TaskActor.EVENTS.decode(row.envelope().payload()), lists)
                     .filter(file -> files.contains(file) && !shared.users().containsKey(file))

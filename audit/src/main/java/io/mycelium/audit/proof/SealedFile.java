@@ -5,6 +5,9 @@ import io.mycelium.persistence.StoredRow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Reads one sealed file: its range of the feed, and its events by entity. Not thread-safe. */
 final class SealedFile implements AutoCloseable {
@@ -52,6 +55,29 @@ final class SealedFile implements AutoCloseable {
   /** The position after the events of an entity. */
   int after(String id) {
     return from(id + '\0');
+  }
+
+  /** The first events of the entities whose ids begin with a text. */
+  Stream<StoredRow> firsts(String prefix) {
+    return IntStream.range(from(prefix), from(prefix + Character.MAX_VALUE))
+        .mapToObj(this::at)
+        .filter(row -> row.sequenceNr() == 1);
+  }
+
+  /** The events with these ids. One search skips a whole run of ids that the file lacks. */
+  List<StoredRow> eventsOf(NavigableSet<String> ids) {
+    List<StoredRow> rows = new ArrayList<>();
+    int position = ids.isEmpty() ? events : from(ids.first());
+    while (position < events) {
+      StoredRow row = at(position++);
+      String next = ids.ceiling(row.persistenceId());
+      if (row.persistenceId().equals(next)) {
+        rows.add(row);
+      } else {
+        position = next == null ? events : Math.max(position, from(next));
+      }
+    }
+    return rows;
   }
 
   List<String> persistenceIds(String prefix, String after, int limit) {

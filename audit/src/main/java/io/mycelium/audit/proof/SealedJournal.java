@@ -9,12 +9,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 
 /**
  * A store together with its sealed files, as if no event had been removed. The id of a removed
@@ -31,6 +33,7 @@ public final class SealedJournal implements JournalReader {
   private final Instant asOf;
   private final SequencedMap<Long, SealedFile> open = new LinkedHashMap<>();
   private final SequencedMap<String, Entity> entities = new LinkedHashMap<>();
+  private final Set<String> unreadable = new TreeSet<>();
 
   /** The events of an entity in one file: their positions, and the first one's number. */
   private record Part(Seal seal, int from, int to, long firstNumber) {
@@ -154,13 +157,41 @@ public final class SealedJournal implements JournalReader {
 
   /** Visits the first events of all sealed entities whose ids begin with a text. */
   public synchronized void forEachFirst(String prefix, Consumer<StoredRow> visitor) {
+    log.current().seals().forEach(seal -> file(seal).firsts(prefix).forEach(visitor));
+  }
+
+  /**
+   * The sealed events with these ids, each id's in order, without the {@link #unreadable} files.
+   */
+  public synchronized List<StoredRow> readableEvents(NavigableSet<String> ids) {
+    return fromReadable(file -> file.eventsOf(ids));
+  }
+
+  /**
+   * The first events of sealed entities with an id prefix, without the {@link #unreadable} files.
+   */
+  public synchronized <T> List<T> readableFirsts(
+      String prefix, Function<StoredRow, Optional<T>> pick) {
+    return fromReadable(
+        file -> file.firsts(prefix).flatMap(row -> pick.apply(row).stream()).toList());
+  }
+
+  /** The names of the files that those two reads have found missing or damaged so far. */
+  public synchronized List<String> unreadable() {
+    return List.copyOf(unreadable);
+  }
+
+  private <T> List<T> fromReadable(Function<SealedFile, List<T>> read) {
+    List<T> found = new ArrayList<>();
     for (Seal seal : log.current().seals()) {
-      SealedFile file = file(seal);
-      IntStream.range(file.from(prefix), file.from(prefix + Character.MAX_VALUE))
-          .mapToObj(file::at)
-          .filter(row -> row.sequenceNr() == 1)
-          .forEach(visitor);
+      try {
+        found.addAll(unreadable.contains(seal.name()) ? List.of() : read.apply(file(seal)));
+      } catch (RuntimeException _) {
+        // Damage to the index can fail in any way.
+        unreadable.add(seal.name());
+      }
     }
+    return found;
   }
 
   private boolean hasBegun(StoredRow first) {

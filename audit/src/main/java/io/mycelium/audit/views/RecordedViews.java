@@ -58,8 +58,9 @@ public final class RecordedViews {
     return TaskView.of(described(state, lostBecause), node);
   }
 
+  /** A task as its entity would describe it, with the content as it is stored. */
   @SuppressWarnings("NullAway") // NullAway misses the annotation of the nullable result array.
-  private static TaskReply.Description described(TaskState.Known state, String lostBecause) {
+  public static TaskReply.Description described(TaskState.Known state, String lostBecause) {
     TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
     TaskReply.Phase phase =
         switch (state) {

@@ -143,6 +143,14 @@ final class TaskTracesTest {
         .hasMessage("start node-3");
   }
 
+  @Test
+  void plainTask_keepsItsFiles_whenASealedOneWithItsIdIsErased() {
+    keyed.remove(OWN);
+    submit(OWN, reading(INPUT));
+
+    assertThat(shared().users()).containsOnlyKeys(INPUT.digest());
+  }
+
   private TaskFile listOf(TaskFile... files) {
     return ListedFiles.pack(List.of(files), 0, list -> lists.put(InlineFiles.identify(list), list))
         .getFirst();

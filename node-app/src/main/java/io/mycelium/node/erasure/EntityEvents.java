@@ -101,12 +101,12 @@ record EntityEvents(JournalReader journal) {
   }
 
   /** The input files of a plan's items from one up to another, without the common ones. */
-  List<TaskFile> files(JobPlan plan, int from, int to) {
+  List<TaskFile> files(JobPlan plan, int from, int to, SealedWork sealed) {
     List<TaskFile> files = new ArrayList<>();
     int first = 0;
     for (JobPlan.Page page : plan.pages()) {
       if (page.files() > 0 && first < to && first + page.items() > from) {
-        first(ItemPageActor.KEY, page.digest().hex()).stream()
+        first(ItemPageActor.KEY, page.digest().hex()).or(() -> sealed.page(page.digest())).stream()
             .flatMap(event -> ItemPageActor.EVENTS.decode(event).items().stream())
             .limit(to - first)
             .skip(Math.max(0, from - first))

@@ -8,6 +8,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
@@ -53,12 +54,9 @@ public final class ErasureWiring {
     NodeRelay relay = NodeRelay.of(context);
     StoredTaskKeys keys = StoredTaskKeys.of(context);
     PlanKeys plans = PlanKeys.of(KeyRecords.of(context));
+    Supplier<SealedJournal> sealed = () -> journals.log().withSealed(Instant.MAX);
     Targets targets =
-        new Targets(
-            new EntityEvents(archived),
-            plans,
-            keys,
-            new Namesakes(archived, () -> journals.log().withSealed(Instant.MAX)));
+        new Targets(new EntityEvents(archived), plans, keys, new Namesakes(archived, sealed));
     Supplier<Set<NodeId>> known = () -> store.peers().names().get().keySet();
     Function<String, ErasureLog> logs =
         who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
@@ -96,6 +94,7 @@ public final class ErasureWiring {
             targets,
             new TaskEraser(
                 archived,
+                sealed,
                 (task, command) -> ask(context, TaskActor.KEY, task.value(), command),
                 keys,
                 deleter),

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -35,6 +36,13 @@ record Namesakes(JournalReader journal, Supplier<SealedJournal> sealed) {
   /** Whether a name may have been used twice. */
   boolean arePossible() {
     return SealLog.sealedIndex(journal) > 0;
+  }
+
+  /** Reads from the sealed files that this node can get. */
+  <T> T read(Function<SealedWork, T> reader) {
+    try (SealedWork work = new SealedWork(sealed.get())) {
+      return reader.apply(work);
+    }
   }
 
   /** Refuses a key that several tasks have used. Only the sealed files tell. */

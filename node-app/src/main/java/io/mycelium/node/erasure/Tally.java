@@ -16,6 +16,7 @@ final class Tally {
 
   private final Map<String, String> kept = new TreeMap<>();
   private final Set<NodeId> behind = new TreeSet<>();
+  private final List<String> remarks = new ArrayList<>();
   private long eventsRead;
   private int files;
   private int erased;
@@ -41,6 +42,10 @@ final class Tally {
         .forEach(file -> kept.put(file.getKey().hex(), file.getValue()));
   }
 
+  synchronized void note(String sentence) {
+    remarks.add(sentence);
+  }
+
   synchronized void behind(NodeId node) {
     behind.add(node);
   }
@@ -52,6 +57,7 @@ final class Tally {
 
   synchronized TasksApi.ErasureFacts result(List<String> notes) {
     List<String> all = new ArrayList<>(notes);
+    all.addAll(remarks);
     if (plain > 0) {
       all.add(
           "%d of its tasks stay in plain, because they were submitted without tasks.erasable"
@@ -59,7 +65,7 @@ final class Tally {
     }
     if (withoutEvents > 0) {
       all.add(
-          "the keys are destroyed, but this node lacks the events of %d of its tasks; their files and logs go when they expire, or, unless they are sealed, if you put their archive back and repeat the command"
+          "the keys are destroyed, but this node lacks the events of %d of its tasks; their files and logs go when they expire, or if you put their archive or sealed file back and repeat the command"
               .formatted(withoutEvents));
     }
     return new TasksApi.ErasureFacts(

@@ -52,7 +52,9 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         .map(is -> is.encryption() == null)
         .orElseGet(
             () -> job != null && events.plan(job).filter(is -> !is.isErasable()).isPresent())) {
-      boolean hasNamesake = (key.isPresent() || !links.isEmpty()) && namesakes.arePossible();
+      boolean hasNamesake =
+          namesakes.arePossible()
+              && (key.isPresent() || !links.isEmpty() || (all && wasAsked(task)));
       if (!hasNamesake || !all) {
         throw plain("task " + task, ", or by a service or resident", hasNamesake);
       }
@@ -81,7 +83,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
 
   /** Empty unless the job has keys for the items of this task. */
   private Optional<Target> items(JobName job, TaskId task, boolean all) {
-    Found found = find(job::equals, _ -> false, events.names(TaskActor.KEY, job.taskPrefix()));
+    Found found = find(job::equals, _ -> false, taskNames(job.taskPrefix()));
     int from = JobName.itemOf(task);
     int to = endOf(task);
     List<String> pages = plans.withItems(found.plans(), from, to);
@@ -113,12 +115,21 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         new Target(
             task,
             withSteps(tasks.stream(), links),
-            digests(
-                present.filter(JobPlan::isErasable).stream()
-                    .flatMap(plan -> events.files(plan, from, to).stream())),
+            namesakes.read(
+                work ->
+                    digests(
+                        Stream.concat(present.stream(), work.plans(job).stream())
+                            .filter(JobPlan::isErasable)
+                            .flatMap(plan -> events.files(plan, from, to, work).stream()))),
             links,
             () -> plans.destroyItems(pages, from, to),
             notesOfRun(job.value())));
+  }
+
+  /** A repetition finds no key of a sealed task, so the sealed files are asked too. */
+  private Stream<String> taskNames(String start) {
+    return Stream.concat(
+        events.names(TaskActor.KEY, start), namesakes.read(work -> work.taskNames(start)).stream());
   }
 
   /** The item after the last one of a task. */
@@ -136,28 +147,40 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
       return behindPlain(id, job, all);
     }
     requireEnded(job::equals);
-    Found found = find(job::equals, _ -> false, events.names(TaskActor.KEY, job.taskPrefix()));
+    Found found = find(job::equals, _ -> false, taskNames(job.taskPrefix()));
+    List<JobPlan> earlier = namesakes.read(work -> work.plans(job));
     if (plan.isEmpty() && found.isEmpty() && !wasAsked(id)) {
-      throw new ApiException(
-          ApiError.NOT_FOUND,
-          "there is no job '%s' with keys; 'mycelium get jobs' lists the jobs".formatted(job));
+      throw !earlier.isEmpty() && earlier.stream().noneMatch(JobPlan::isErasable)
+          ? plain("job " + job, "", false)
+          : new ApiException(
+              ApiError.NOT_FOUND,
+              "there is no job '%s' with keys; 'mycelium get jobs' lists the jobs".formatted(job));
     }
     if (!all) {
       namesakes.requireNoForeign(found.tasks(), List.of(job.taskPrefix()), keys);
       namesakes.requireOneJob(job, plan, found.plans());
     }
-    return whole(id, found, plan.stream().toList(), notesOfRun(job.value()));
+    return whole(
+        id, found, Stream.concat(plan.stream(), earlier.stream()), notesOfRun(job.value()));
   }
 
   /** The sealed jobs whose name a plain one has taken. */
   private Target behindPlain(TaskId id, JobName job, boolean all) {
-    Found found = find(job::equals, _ -> false, Stream.empty());
-    boolean hasNamesake = !found.isEmpty() && namesakes.arePossible();
+    Found found =
+        find(
+            job::equals,
+            _ -> false,
+            namesakes.read(work -> work.taskNames(job.taskPrefix())).stream());
+    boolean hasNamesake = namesakes.arePossible() && (!found.isEmpty() || (all && wasAsked(id)));
     if (!hasNamesake || !all) {
       throw plain("job " + job, "", hasNamesake);
     }
     requireEnded(job::equals);
-    return whole(id, found, List.of(), List.of("the present job %s stays in plain".formatted(job)));
+    return whole(
+        id,
+        found,
+        namesakes.read(work -> work.plans(job)).stream(),
+        List.of("the present job %s stays in plain".formatted(job)));
   }
 
   private static List<String> notesOfRun(String run) {
@@ -183,7 +206,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         find(
             job -> isRun.test(job.value()),
             isRun.or(name -> name.startsWith(PlanKeys.owner(schedule))),
-            prefixes.stream().flatMap(start -> events.names(TaskActor.KEY, start)));
+            prefixes.stream().flatMap(this::taskNames));
     if (found.plans().isEmpty() && rules.stream().noneMatch(JobPlan::isErasable) && !wasAsked(id)) {
       throw rules.isEmpty()
           ? new ApiException(
@@ -199,21 +222,30 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         rules.stream().allMatch(JobPlan::isErasable)
             ? List.of()
             : List.of("the input of a rule that was added without tasks.erasable stays in plain");
-    return whole(id, found, rules, notes);
+    return whole(
+        id,
+        found,
+        Stream.concat(rules.stream(), namesakes.read(work -> work.plans(schedule)).stream()),
+        notes);
   }
 
-  private Target whole(TaskId id, Found found, List<JobPlan> stored, List<String> notes) {
-    Stream<TaskFile> files =
-        stored.stream()
-            .filter(JobPlan::isErasable)
-            .flatMap(
-                plan ->
-                    Stream.of(plan.template().work().files(), events.files(plan, 0, plan.items())))
-            .flatMap(List::stream);
+  private Target whole(TaskId id, Found found, Stream<JobPlan> stored, List<String> notes) {
+    Set<Digest> files =
+        namesakes.read(
+            work ->
+                digests(
+                    stored
+                        .filter(JobPlan::isErasable)
+                        .flatMap(
+                            plan ->
+                                Stream.of(
+                                    plan.template().work().files(),
+                                    events.files(plan, 0, plan.items(), work)))
+                        .flatMap(List::stream)));
     return new Target(
         id,
         withSteps(found.tasks().stream(), found.links()),
-        digests(files),
+        files,
         found.links(),
         () -> plans.destroy(found.plans()),
         Stream.concat(notes.stream(), notesOfSpared(found.spared())).toList());

@@ -10,6 +10,7 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
+import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.content.KeyRecords;
@@ -23,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -31,8 +34,14 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Erases a {@link Target}. May be repeated after a crash. Blocks.
  *
  * @param journal the log with its archives
+ * @param sealed opens the journal with its sealed files
  */
-record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, StoredFiles files) {
+record TaskEraser(
+    JournalReader journal,
+    Supplier<SealedJournal> sealed,
+    Tasks tasks,
+    StoredTaskKeys keys,
+    StoredFiles files) {
   /** The tasks of a round share one search for other uses of their files. */
   private static final int TASKS_PER_ROUND = 20_000;
 
@@ -63,12 +72,24 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
 
   private enum Kind {
     ERASABLE,
+    SEALED,
     WITHOUT_EVENTS,
     PLAIN,
     ABSENT
   }
 
   void erase(Target target, ErasureLog log, Tally tally) {
+    try (SealedWork work = new SealedWork(sealed.get())) {
+      erase(target, work, log, tally);
+      work.lack().ifPresent(tally::note);
+      // A repetition finds sealed steps only by their links.
+      if (work.lack().isEmpty()) {
+        deleteLinks(target);
+      }
+    }
+  }
+
+  private void erase(Target target, SealedWork work, ErasureLog log, Tally tally) {
     if (!target.tasks().contains(target.id()) || kindOf(target.id()) == Kind.ABSENT) {
       log.request(List.of(target.id()), List.of());
     }
@@ -77,7 +98,7 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
     for (int round = 0; round < rounds.size(); round++) {
       List<Group> groups = new ArrayList<>();
       for (List<TaskId> part : ErasureLog.parts(rounds.get(round), Erasure.MAX_TASKS)) {
-        destroyKeys(part, log, tally).ifPresent(groups::add);
+        groups.addAll(destroyKeys(part, work.tasks(part), log, tally));
       }
       if (groups.isEmpty()) {
         groups.add(new Group(List.of(target.id()), TaskTraces.ofAll(List.of())));
@@ -87,6 +108,9 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
       groups.addLast(groups.removeLast().with(further));
       files.delete(groups, log, tally);
     }
+  }
+
+  private void deleteLinks(Target target) {
     KeyRecords records = new KeyRecords(keys.records());
     var _ =
         each(
@@ -97,34 +121,61 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
             });
   }
 
-  private Optional<Group> destroyKeys(List<TaskId> part, ErasureLog log, Tally tally) {
+  private List<Group> destroyKeys(
+      List<TaskId> part, List<SealedWork.Task> sealedTasks, ErasureLog log, Tally tally) {
     Map<TaskId, Kind> kinds = new HashMap<>();
     each(part, task -> Map.entry(task, kindOf(task)))
         .forEach(is -> kinds.put(is.getKey(), is.getValue()));
+    sealedTasks.forEach(
+        task ->
+            kinds.compute(
+                task.id(),
+                (_, kind) -> kind == Kind.PLAIN || kind == Kind.ERASABLE ? kind : Kind.SEALED));
     Function<Kind, List<TaskId>> of =
         kind -> part.stream().filter(task -> kinds.get(task) == kind).toList();
     List<TaskId> going =
-        Stream.of(Kind.ERASABLE, Kind.WITHOUT_EVENTS).map(of).flatMap(List::stream).toList();
-    destroySealedKeys(of.apply(Kind.PLAIN), log, tally);
+        Stream.of(Kind.ERASABLE, Kind.SEALED, Kind.WITHOUT_EVENTS)
+            .map(of)
+            .flatMap(List::stream)
+            .toList();
+    Map<Boolean, List<SealedWork.Task>> isBehindPlain =
+        sealedTasks.stream()
+            .collect(Collectors.partitioningBy(task -> kinds.get(task.id()) == Kind.PLAIN));
+    List<Group> groups = new ArrayList<>();
+    destroyBehindPlain(
+            of.apply(Kind.PLAIN), isBehindPlain.getOrDefault(true, List.of()), log, tally)
+        .ifPresent(groups::add);
     if (!going.isEmpty()) {
-      log.request(going, printed(of.apply(Kind.ERASABLE)));
+      List<SealedWork.Task> own = isBehindPlain.getOrDefault(false, List.of());
+      log.request(going, printed(of.apply(Kind.ERASABLE), own));
+      List<TaskTraces> traces = new ArrayList<>(tracesOf(own));
+      each(going, this::destroyKey).forEach(found -> found.ifPresent(traces::add));
+      groups.add(new Group(going, TaskTraces.ofAll(traces)));
     }
-    List<TaskTraces> traces =
-        each(going, this::destroyKey).stream().flatMap(Optional::stream).toList();
     tally.erased(going.size(), of.apply(Kind.WITHOUT_EVENTS).size(), of.apply(Kind.PLAIN).size());
-    return going.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Group(going, TaskTraces.ofAll(traces)));
+    return groups;
   }
 
-  /** The key of a plain task is that of a sealed one, while the files and logs are its own. */
-  private void destroySealedKeys(List<TaskId> plain, ErasureLog log, Tally tally) {
-    List<TaskId> keyed = plain.stream().filter(task -> keys.read(task).isPresent()).toList();
-    if (!keyed.isEmpty()) {
-      log.request(keyed, List.of());
-      keyed.forEach(task -> keys.destroy(task).toCompletableFuture().join());
-      tally.erased(keyed.size(), keyed.size(), 0);
+  /** The key of a plain task is that of a sealed one, while the logs under its id are its own. */
+  private Optional<Group> destroyBehindPlain(
+      List<TaskId> plain, List<SealedWork.Task> earlier, ErasureLog log, Tally tally) {
+    Set<TaskId> found = earlier.stream().map(SealedWork.Task::id).collect(Collectors.toSet());
+    List<TaskId> going =
+        plain.stream().filter(task -> found.contains(task) || keys.read(task).isPresent()).toList();
+    if (going.isEmpty()) {
+      return Optional.empty();
     }
+    log.request(going, printed(List.of(), earlier));
+    going.forEach(task -> keys.destroy(task).toCompletableFuture().join());
+    tally.erased(going.size(), going.size() - found.size(), 0);
+    TaskTraces all = TaskTraces.ofAll(tracesOf(earlier));
+    return Optional.of(new Group(going, new TaskTraces(true, true, 0, all.nodes(), all.files())));
+  }
+
+  private List<TaskTraces> tracesOf(List<SealedWork.Task> some) {
+    return each(some, task -> TaskTraces.of(task.events(), files::read)).stream()
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   private Kind kindOf(TaskId task) {
@@ -150,23 +201,32 @@ record TaskEraser(JournalReader journal, Tasks tasks, StoredTaskKeys keys, Store
    * A step or an item may have passed its result on as a file, which no event of its own names. Few
    * items do, and a digest lets a reader test a guess, so theirs count only if the file exists.
    */
-  private List<Digest> printed(List<TaskId> some) {
-    List<Digest> ofItems = results(some, task -> JobName.ofTask(task).isPresent());
-    return Stream.concat(results(some, StepId::isOne).stream(), files.stored(ofItems).stream())
+  private List<Digest> printed(List<TaskId> present, List<SealedWork.Task> earlier) {
+    List<Digest> ofItems = results(present, earlier, task -> JobName.ofTask(task).isPresent());
+    return Stream.concat(
+            results(present, earlier, StepId::isOne).stream(), files.stored(ofItems).stream())
         .distinct()
         .toList();
   }
 
-  private List<Digest> results(List<TaskId> some, Predicate<TaskId> wanted) {
-    return each(some.stream().filter(wanted).toList(), this::results).stream()
-        .flatMap(List::stream)
-        .toList();
+  private List<Digest> results(
+      List<TaskId> present, List<SealedWork.Task> earlier, Predicate<TaskId> wanted) {
+    List<Optional<TaskReply.Description>> all =
+        new ArrayList<>(each(present.stream().filter(wanted).toList(), this::describe));
+    all.addAll(
+        each(
+            earlier.stream().filter(task -> wanted.test(task.id())).toList(),
+            task -> keys.read(task.id()).flatMap(task::decrypted)));
+    return all.stream().flatMap(Optional::stream).flatMap(task -> results(task).stream()).toList();
   }
 
-  private List<Digest> results(TaskId id) {
-    if (!(tasks.ask(id, TaskCommand.Describe::new) instanceof TaskReply.Description task)) {
-      return List.of();
-    }
+  private Optional<TaskReply.Description> describe(TaskId id) {
+    return tasks.ask(id, TaskCommand.Describe::new) instanceof TaskReply.Description task
+        ? Optional.of(task)
+        : Optional.empty();
+  }
+
+  private static List<Digest> results(TaskReply.Description task) {
     return (task.body().work().options().batch() == null
             ? List.of(task)
             : BatchTasks.items(task).values())

@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.api.TaskId;
+import java.util.Optional;
 
 /** Gives the tests of other packages real events of erasable tasks. */
 public final class EncryptedSubmissions {
@@ -10,5 +11,11 @@ public final class EncryptedSubmissions {
   /** The first event of a task with this key. */
   public static TaskEvent of(TaskId task, NetworkTask body, Cause cause, byte[] key) {
     return TaskCipher.of(key, body.work()).submitted(task, body, cause);
+  }
+
+  /** The success of its first attempt. */
+  public static TaskEvent success(NetworkTask body, byte[] key, byte[] result) {
+    return TaskCipher.encrypted(
+        new TaskEvent.Succeeded(1, result, null), Optional.of(TaskCipher.of(key, body.work())));
   }
 }

@@ -408,7 +408,8 @@ final class ErasureTest {
           }
         };
     Tally tally = new Tally();
-    new TaskEraser(store.reader(), entities, keys, files).erase(target, log, tally);
+    new TaskEraser(store.reader(), targets.namesakes().sealed(), entities, keys, files)
+        .erase(target, log, tally);
     return tally.result(target.notes());
   }
 

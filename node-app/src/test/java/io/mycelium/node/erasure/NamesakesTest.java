@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
@@ -14,6 +18,7 @@ import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.EncryptedSubmissions;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
@@ -21,15 +26,24 @@ import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.LogSealer;
+import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.Operation;
@@ -40,6 +54,7 @@ import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
+import io.mycelium.node.content.StepLinks;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,8 +149,86 @@ final class NamesakesTest {
     assertThat(hasKey("order")).isFalse();
     assertThat(entries).map(Erasure::task).contains(new TaskId("order"));
     assertThat(deleted).isNotEmpty().allMatch(group -> group.traces().attempts() == 0);
-    assertThatThrownBy(() -> erase(TasksApi.ERASE_TASK, "order", true))
+    assertThat(erase(TasksApi.ERASE_TASK, "order", true).notes())
+        .as("a repetition")
+        .anyMatch(note -> note.contains("in plain"));
+  }
+
+  @Test
+  void sealedJob_losesItsFilesAndLogs_onceAMissingFileIsBack(@TempDir Path away)
+      throws IOException {
+    JobName name = new JobName("late");
+    ItemPage page = new ItemPage(List.of(new ItemPage.Item("a", null, List.of(file("unstarted")))));
+    JobPlan plain =
+        new JobPlan(BODY, List.of(new JobPlan.Page(ItemPageActor.digest(page), 1, 1)), 1);
+    JobPlan plan = plans.encrypted(PlanKeys.owner(name), plain, null);
+    log.write("ItemPage|" + ItemPageActor.digest(page).hex(), ItemPageActor.EVENTS, List.of(page));
+    log.write(
+        "Job|late",
+        JobActor.EVENTS,
+        List.of(
+            new JobEvent.Submitted(plan, ADA, log.now()),
+            new JobEvent.ItemsEnded(List.of(0), List.of()),
+            new JobEvent.Ended()));
+    TaskId step = StepId.of(Envelope.GENESIS, 1);
+    var _ = new StepLinks(plans.records()).add(new TaskId("job.late.1"), step);
+    List.of("job.late.1", step.value(), "job.later.1").forEach(task -> run(task, true, "job"));
+    var _ = job("open", false);
+    sealAndFree();
+    Path sealed = log.proof().sealed().require(log.proof().seals().current().seals().getFirst());
+    Files.move(sealed, away.resolve("file"));
+
+    for (int time = 0; time < 2; time++) {
+      assertThat(erase(JobsApi.ERASE_JOB, "late", true).notes())
+          .anyMatch(note -> note.contains(sealed.getFileName().toString()));
+    }
+    assertThat(List.of("job.late.1", step.value())).noneMatch(this::hasKey);
+    Files.move(away.resolve("file"), sealed);
+    deleted.clear();
+
+    assertThat(erase(JobsApi.ERASE_JOB, "late", false).notes()).isEmpty();
+    TaskEraser.Group group = deleted.getFirst();
+    assertThat(group.tasks()).containsExactly(new TaskId("job.late.1"), step);
+    assertThat(group.traces().attempts()).isEqualTo(1);
+    assertThat(group.traces().nodes()).hasSize(1);
+    assertThat(group.traces().files())
+        .containsExactlyInAnyOrder(
+            file("unstarted").digest(), file("job.late.1").digest(), file(step.value()).digest());
+    assertThatThrownBy(() -> erase(JobsApi.ERASE_JOB, "open", false))
         .hasMessageContaining("in plain");
+    AuditQuery why = new AuditQuery.WhyResource(ResourceKind.JOBS, "late", log.now());
+    try (SealedJournal whole = log.proof().withSealed(Instant.MAX)) {
+      ReleaseLog releases =
+          ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
+      assertThat(Json.write(new JournalAudit(whole, () -> releases).answer(why, _ -> {})))
+          .contains("asked to erase job late");
+    }
+  }
+
+  @Test
+  void sealedStep_losesTheFileOfItsResult() throws IOException {
+    TaskId step = StepId.of(Envelope.GENESIS, 1);
+    byte[] key = keys.find(step, true).toCompletableFuture().join().orElseThrow();
+    TaskEvent first = EncryptedSubmissions.of(step, BODY, ADA.cause("submit"), key);
+    NodeId node = new NodeId("a".repeat(64));
+    Lease lease = new Lease(step, 1, node, new ComponentId("c"), Version.parse("1.0.0"), 1, 1, 1);
+    log.write(
+        "Task|" + step,
+        TaskActor.EVENTS,
+        List.of(
+            first,
+            new TaskEvent.Placed(1, node, 1, List.of()),
+            new TaskEvent.Running(1, List.of(lease)),
+            EncryptedSubmissions.success(BODY, key, "koala".getBytes(StandardCharsets.UTF_8))));
+    sealAndFree();
+
+    assertThat(erase(TasksApi.ERASE_TASK, step.value(), false).notes()).isEmpty();
+
+    assertThat(deleted.getFirst().traces().files()).containsExactly(file("koala").digest());
+  }
+
+  private static TaskFile file(String content) {
+    return TaskFile.of("file", InlineFiles.identify(content.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
@@ -259,8 +352,11 @@ final class NamesakesTest {
                 keys.find(task, true).toCompletableFuture().join().orElseThrow())
             : new TaskEvent.Submitted(task, BODY, Envelope.GENESIS, ADA.cause(command));
     TaskEvent placed = new TaskEvent.Placed(1, new NodeId("a".repeat(64)), 1, List.of());
+    TaskEvent kept = new TaskEvent.LogKept(1, file(name));
     log.write(
-        "Task|" + name, TaskActor.EVENTS, List.of(first, placed, new TaskEvent.Cancelled(1, "no")));
+        "Task|" + name,
+        TaskActor.EVENTS,
+        List.of(first, placed, new TaskEvent.Cancelled(1, "no"), kept));
   }
 
   private JobPlan rule(String schedule) {
@@ -310,7 +406,12 @@ final class NamesakesTest {
     Namesakes namesakes = new Namesakes(journal, () -> log.proof().withSealed(Instant.MAX));
     return new ErasureRoutes(
         new Targets(new EntityEvents(journal), plans, keys, namesakes),
-        new TaskEraser(journal, (task, _) -> new TaskReply.Unknown(task), keys, new NotedFiles()),
+        new TaskEraser(
+            journal,
+            namesakes.sealed(),
+            (task, _) -> new TaskReply.Unknown(task),
+            keys,
+            new NotedFiles()),
         _ -> new ErasureLog(journal, this::append),
         (_, _) -> {},
         new ErasureRoutes.Delays(answerAfter, expiries::add));
