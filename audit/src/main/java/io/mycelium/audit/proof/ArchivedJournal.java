@@ -8,6 +8,7 @@ import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
  * A store together with the events that were moved into archive files, as if they were still in it.
  * The tasks of a {@link #missing} archive are left out. Closing leaves the store open.
  */
-public final class ArchivedJournal implements JournalReader {
+public final class ArchivedJournal implements JournalReader, ReusedIds {
   private final JournalReader store;
   private final Path folder;
   private final ArchiveLog log;
@@ -37,6 +38,13 @@ public final class ArchivedJournal implements JournalReader {
     this.store = store;
     this.folder = folder;
     this.log = new ArchiveLog(store);
+  }
+
+  @Override
+  public void resolveAsOf(Instant time) {
+    if (store instanceof ReusedIds ids) {
+      ids.resolveAsOf(time);
+    }
   }
 
   /** The archives that the store names and the folder lacks. */

@@ -5,6 +5,7 @@ import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the events of an export as a journal; {@link Verifier} checks them. The feed is streamed.
  * The first read by entity indexes the file, with 8 bytes for each event.
  */
-public final class ExportReader implements JournalReader {
+public final class ExportReader implements JournalReader, ReusedIds {
   private static final int BOOKMARK_BYTES = 256 << 10;
 
   private final ExportFile file;
@@ -31,6 +32,7 @@ public final class ExportReader implements JournalReader {
   private SoftReference<@Nullable NavigableMap<String, Offsets>> entities =
       new SoftReference<>(null);
 
+  private Instant asOf = Instant.MAX;
   private long lastIndex;
   private long lastOffset;
 
@@ -95,7 +97,18 @@ public final class ExportReader implements JournalReader {
 
   @Override
   public synchronized List<StoredRow> events(String persistenceId, long from, long to, int limit) {
-    return events(entities().get(persistenceId), from, to, limit);
+    Offsets offsets = entities().get(persistenceId);
+    while (offsets != null
+        && offsets.earlier != null
+        && events(offsets, 1, 1, 1).getFirst().envelope().time().wall().isAfter(asOf)) {
+      offsets = offsets.earlier;
+    }
+    return events(offsets, from, to, limit);
+  }
+
+  @Override
+  public synchronized void resolveAsOf(Instant time) {
+    asOf = time;
   }
 
   @Override

@@ -23,14 +23,14 @@ import java.util.function.Function;
  * entity can be used again, so a read by id finds the latest entity that began by a given time.
  * Closing leaves the store open.
  */
-public final class SealedJournal implements JournalReader {
+public final class SealedJournal implements JournalReader, ReusedIds {
   private static final int MAX_OPEN = 32;
   private static final int MAX_ENTITIES = 256;
 
   private final JournalReader store;
   private final SealLog log;
   private final SealedFiles files;
-  private final Instant asOf;
+  private Instant asOf;
   private final SequencedMap<Long, SealedFile> open = new LinkedHashMap<>();
   private final SequencedMap<String, Entity> entities = new LinkedHashMap<>();
   private final Set<String> unreadable = new TreeSet<>();
@@ -51,6 +51,12 @@ public final class SealedJournal implements JournalReader {
     this.log = log;
     this.files = files;
     this.asOf = asOf;
+  }
+
+  @Override
+  public synchronized void resolveAsOf(Instant time) {
+    asOf = time;
+    entities.clear();
   }
 
   SealLog.State seals() {

@@ -21,6 +21,7 @@ import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.audit.proof.ReusedIds;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
@@ -267,6 +268,21 @@ final class History {
       }
       end = after + 1;
     }
+  }
+
+  /**
+   * Makes ids mean what they meant at an event. If a later entity has taken the id of its own,
+   * returns the time of the last event of the earlier one.
+   */
+  Optional<Instant> resolveIdsAt(Envelope event) {
+    String id = event.persistenceId();
+    Optional<Long> latest = first(id).map(StoredRow::ordering);
+    if (journal instanceof ReusedIds ids) {
+      ids.resolveAsOf(event.time().wall());
+    }
+    return first(id).map(StoredRow::ordering).equals(latest)
+        ? Optional.empty()
+        : journal.last(id).map(row -> row.envelope().time().wall());
   }
 
   /** The first event of an entity, whatever its time. */

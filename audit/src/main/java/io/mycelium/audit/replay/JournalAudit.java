@@ -244,14 +244,23 @@ public final class JournalAudit implements FleetAudit {
 
   private Explanation whyFile(History history, AuditQuery.WhyFile query, Set<String> notes) {
     Instant time = query.time();
-    CauseChain chain = chain(history, time, notes);
     StoredLists lists = new StoredLists(beside.files());
-    FileTrail trail = FileTrail.find(history, query.digest(), time, chain.runs(), lists);
+    history.requireBegun(time);
+    FileTrail trail = FileTrail.find(history, query.digest(), time, new Runs(history, time), lists);
+    Optional<Instant> ended = history.resolveIdsAt(trail.origin().envelope());
+    if (ended.isPresent()) {
+      notes.add(
+          "A later task also has the id %s. These steps are those of the earlier one, up to %s."
+              .formatted(trail.origin().task(), ended.get()));
+      trail = FileTrail.find(history, query.digest(), time, new Runs(history, time), lists);
+    }
+    CauseChain chain = chain(history, ended.orElse(time), notes);
     String summary = chain.ofFile(trail);
     trail.doubt(query.all()).ifPresent(notes::add);
     AuditApi.Lineage lineage =
         query.all()
-            ? new Lineage(history, time, chain.runs(), lists, notes).ofFile(trail.origin())
+            ? new Lineage(history, ended.orElse(time), chain.runs(), lists, notes)
+                .ofFile(trail.origin())
             : null;
     return new Explanation(
         trail.digest(), time, summary, chain.steps(), List.copyOf(notes), lineage);

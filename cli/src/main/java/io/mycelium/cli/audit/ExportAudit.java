@@ -104,6 +104,7 @@ final class ExportAudit {
         JournalAudit.Beside.ofExport(
             bundle -> Optional.ofNullable(header.annex().libraries().get(bundle.root())));
     try (ExportReader export = ExportReader.open(file)) {
+      export.resolveAsOf(query.time());
       JournalAudit audit = new JournalAudit(export, () -> releases, null, beside);
       ObjectNode answer =
           Json.MAPPER.valueToTree(
