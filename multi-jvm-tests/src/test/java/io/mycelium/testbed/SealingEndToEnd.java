@@ -78,7 +78,10 @@ final class SealingEndToEnd {
     assertThat(done("audit export WORK/all.export") + done("audit verify WORK/all.export"))
         .contains("intact");
 
+    Path archive = fleet.directory().resolve("archive");
+    Files.delete(archive.resolve(names(archive).getFirst()));
     done("backup WORK/backup");
+    assertThat(done("restore --check WORK/backup")).contains("events are intact");
     done("down");
     Files.move(fleet.directory(), fleet.work().resolve("lost"));
     done("restore WORK/backup");
@@ -91,6 +94,9 @@ final class SealingEndToEnd {
     await("the move", () -> names(fleet.directory().resolve("archive")).isEmpty());
     assertExplained(before);
     assertThat(done("get problems")).doesNotContain("seal", "audit");
+
+    done("backup WORK/later");
+    assertThat(done("restore --check WORK/later")).contains("not in the backup but in " + folder);
 
     submitErasable("twice");
     assertThat(refused("task erase twice")).contains("2 submissions", "--all");

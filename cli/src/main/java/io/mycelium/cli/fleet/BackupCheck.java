@@ -84,11 +84,25 @@ final class BackupCheck {
                       .formatted(verdict.fault()));
             }
             return "; its %d events are intact".formatted(verdict.events())
-                + (missing.isEmpty() ? "" : lacking(missing, archives));
+                + (missing.isEmpty() ? "" : lacking(missing, archives))
+                + outside(log);
           });
     } catch (IOException e) {
       throw new WardenException("the backup's event log can't be read: " + e, e);
     }
+  }
+
+  /** The check reads {@code journal.sealed-folder} as it is now. */
+  private static String outside(JournalProof log) {
+    List<Path> files =
+        log.seals().current().seals().stream()
+            .flatMap(seal -> log.sealed().find(seal).stream())
+            .filter(file -> !file.startsWith(log.archives()))
+            .toList();
+    return files.isEmpty()
+        ? ""
+        : "; %d sealed files are not in the backup but in %s, so copy that folder too"
+            .formatted(files.size(), files.getFirst().getParent());
   }
 
   private static String lacking(List<Path> missing, Archives archives) {

@@ -27,11 +27,8 @@ final class DialFailures {
               when hasCause(failure, CertPathValidatorException.class)
                   || hasCause(failure, CertificateException.class) ->
               "check this machine's clock, and that no proxy ends TLS";
-          case SSLException _
-              when String.valueOf(failure.getMessage()).contains("certificate_unknown") ->
-              "the member refuses this machine's certificate; if it was restored from a backup, run 'mycelium keys replace authority --include FILE' there, with this machine's authority/endorsement";
           case SSLException _, EOFException _ ->
-              "the member may be starting, or run a release without workers; its log has the cause";
+              "the member may be starting, or run a release without workers; its log has the cause. If it was restored from a backup with an earlier authority, it needs 'mycelium keys replace authority --include'";
           default -> "";
         };
     return OperatorWords.reason(failure) + (remedy.isEmpty() ? "" : " (" + remedy + ")");
