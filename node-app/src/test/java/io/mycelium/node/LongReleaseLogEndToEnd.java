@@ -79,6 +79,8 @@ final class LongReleaseLogEndToEnd {
     member.done("release", "yank", "hello", "0.1.1", "--reason", "broken");
     member.done("release", "summarize");
     member.done("down");
+    Path backup = temp.resolve("fleet.backup");
+    member.done("backup", backup.toString());
     member.done("up", "--detach");
     assertThat(member.data().resolve("nodes/node-1/node.log"))
         .content()
@@ -90,8 +92,6 @@ final class LongReleaseLogEndToEnd {
     assertThat(member.done("release", "proof", "bulk", "1.70.0")).contains("bulk@1.70.0");
     assertThat(member.done("get", "releases", "--state", "yanked")).contains("hello@0.1.1");
 
-    Path backup = temp.resolve("fleet.backup");
-    member.done("backup", backup.toString());
     for (String save : List.of("first", "second")) {
       spawned(member, "dev", program(save), "--once", "--replace");
     }

@@ -2,9 +2,11 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.audit.proof.CheckpointSigner;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.LogSealer;
 import io.mycelium.audit.proof.SealEvent;
+import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.machine.backup.BackupFolder;
 import io.mycelium.machine.backup.BackupPlan;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -167,6 +170,10 @@ final class ScheduledBackupEndToEnd {
     return LocalLog.with(
         fleet.data(),
         (log, events) -> {
+          Path node = fleet.data().resolve("nodes/node-1");
+          try (SealedJournal all = log.withSealed(Instant.MAX)) {
+            new CheckpointSigner(all, log::trust, node, log.key(), log.clock()).sign();
+          }
           new LogSealer(log, events, LogSealer.FILE_BYTES)
               .sealBefore(log.clock().instant(), keeper, _ -> {});
           return archives.resolve(log.seals().current().seals().getFirst().name());
