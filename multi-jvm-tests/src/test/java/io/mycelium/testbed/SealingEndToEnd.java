@@ -65,7 +65,8 @@ final class SealingEndToEnd {
     assertThat(events("Component|")).hasSizeLessThan(150);
     assertThat(done("get tasks") + done("get jobs")).doesNotContain("first", "many");
     assertThat(done("describe schedule yearly")).contains("yearly.manual-1");
-    assertThat(refused("describe task first")).contains("first");
+    assertThat(refused("describe task first")).contains("audit why task first");
+    assertThat(refused("job status many")).contains("audit why job many");
     assertExplained(before);
 
     done("down");
@@ -103,7 +104,6 @@ final class SealingEndToEnd {
     assertThat(done("task erase twice --all"))
         .contains("erased task twice")
         .doesNotContain("lacks", "missing");
-    assertThat(refused("job status many")).contains("audit why job many");
 
     Path file = folder.resolve(names(folder).getFirst());
     Files.write(file, new byte[1], StandardOpenOption.APPEND);
