@@ -107,6 +107,7 @@ final class LongReleaseLogEndToEnd {
     Path refusal = temp.resolve("refusal.txt");
     assertThat(late.start(refusal, "up", "--detach").waitFor()).isNotZero();
     assertThat(refusal).content().contains("rolled back", "journal accept-restore");
+    late.done("down");
     late.done("journal", "accept-restore");
     spawned(late, "up", "--detach");
     assertThat(restored.done("run", "hello", "main", "--on", "worker-2", "--timeout", "60"))

@@ -2,16 +2,13 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Points to the audit when a request names a task or a job that sealing may have removed. */
 public final class SealedHints {
-  private static final Pattern UNKNOWN =
-      Pattern.compile("there is no (?:(task|job) '([^']+)'|'([^']+)' in (task|job)s)");
-
   private SealedHints() {}
 
   /**
@@ -21,29 +18,31 @@ public final class SealedHints {
     return routes.stream()
         .map(
             route ->
-                route.with(
-                    request -> {
-                      try {
-                        return route.handler().handle(request);
-                      } catch (ApiException e) {
-                        throw hinted(e, hasSealed);
-                      }
-                    }))
+                ResourcesApi.GET_RESOURCE.equals(route.operation())
+                    ? hinting(route, hasSealed)
+                    : route)
         .toList();
   }
 
-  private static ApiException hinted(ApiException refusal, BooleanSupplier hasSealed) {
-    Matcher unknown = UNKNOWN.matcher(String.valueOf(refusal.getMessage()));
-    if (refusal.error() != ApiError.NOT_FOUND || !unknown.find() || !hasSealed.getAsBoolean()) {
-      return refusal;
-    }
+  private static Route hinting(Route route, BooleanSupplier hasSealed) {
+    return route.with(
+        request -> {
+          try {
+            return route.handler().handle(request);
+          } catch (ApiException e) {
+            throw ResourceKind.named(request.path("kind"))
+                .filter(kind -> kind == ResourceKind.TASKS || kind == ResourceKind.JOBS)
+                .filter(_ -> e.error() == ApiError.NOT_FOUND && hasSealed.getAsBoolean())
+                .map(kind -> hinted(e, kind.singular() + " " + request.path("name")))
+                .orElse(e);
+          }
+        });
+  }
+
+  private static ApiException hinted(ApiException refusal, String work) {
     return new ApiException(
         ApiError.NOT_FOUND,
         "%s; if it ended before journal.retention, it is sealed, and only 'mycelium audit why %s' knows it"
-            .formatted(
-                refusal.getMessage(),
-                unknown.group(1) == null
-                    ? unknown.group(4) + " " + unknown.group(3)
-                    : unknown.group(1) + " " + unknown.group(2)));
+            .formatted(refusal.getMessage(), work));
   }
 }

@@ -6,7 +6,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
-import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,25 +15,26 @@ import org.junit.jupiter.api.Test;
 final class SealedHintsTest {
   @Test
   void unknownWork_pointsToTheAudit_onlyWithSealedEvents() {
-    assertThatThrownBy(() -> refuse("there is no 'a' in jobs", true))
-        .hasMessageContaining("audit why job a'");
-    assertThatThrownBy(() -> refuse("option after: there is no task 'b'; submit it first", true))
-        .hasMessageContaining("audit why task b'");
-    assertThatThrownBy(() -> refuse("there is no task 'b'", false))
-        .hasMessage("there is no task 'b'");
-    assertThatThrownBy(() -> refuse("there is no 'c' in nodes", true))
-        .hasMessage("there is no 'c' in nodes");
+    assertThatThrownBy(() -> describe("jobs", true)).hasMessageContaining("audit why job a'");
+    assertThatThrownBy(() -> describe("tasks", true)).hasMessageContaining("audit why task a'");
+    assertThatThrownBy(() -> describe("tasks", false)).hasMessage("unknown");
+    assertThatThrownBy(() -> describe("nodes", true)).hasMessage("unknown");
   }
 
-  private static void refuse(String message, boolean hasSealed) {
+  private static void describe(String kind, boolean hasSealed) {
     Route route =
         Route.responding(
-            TasksApi.ERASE_TASK,
+            ResourcesApi.GET_RESOURCE,
             _ -> {
-              throw new ApiException(ApiError.NOT_FOUND, message);
+              throw new ApiException(ApiError.NOT_FOUND, "unknown");
             });
     ApiRequest request =
-        new ApiRequest(Map.of(), Map.of(), new byte[0], false, new Principal("ada", Role.ADMIN));
+        new ApiRequest(
+            Map.of("kind", kind, "name", "a"),
+            Map.of(),
+            new byte[0],
+            false,
+            new Principal("ada", Role.ADMIN));
     var _ = SealedHints.over(List.of(route), () -> hasSealed).getFirst().handler().handle(request);
   }
 }
