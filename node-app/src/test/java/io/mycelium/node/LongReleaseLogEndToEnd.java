@@ -72,7 +72,7 @@ final class LongReleaseLogEndToEnd {
 
     member.done("publish", program("old"));
     member.done("publish", program("new"));
-    assertThat(run("worker-1", "0.1.1")).contains("new");
+    assertThat(run(member, "worker-1", "0.1.1")).contains("new");
     assertThat(Files.size(statements(early, "worker-1"))).isGreaterThan(24 << 20);
     early.done("down");
 
@@ -87,7 +87,7 @@ final class LongReleaseLogEndToEnd {
         .contains("the release log continues from statement");
     join(late, token);
 
-    assertThat(run("worker-2", "*")).contains("old");
+    assertThat(run(member, "worker-2", "*")).contains("old");
     assertThat(Files.size(statements(late, "worker-2"))).isLessThan(1 << 20);
     assertThat(member.done("release", "proof", "bulk", "1.70.0")).contains("bulk@1.70.0");
     assertThat(member.done("get", "releases", "--state", "yanked")).contains("hello@0.1.1");
@@ -99,7 +99,7 @@ final class LongReleaseLogEndToEnd {
         .contains("and yanks 0.1.2")
         .doesNotContain("hello 0.1.2 gets no new tasks");
 
-    assertThat(run("worker-2", "*")).contains("second");
+    assertThat(run(member, "worker-2", "*")).contains("second");
     late.done("down");
     member.done("down");
     restored.done("restore", backup.toString());
@@ -110,8 +110,7 @@ final class LongReleaseLogEndToEnd {
     late.done("down");
     late.done("journal", "accept-restore");
     spawned(late, "up", "--detach");
-    assertThat(restored.done("run", "hello", "main", "--on", "worker-2", "--timeout", "60"))
-        .contains("old");
+    assertThat(run(restored, "worker-2", "*")).contains("old");
   }
 
   private void join(Program worker, Path token) throws Exception {
@@ -124,15 +123,14 @@ final class LongReleaseLogEndToEnd {
     assertThat(machine.start(output, command).waitFor()).as(Files.readString(output)).isZero();
   }
 
-  private String run(String node, String range) throws Exception {
+  private static String run(Program fleet, String node, String range) throws Exception {
     await()
         .atMost(Program.LIMIT)
         .until(
             () ->
-                FleetMember.readCopy(member.data().resolve("nodes/node-1")).stream()
+                FleetMember.readCopy(fleet.data().resolve("nodes/node-1")).stream()
                     .anyMatch(known -> known.name().equals(node)));
-    return member.done(
-        "run", "hello", "main", "--versions", range, "--on", node, "--timeout", "60");
+    return fleet.done("run", "hello", "main", "--versions", range, "--on", node, "--timeout", "60");
   }
 
   private static Path statements(Program machine, String node) {
