@@ -88,8 +88,8 @@ public final class ReleaseLogReplay {
 
   private Audited<ReleaseLogState> replay() {
     Audited<ReleaseLogState> state = start();
-    List<Envelope> page;
-    while (!(page = events.apply(state.sequenceNr() + 1)).isEmpty()) {
+    List<Envelope> page = events.apply(state.sequenceNr() + 1);
+    while (!page.isEmpty()) {
       for (Envelope event : page) {
         state = state.after(event, ReleaseLogActor.EVENTS, (before, is) -> before.after(is, store));
         if (state.sequenceNr() % REPORT_EVERY == 0) {
@@ -97,6 +97,7 @@ public final class ReleaseLogReplay {
         }
       }
       reached = state.state().log();
+      page = events.apply(state.sequenceNr() + 1);
     }
     return state;
   }
