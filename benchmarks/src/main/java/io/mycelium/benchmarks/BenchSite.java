@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.cli.startup.TemporaryFleet;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ record BenchSite(TemporaryFleet fleet, String name, String command, int port) {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   static BenchSite published(TemporaryFleet fleet, String name, String command) throws IOException {
-    BenchSite site = new BenchSite(fleet, name, command, freePort());
+    BenchSite site = new BenchSite(fleet, name, command, SparePorts.next());
     site.publish("1.0.0");
     return site;
   }
@@ -92,7 +92,7 @@ record BenchSite(TemporaryFleet fleet, String name, String command, int port) {
 
   /** The time from a start of the program outside the fleet to its first answer. */
   double ownStartMs() throws IOException, InterruptedException {
-    int own = freePort();
+    int own = SparePorts.next();
     Deadline deadline = Deadline.after(LIMIT);
     long begun = System.nanoTime();
     Process process =
@@ -122,12 +122,6 @@ record BenchSite(TemporaryFleet fleet, String name, String command, int port) {
       if (!answer.contains(" 200 OK")) {
         throw new RunFailedException("the server answered: " + answer);
       }
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -6,11 +6,10 @@ import static io.mycelium.benchmarks.RaftLoadComponent.WRITERS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.cli.startup.RunFailedException;
-import io.mycelium.runtime.port.FreePorts;
+import io.mycelium.distribution.SparePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -135,11 +134,7 @@ final class RaftBaselines implements AutoCloseable {
   }
 
   private static List<String> ports(int count) {
-    return Stream.generate(() -> FreePorts.tryBind(InetAddress.getLoopbackAddress(), 0))
-        .distinct()
-        .limit(count)
-        .map(String::valueOf)
-        .toList();
+    return Stream.generate(SparePorts::next).distinct().limit(count).map(String::valueOf).toList();
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.mycelium.testbed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ public final class KubernetesApi implements AutoCloseable {
    */
   public static KubernetesApi start(Path folder) {
     try {
-      List<Integer> ports = freePorts();
+      List<Integer> ports = Stream.generate(SparePorts::next).limit(3).toList();
       KubernetesApi api =
           new KubernetesApi(Files.createDirectories(folder.toAbsolutePath()), ports.getFirst());
       try {
@@ -49,15 +48,6 @@ public final class KubernetesApi implements AutoCloseable {
       return api;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static List<Integer> freePorts() throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket api = new ServerSocket(0, 1, loopback);
-        ServerSocket clients = new ServerSocket(0, 1, loopback);
-        ServerSocket peers = new ServerSocket(0, 1, loopback)) {
-      return List.of(api.getLocalPort(), clients.getLocalPort(), peers.getLocalPort());
     }
   }
 

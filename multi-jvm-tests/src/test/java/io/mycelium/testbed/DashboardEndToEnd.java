@@ -3,6 +3,7 @@ package io.mycelium.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -349,7 +350,7 @@ final class DashboardEndToEnd {
     verbs.done("schedule", "trigger", "yearly");
     IdleService.publish(fleet);
     verbs.done(
-        ("service add web --component sleeper --operation serve --port " + IdleService.freePort())
+        ("service add web --component sleeper --operation serve --port " + SparePorts.next())
             .split(" "));
     logIn("node-2");
 
@@ -369,7 +370,7 @@ final class DashboardEndToEnd {
   @Order(9)
   void person_behindAProxyWithAPrefix_logsInWithTheProvider_andWorksOnASelection()
       throws IOException {
-    int port = IdleService.freePort();
+    int port = SparePorts.next();
     proxies.add(PrefixProxy.start(fleet.work(), port, fleet.node("node-2").api().base()));
     verbs.done(
         "resident add keeper --component greeter --versions ^1.0.0 --operation serve --on node=node-2"

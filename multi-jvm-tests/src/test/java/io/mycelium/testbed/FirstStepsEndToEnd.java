@@ -1,5 +1,6 @@
 package io.mycelium.testbed;
 
+import io.mycelium.distribution.SparePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ final class FirstStepsEndToEnd {
                 .replaceFirst("(?s)```sh install.*?```", "")
                 .replace("join founder", "join founder --data worker")
                 .replace("founder", "127.0.66.1")
-                .replace("8080", String.valueOf(IdleService.freePort())));
+                .replace("8080", String.valueOf(SparePorts.next())));
     Shell shell = new Shell(work, programs, work);
 
     try {

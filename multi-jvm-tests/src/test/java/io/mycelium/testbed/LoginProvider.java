@@ -2,6 +2,7 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -35,7 +36,7 @@ final class LoginProvider implements AutoCloseable {
   /** Starts it, and waits until it answers. */
   LoginProvider() {
     try {
-      port = IdleService.freePort();
+      port = SparePorts.next();
       Path folder = Files.createDirectories(Path.of("target", "login-provider")).toAbsolutePath();
       Path pom = Files.writeString(folder.resolve("pom.xml"), POM);
       Programs.done(

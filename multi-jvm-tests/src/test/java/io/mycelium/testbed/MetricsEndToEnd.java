@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -37,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class MetricsEndToEnd {
   private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
   private static final String NETWORK = "network-services";
-  private static final int TLS_PORT = freePort();
+  private static final int TLS_PORT = SparePorts.next();
 
   /** The address in the certificate of the first node. */
   private static final String HOST = "127.0.0.11";
@@ -165,7 +163,7 @@ final class MetricsEndToEnd {
   @Order(5)
   void prometheus_scrapesAllThatRulesAndDashboardName_andPinsNoComponent() throws Exception {
     String running = fleet.tasks().submit(TaskOrder.coordination("monitor.watch"));
-    String address = "127.0.0.1:" + freePort();
+    String address = "127.0.0.1:" + SparePorts.next();
     Process prometheus =
         new ProcessBuilder(
                 Shell.onPath("prometheus").toString(),
@@ -268,13 +266,5 @@ final class MetricsEndToEnd {
   private static Set<String> found(String pattern, String text) {
     return new TreeSet<>(
         Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1)).toList());
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -193,7 +194,7 @@ final class OpenApiEndToEnd {
             "replicas",
             "1",
             "port",
-            IdleService.freePort()));
+            SparePorts.next()));
     fleet.verbs().done("wait", "service", "web", "--for", "state=running");
     call("listServices");
     call("listPrometheusTargets");

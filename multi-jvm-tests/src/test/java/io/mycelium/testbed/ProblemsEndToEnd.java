@@ -2,12 +2,11 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +88,7 @@ final class ProblemsEndToEnd {
           dump: {command: [sh, -c, 'exit 1']}
         """);
     done("publish WORK/app");
-    done("service add web --port " + freePort() + APP + "serve");
+    done("service add web --port " + SparePorts.next() + APP + "serve");
     done("resident add agent --on node=node-1" + APP + "dump");
     done("schedule add nightly --cron @yearly" + APP + "dump");
     done("schedule trigger nightly");
@@ -183,12 +182,6 @@ final class ProblemsEndToEnd {
 
   private static FleetNode node(String name) {
     return FLEET.fleet().node(name);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private static String done(String command) {

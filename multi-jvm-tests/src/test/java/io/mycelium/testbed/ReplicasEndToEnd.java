@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.ServiceClient;
@@ -77,7 +78,7 @@ final class ReplicasEndToEnd {
 
   @Test
   void program_isUpdated_rolledBack_drained_andOutlivesItsNode() throws IOException {
-    int port = IdleService.freePort();
+    int port = SparePorts.next();
     publishSite("1.0.0", "/");
     done("service add web --component site --operation serve --replicas 2 --port " + port);
     assertThat(await("web", is -> is.state().equals("running")).endpoints())
@@ -112,7 +113,7 @@ final class ReplicasEndToEnd {
 
   @Test
   void service_getsASecretByARestart_isRolledBack_andShowsItsLogs() throws IOException {
-    int port = IdleService.freePort();
+    int port = SparePorts.next();
     publishShop("1.0.0", "");
     setWord("first");
     done("service add shop --component shop --operation serve --port " + port);
@@ -182,7 +183,7 @@ final class ReplicasEndToEnd {
         .put("run", "check");
     Files.writeString(file, Json.write(declared));
     component.publish(fleet, prepared);
-    int port = IdleService.freePort();
+    int port = SparePorts.next();
     String add =
         "service add %s --component %s --replicas 0..2 --idle 1s --port %d --operation "
             .formatted(name, name, port);
@@ -229,13 +230,13 @@ final class ReplicasEndToEnd {
     assertThat(
             refused(
                 "service add fixed --component agent --operation serve --port "
-                    + IdleService.freePort()))
+                    + SparePorts.next()))
         .contains("sets PORT to 9100");
   }
 
   @Test
   void wrongRequests_areRefused_andChangeNothing() throws IOException {
-    int port = IdleService.freePort();
+    int port = SparePorts.next();
     var _ = services().add(ServiceBody.of("one", "sleeper", "serve", "0..1", port));
     String add = "service add two --component sleeper --operation serve --port ";
 
@@ -269,7 +270,7 @@ final class ReplicasEndToEnd {
             + Files.writeString(
                 fleet.work().resolve("rules"), "deny task not-two: task.id == 'service.two'"));
     try {
-      assertThat(refused(add + IdleService.freePort())).contains("rule 'not-two'");
+      assertThat(refused(add + SparePorts.next())).contains("rule 'not-two'");
       done(
           "policy set "
               + Files.writeString(

@@ -2,8 +2,8 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("services")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ServiceAddressEndToEnd {
-  private static final String WEB = freePort();
-  private static final String DOCS = freePort();
+  private static final String WEB = Integer.toString(SparePorts.next());
+  private static final String DOCS = Integer.toString(SparePorts.next());
 
   @RegisterExtension
   static final FleetExtension FLEET = FleetExtension.of(FleetPlan.aFleet().withNodes(2));
@@ -65,7 +65,7 @@ final class ServiceAddressEndToEnd {
   @Test
   @Order(2)
   void prometheus_discoversAndScrapesEachReplica() throws Exception {
-    String address = "127.0.0.1:" + freePort();
+    String address = "127.0.0.1:" + SparePorts.next();
     Process prometheus =
         new ProcessBuilder(
                 Shell.onPath("prometheus").toString(),
@@ -186,13 +186,5 @@ final class ServiceAddressEndToEnd {
 
   private static void eventually(ThrowingRunnable assertion) {
     Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(assertion);
-  }
-
-  private static String freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return Integer.toString(socket.getLocalPort());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

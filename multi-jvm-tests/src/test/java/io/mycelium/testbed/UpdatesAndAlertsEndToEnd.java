@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -169,10 +169,7 @@ final class UpdatesAndAlertsEndToEnd {
   void alerts_reachAlertmanager_andAWebhookInAlertmanagersOwnForm() throws Exception {
     HttpServer receiver = receiver();
     String address = "127.0.0.1:" + receiver.getAddress().getPort();
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = SparePorts.next();
     Process alertmanager = alertmanager(port, address);
     try {
       runPage(

@@ -3,11 +3,10 @@ package io.mycelium.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -187,10 +186,7 @@ final class VirtualMachinesEndToEnd {
   @Test
   @Order(1)
   void page_fromTopToBottom_keepsOneBootThroughAMigrationAndAKill() throws IOException {
-    String port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = Integer.toString(free.getLocalPort());
-    }
+    String port = Integer.toString(SparePorts.next());
     List<Block> blocks = page();
     StringBuilder all = new StringBuilder();
     for (int at = 0; at < blocks.size(); at++) {

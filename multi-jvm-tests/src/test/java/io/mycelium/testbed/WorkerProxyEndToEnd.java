@@ -2,6 +2,7 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.join.CertificateRenewal;
@@ -9,7 +10,6 @@ import io.mycelium.testbed.WorkerFleet.Worker;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,9 +32,7 @@ final class WorkerProxyEndToEnd {
   private final int port;
 
   WorkerProxyEndToEnd() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = SparePorts.next();
   }
 
   @AfterEach

@@ -15,6 +15,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.node.link.CallbackRef;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.Purposes;
@@ -275,7 +276,7 @@ final class WorkersEndToEnd {
             health: {http: /}
         """);
     verbs.done("publish", fleet.work().resolve("site").toString());
-    int port = IdleService.freePort();
+    int port = SparePorts.next();
     verbs.done("node", "drain", two().name());
     verbs.done(
         "service",

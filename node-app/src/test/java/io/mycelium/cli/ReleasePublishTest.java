@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.distribution.bundle.BundleWriter;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Isolation;
@@ -25,8 +26,6 @@ import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -291,10 +290,7 @@ final class ReleasePublishTest {
 
   @Test
   void bundle_forAFleetThatDoesNotAnswer_leavesNothingInTheSource() throws IOException {
-    int closed;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      closed = free.getLocalPort();
-    }
+    int closed = SparePorts.next();
 
     assertThat(publish(bundle, "http://127.0.0.1:" + closed)).isEqualTo(ExitCodes.FAILED);
 

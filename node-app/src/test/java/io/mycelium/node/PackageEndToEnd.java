@@ -3,8 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.security.auth.module.UnixSystem;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.fleet.operator.ProgramVersion;
-import io.mycelium.persistence.cassandra.CassandraServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -90,7 +90,7 @@ final class PackageEndToEnd {
 
   @Test
   void core_reachesForCassandra_onlyWithTheDriversArchive() throws Exception {
-    String address = "cassandra://127.0.0.1:%d/fleet".formatted(CassandraServer.freePort());
+    String address = "cassandra://127.0.0.1:%d/fleet".formatted(SparePorts.next());
     assertThat(shell.refused(command("up", "--journal", address)))
         .contains("unpack cassandra-driver-");
 

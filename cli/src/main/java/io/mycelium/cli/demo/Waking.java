@@ -3,9 +3,9 @@ package io.mycelium.cli.demo;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ final class Waking {
     Files.writeString(folder.resolve(ProgramFolder.FILE), COMPONENT);
     Files.writeString(folder.resolve("index.html"), PAGE);
     shell.run("publish", folder.toString());
-    int port = freePort();
+    int port = SparePorts.next();
     shell.run(
         ("service add web --component site --operation serve --replicas 0..2 --idle 2s --port "
                 + port)
@@ -74,11 +74,5 @@ final class Waking {
     long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
     shell.say("GET http://127.0.0.1:%d/ after %d ms: %s".formatted(port, millis, PAGE));
     return millis;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -5,9 +5,9 @@ import io.mycelium.api.Endpoints;
 import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.distribution.trust.SelfSignedCertificates;
 import io.mycelium.runtime.identity.ComponentIdentity;
-import io.mycelium.runtime.port.FreePorts;
 import io.mycelium.runtime.port.IdentityPort;
 import io.mycelium.runtime.port.PortNames;
 import io.mycelium.runtime.services.PortCalls;
@@ -111,7 +111,7 @@ public final class HarnessNetwork {
       public Address reserve(String name) {
         return ports.computeIfAbsent(
             List.of(component, self, PortNames.checked("port name", name)),
-            _ -> new Address(HOST.getHostAddress(), FreePorts.tryBind(HOST, 0)));
+            _ -> new Address(HOST.getHostAddress(), SparePorts.next()));
       }
 
       @Override

@@ -2,11 +2,11 @@ package io.mycelium.distribution.software;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ public final class Software {
     try {
       Path log = folder.resolve("server.log");
       for (int attempt = 0; attempt < START_ATTEMPTS; attempt++) {
-        int port = freePort();
+        int port = SparePorts.next();
         Process process =
             new ProcessBuilder(launch.on(port))
                 .directory(folder.toFile())
@@ -102,12 +102,6 @@ public final class Software {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

@@ -8,6 +8,7 @@ import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.node.api.Metric;
 import io.mycelium.runtime.stream.Link;
 import io.mycelium.runtime.stream.MemoryLink;
@@ -55,9 +56,7 @@ final class TwoMembers implements AutoCloseable {
   TwoMembers(Path folder, Duration holdLimit) throws IOException {
     this.here = member(HERE, folder, holdLimit);
     this.there = member(THERE, folder, holdLimit);
-    try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-      this.port = free.getLocalPort();
-    }
+    this.port = SparePorts.next();
   }
 
   private ServicePorts member(NodeId node, Path folder, Duration holdLimit) {

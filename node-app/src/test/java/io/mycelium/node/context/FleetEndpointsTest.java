@@ -8,9 +8,9 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Endpoints;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.node.problem.Caps;
-import io.mycelium.runtime.port.FreePorts;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,7 +32,7 @@ final class FleetEndpointsTest {
 
   @Test
   void port_thatIsNotBound_isReservedOnceForEachAddress() {
-    int port = FreePorts.tryBind(HOST, 0);
+    int port = SparePorts.next();
     EndpointSettings range = new EndpointSettings(port, port);
 
     assertThat(on(ONE, range, () -> store).reserve("raft").port()).isEqualTo(port);
@@ -61,7 +61,7 @@ final class FleetEndpointsTest {
 
   @Test
   void port_thatIsReleased_orOfARemovedNode_isFreeAndCountsNoMore() {
-    int port = FreePorts.tryBind(HOST, 0);
+    int port = SparePorts.next();
     EndpointSettings range = new EndpointSettings(port, port);
     Endpoints one = on(ONE, range, () -> store);
     ReservedPorts all = new ReservedPorts(() -> store);

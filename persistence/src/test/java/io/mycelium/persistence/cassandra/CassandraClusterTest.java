@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.actors.event.Openness;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalStore;
@@ -54,7 +55,7 @@ class CassandraClusterTest {
   @Test
   void node_silent_failsNoWrite_andKilledUnderLoad_losesNothing(@TempDir Path folder)
       throws Exception {
-    int port = CassandraServer.freePort();
+    int port = SparePorts.next();
     Path connection = folder.resolve("connection");
     try (CassandraServer first =
             new CassandraServer("127.0.0.1", port, "127.0.0.1", "").awaitReady();

@@ -3,6 +3,7 @@ package io.mycelium.persistence.cassandra;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,8 +31,7 @@ class CassandraLoginTest {
         """
             .formatted(folder.resolve("server.p12"));
     try (CassandraServer server =
-        new CassandraServer("127.0.0.1", CassandraServer.freePort(), "127.0.0.1", yaml)
-            .awaitReady()) {
+        new CassandraServer("127.0.0.1", SparePorts.next(), "127.0.0.1", yaml).awaitReady()) {
       CassandraAddress address = CassandraAddress.parse(server.newAddress());
       var right = new CassandraSettings(address, "", 0, FIRST_ROLE, FIRST_ROLE, true, trusted);
       // The server creates its first role shortly after it starts.

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,7 +54,7 @@ public final class CassandraServer implements AutoCloseable {
   /** The node that the tests of this JVM share. It ends with the JVM. */
   public static synchronized CassandraServer shared() {
     if (shared == null) {
-      shared = new CassandraServer("127.0.0.1", freePort(), "127.0.0.1", "");
+      shared = new CassandraServer("127.0.0.1", SparePorts.next(), "127.0.0.1", "");
     }
     return shared.awaitReady();
   }
@@ -67,19 +65,6 @@ public final class CassandraServer implements AutoCloseable {
       home = Objects.requireNonNull(home.getParent(), "the test runs outside of a checkout");
     }
     return home.resolve("scripts/cassandra");
-  }
-
-  /** A free port whose successor is free too, below the range of outgoing connections. */
-  public static int freePort() {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    for (int port = 20_000 + 2 * new SecureRandom().nextInt(5_000); ; port += 2) {
-      try (ServerSocket clients = new ServerSocket(port, 1, loopback);
-          ServerSocket _ = new ServerSocket(port + 1, 1, loopback)) {
-        return clients.getLocalPort();
-      } catch (IOException taken) {
-        assertThat(port).as(taken.toString()).isLessThan(32_000);
-      }
-    }
   }
 
   /** Waits until the node accepts clients. */
