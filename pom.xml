@@ -91,6 +91,7 @@
     <pf4j.version>3.13.0</pf4j.version>
     <picocli.version>4.7.7</picocli.version>
     <preact.version>10.27.2</preact.version>
+    <postgresql-driver.version>42.7.15</postgresql-driver.version>
     <prometheus.version>1.10.0</prometheus.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -235,6 +236,14 @@
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql-driver.version}</version>
+        <exclusions>
+          <exclusion><groupId>org.checkerframework</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <!-- JNR only gives the driver a finer clock. Pekko brings the reactive streams. -->
       <dependency>
         <groupId>org.apache.cassandra</groupId>

@@ -20,6 +20,7 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_2.13</artifactId></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_2.13</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-testkit_2.13</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
@@ -43,20 +44,33 @@
               <outputDirectory>${project.build.directory}/cassandra-driver</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>postgresql-driver</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>org.postgresql</includeGroupIds>
+              <outputDirectory>${project.build.directory}/postgresql-driver</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The Cassandra server that tests of other modules start. -->
+          <!-- The database servers that tests of other modules start. -->
           <execution>
             <id>fixtures</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <!-- Maven resolves this jar also in a build without tests. -->
               <skip>false</skip>
-              <includes><include>io/mycelium/persistence/cassandra/CassandraServer*</include></includes>
+              <includes>
+                <include>io/mycelium/persistence/cassandra/CassandraServer*</include>
+                <include>io/mycelium/persistence/postgres/PostgresServer*</include>
+              </includes>
             </configuration>
           </execution>
         </executions>

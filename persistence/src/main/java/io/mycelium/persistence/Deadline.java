@@ -1,6 +1,5 @@
 package io.mycelium.persistence;
 
-import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -70,11 +69,6 @@ public final class Deadline<T> {
               "journal took longer than mycelium.journal.timeout=%s to %s"
                   .formatted(settings.timeout(), what),
               timeout);
-      case SQLException sql ->
-          new JournalUnavailableException(
-              "journal at %s could not %s: %s"
-                  .formatted(settings.connectionFile(), what, sql.getMessage()),
-              sql);
       default -> failure;
     };
   }

@@ -16,4 +16,7 @@ public interface JournalLogin {
 
   /** Changes the password in the store, logged in with that of the file. */
   void change(String next);
+
+  /** Fails if {@link #change} would lock the fleet out. */
+  default void requireChangeable() {}
 }

@@ -1,5 +1,7 @@
 package io.mycelium.persistence;
 
+import java.util.Optional;
+
 /** A connection to the store of a journal. Its ports are closed with it. */
 public interface JournalStore extends AutoCloseable {
   /** Reads entities and the feed. */
@@ -16,6 +18,11 @@ public interface JournalStore extends AutoCloseable {
 
   /** The records that the fleet keeps outside of its events. */
   SharedRecords records();
+
+  /** The guard of a store that can lose its newest events and keep the older ones. */
+  default Optional<RollbackGuard> guard() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

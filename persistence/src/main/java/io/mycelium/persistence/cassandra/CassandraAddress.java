@@ -1,5 +1,6 @@
 package io.mycelium.persistence.cassandra;
 
+import io.mycelium.persistence.ContactPoints;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -13,18 +14,20 @@ import java.util.regex.Pattern;
  * @param contactPoints each as {@code HOST:PORT}
  */
 public record CassandraAddress(String user, List<String> contactPoints, String keyspace) {
-  private static final String FORM = "cassandra://HOST:PORT/KEYSPACE";
+  private static final String FORM =
+      "cassandra://HOST:PORT/KEYSPACE or postgresql://USER@HOST:PORT/DATABASE";
   private static final int DEFAULT_PORT = 9042;
-  private static final int MAX_PORT = 65_535;
   private static final Pattern WHOLE =
       Pattern.compile("(?i)cassandra://(?:([\\w.-]+)@)?([^/@]+)/([^/]+)/?");
-  private static final Pattern CONTACT_POINT =
-      Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+\\])(?::(\\d{1,5}))?");
   private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
 
   /** Checks the parts, and adds the default port where none is given. */
   public CassandraAddress {
-    contactPoints = contactPoints.stream().map(CassandraAddress::withPort).distinct().toList();
+    contactPoints =
+        contactPoints.stream()
+            .map(point -> ContactPoints.withPort(point, DEFAULT_PORT))
+            .distinct()
+            .toList();
     keyspace = keyspace.toLowerCase(Locale.ROOT);
     if (!KEYSPACE.matcher(keyspace).matches() || keyspace.matches("system(_.*)?")) {
       throw new IllegalArgumentException(
@@ -51,20 +54,6 @@ public record CassandraAddress(String user, List<String> contactPoints, String k
         Objects.requireNonNullElse(whole.group(1), ""),
         List.of(whole.group(2).split(",", -1)),
         whole.group(3));
-  }
-
-  private static String withPort(String contactPoint) {
-    Matcher parts = CONTACT_POINT.matcher(contactPoint.strip());
-    int port =
-        !parts.matches()
-            ? 0
-            : parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
-    if (port < 1 || port > MAX_PORT) {
-      throw new IllegalArgumentException(
-          "'%s' is not a contact point; write HOST or HOST:PORT, with a port from 1 to %d"
-              .formatted(contactPoint, MAX_PORT));
-    }
-    return parts.group(1) + ":" + port;
   }
 
   @Override

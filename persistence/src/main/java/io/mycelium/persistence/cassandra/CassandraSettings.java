@@ -1,18 +1,20 @@
 package io.mycelium.persistence.cassandra;
 
 import com.typesafe.config.Config;
-import io.mycelium.distribution.DurableFile;
-import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.ConnectionFile;
+import io.mycelium.persistence.JournalLocation;
+import io.mycelium.persistence.JournalLogin;
+import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalSpace;
+import io.mycelium.persistence.RemoteStore;
+import io.mycelium.persistence.StoreKind;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Supplier;
 
 /**
  * The settings for connecting to a journal in Cassandra. A fleet keeps these in its connection
@@ -31,14 +33,13 @@ public record CassandraSettings(
     String user,
     String password,
     boolean tls,
-    String authorities) {
+    String authorities)
+    implements JournalLocation {
   /** The environment variable with the password. */
   public static final String PASSWORD_VARIABLE = "MYCELIUM_CASSANDRA_PASSWORD";
 
   /** The path of these settings in the configuration. */
   public static final String PATH = "mycelium.journal.cassandra";
-
-  private static final String DRIVER = "com/datastax/oss/driver/api/core/CqlSession.class";
 
   /** Checks the limits. */
   public CassandraSettings {
@@ -86,17 +87,9 @@ public record CassandraSettings(
     }
   }
 
-  /** The settings in a connection file; nothing if it is missing or names an H2 server. */
+  /** The settings in a connection file; nothing if it is missing or names another store. */
   public static Optional<CassandraSettings> read(Path connectionFile) {
-    Properties stored = new Properties();
-    try {
-      stored.load(new StringReader(Files.readString(connectionFile)));
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw new JournalUnavailableException(
-          "connection file of the journal is not readable: " + connectionFile, e);
-    }
+    Properties stored = ConnectionFile.read(connectionFile);
     return Optional.ofNullable(stored.getProperty("cassandra"))
         .map(
             address ->
@@ -110,12 +103,12 @@ public record CassandraSettings(
                     stored.getProperty("authorities", "")));
   }
 
-  /** The same with another password. */
+  @Override
   public CassandraSettings withPassword(String other) {
     return new CassandraSettings(address, datacenter, replication, user, other, tls, authorities);
   }
 
-  /** Replaces the connection file, readable by its owner only. */
+  @Override
   public void write(Path connectionFile) {
     Properties stored = new Properties();
     stored.setProperty("cassandra", address.toString());
@@ -124,29 +117,32 @@ public record CassandraSettings(
     stored.setProperty("password", password);
     stored.setProperty("tls", Boolean.toString(tls));
     stored.setProperty("authorities", authorities);
-    try {
-      StringWriter text = new StringWriter();
-      stored.store(text, "The journal of this fleet is in Cassandra. Do not delete this file.");
-      DurableFile.replace(
-          connectionFile, text.toString().getBytes(StandardCharsets.UTF_8), DurableFile.OWNER_ONLY);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    ConnectionFile.write(connectionFile, kind(), stored);
   }
 
-  /** Fails if the optional driver is missing. Call it before other classes of this package. */
-  public void requireDriver() {
-    requireDriver(address.toString());
+  @Override
+  public StoreKind kind() {
+    return StoreKind.CASSANDRA;
   }
 
-  /** The same before an address is known; the error begins with {@code user}. */
-  public static void requireDriver(String user) {
-    if (CassandraSettings.class.getClassLoader().getResource(DRIVER) == null) {
-      throw new JournalUnavailableException(
-          ("%s needs the Cassandra driver, which is not installed; unpack"
-                  + " cassandra-driver-VERSION.tar.gz where you unpacked Mycelium")
-              .formatted(user));
-    }
+  @Override
+  public List<String> contactPoints() {
+    return address.contactPoints();
+  }
+
+  @Override
+  public JournalLogin login(Path connectionFile) {
+    return new CassandraLogin(connectionFile);
+  }
+
+  @Override
+  public JournalSpace space() {
+    return new Keyspace(this);
+  }
+
+  @Override
+  public RemoteStore open(JournalSettings limits, Supplier<String> current) {
+    return new CassandraStore(this, limits, current);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.StoredRow;
@@ -16,11 +17,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** The client of a journal in Cassandra. It connects on first use. */
-public final class CassandraStore implements JournalStore, EventStore {
+public final class CassandraStore implements RemoteStore, EventStore {
   private static final int EXPORT_PAGE = 500;
 
   private final Cql cql;
@@ -118,12 +120,17 @@ public final class CassandraStore implements JournalStore, EventStore {
     return true;
   }
 
-  /**
-   * Passes each event of the feed, up to its current end, to the action, together with its effect
-   * on the entity's openness. Others may write meanwhile.
-   *
-   * @return the last index that was reserved at the start
-   */
+  @Override
+  public long head() {
+    return new FeedTable(cql).head();
+  }
+
+  @Override
+  public void importFrom(JournalStore source, long lastIndex, Consumer<String> progress) {
+    new CassandraImport(source, this, progress).run(lastIndex);
+  }
+
+  @Override
   public long export(BiConsumer<StoredRow, Openness> action) {
     FeedReader feed = new FeedReader(cql);
     long head = feed.head();

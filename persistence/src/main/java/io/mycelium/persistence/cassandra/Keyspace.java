@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import io.mycelium.persistence.JournalSpace;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,11 +24,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * Checks and creates the keyspace of a journal, and records which fleet owns it. Every refusal is a
- * {@link JournalUnavailableException} with its remedy, and comes before any change.
- */
-public final class Keyspace implements AutoCloseable {
+/** The keyspace of a journal. */
+public final class Keyspace implements JournalSpace {
   private static final int VERSION = 1;
   private static final int DEFAULT_REPLICAS = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -37,13 +35,6 @@ public final class Keyspace implements AutoCloseable {
   private final Cql cql;
   private final CassandraSettings settings;
   private final String name;
-
-  /**
-   * The fleet whose journal a keyspace holds.
-   *
-   * @param complete false while a migration has not ended
-   */
-  public record Owner(String fleet, boolean complete) {}
 
   /** Connects on first use. */
   public Keyspace(CassandraSettings settings) {
@@ -85,6 +76,7 @@ public final class Keyspace implements AutoCloseable {
    *
    * @return its owner, if it has one
    */
+  @Override
   public Optional<Owner> inspect() {
     int replicas = replicas();
     if (replicas < Math.max(1, settings.replication())) {
@@ -128,7 +120,7 @@ public final class Keyspace implements AutoCloseable {
     return Optional.of(new Owner(Cql.text(marker, "fleet"), marker.getBoolean("complete")));
   }
 
-  /** Creates the tables that are missing; returns whether there were any. */
+  @Override
   public boolean createTables() {
     var _ = inspect();
     if (tables().containsAll(Set.of(MARKER, "records")) && isInitialized()) {
@@ -140,7 +132,7 @@ public final class Keyspace implements AutoCloseable {
     return true;
   }
 
-  /** Makes the keyspace this fleet's, unless it is another's. */
+  @Override
   public void claim(Owner owner) {
     Row outcome =
         cql.rows(
@@ -155,6 +147,22 @@ public final class Keyspace implements AutoCloseable {
           "holds the journal of fleet %s; choose an empty keyspace"
               .formatted(Cql.text(outcome, "fleet")));
     }
+  }
+
+  @Override
+  public String init() {
+    create();
+    return "%s %s, replication factor %d in data centre %s"
+        .formatted(
+            settings,
+            createTables() ? "is initialized" : "was initialized already",
+            replicas(),
+            datacenter());
+  }
+
+  @Override
+  public Health health() {
+    return CassandraHealth.judge(settings.toString(), replicas(), commitLogSync());
   }
 
   /** The replicas of the keyspace in the data centre. */

@@ -1,10 +1,9 @@
 package io.mycelium.persistence.h2;
 
 import io.mycelium.persistence.Done;
-import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.sql.JournalSessions;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
@@ -16,10 +15,12 @@ public final class BareInserts implements AutoCloseable {
   // The id of Pekko's serializer for byte arrays.
   private static final int BYTES = 4;
 
+  private final H2Dialect dialect;
   private final JournalSessions sessions;
 
   private BareInserts(Path connectionFile) {
-    sessions = new JournalSessions(connectionFile, System::nanoTime);
+    dialect = H2Dialect.ofNode(connectionFile);
+    sessions = new JournalSessions(dialect, System::nanoTime);
   }
 
   /** Inserts into the journal whose server wrote this connection file. */
@@ -29,18 +30,14 @@ public final class BareInserts implements AutoCloseable {
 
   /** Stores one row; returns when it is on disk. */
   public void insert(String persistenceId, long sequenceNr, byte[] bytes) {
-    try {
-      sessions.call(
-          session -> {
-            EventTable.append(
-                session,
-                List.of(NewEvent.foreign(persistenceId, sequenceNr, BYTES, "", bytes)),
-                Map.of());
-            return Done.DONE;
-          });
-    } catch (SQLException e) {
-      throw new JournalUnavailableException("a row could not be stored: " + e.getMessage(), e);
-    }
+    NewEvent event = NewEvent.foreign(persistenceId, sequenceNr, BYTES, "", bytes);
+    var _ =
+        sessions.call(
+            "store a row",
+            session -> {
+              dialect.append(session, List.of(event), Map.of());
+              return Done.DONE;
+            });
   }
 
   @Override

@@ -1,13 +1,14 @@
 package io.mycelium.persistence.plugin;
 
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.cassandra.CassandraReader;
 import io.mycelium.persistence.cassandra.CassandraSettings;
-import io.mycelium.persistence.cassandra.CassandraStore;
 import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.H2Store;
+import io.mycelium.persistence.postgres.PostgresSettings;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -15,18 +16,22 @@ import java.util.Optional;
 public final class JournalStores {
   private JournalStores() {}
 
+  /** The store that a connection file names; nothing for the embedded one. */
+  public static Optional<JournalLocation> location(Path connectionFile) {
+    return Optional.<JournalLocation>empty()
+        .or(() -> CassandraSettings.read(connectionFile))
+        .or(() -> PostgresSettings.read(connectionFile));
+  }
+
   /** Opens the store with these limits. */
   public static JournalStore open(JournalSettings settings) {
-    Optional<CassandraSettings> cassandra = cassandra(settings.connectionFile());
-    return cassandra.isPresent()
-        ? new CassandraStore(
-            cassandra.get(),
-            settings,
-            () ->
-                CassandraSettings.read(settings.connectionFile())
-                    .orElse(cassandra.get())
-                    .password())
-        : new H2Store(settings);
+    Path file = settings.connectionFile();
+    JournalLocation first = location(file).orElse(null);
+    if (first == null) {
+      return new H2Store(settings);
+    }
+    first.requireDriver();
+    return first.open(settings, () -> location(file).orElse(first).password());
   }
 
   /** Opens the store with the default limits. */
@@ -36,15 +41,13 @@ public final class JournalStores {
 
   /** Opens the store for reading; closing the reader closes the connection. */
   public static JournalReader reader(Path connectionFile) {
-    Optional<CassandraSettings> cassandra = cassandra(connectionFile);
-    return cassandra.isPresent()
-        ? CassandraReader.open(cassandra.get(), JournalSettings.defaults(connectionFile).timeout())
-        : H2Reader.open(connectionFile);
-  }
-
-  private static Optional<CassandraSettings> cassandra(Path connectionFile) {
-    Optional<CassandraSettings> settings = CassandraSettings.read(connectionFile);
-    settings.ifPresent(CassandraSettings::requireDriver);
-    return settings;
+    Optional<JournalLocation> location = location(connectionFile);
+    location.ifPresent(JournalLocation::requireDriver);
+    return switch (location.orElse(null)) {
+      case CassandraSettings cassandra ->
+          CassandraReader.open(cassandra, JournalSettings.defaults(connectionFile).timeout());
+      case PostgresSettings postgres -> postgres.reader();
+      case null, default -> H2Reader.open(connectionFile);
+    };
   }
 }

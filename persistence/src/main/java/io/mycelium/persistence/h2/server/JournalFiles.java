@@ -1,13 +1,16 @@
 package io.mycelium.persistence.h2.server;
 
 import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 
 /** The file operations that a migration needs on a journal's directory. */
 public final class JournalFiles {
@@ -35,13 +38,29 @@ public final class JournalFiles {
 
   /** Renames the database, which nobody serves, so that it is never served again; returns it. */
   public static Path retire(Path directory) {
-    Path retired = directory.resolve(JournalDatabase.DATA_FILE + ".migrated");
+    Path retired = retired(directory);
     try {
       AtomicFile.rename(directory.resolve(JournalDatabase.DATA_FILE), retired);
       return retired;
     } catch (IOException e) {
       throw new IllegalStateException("%s can't be written: %s".formatted(retired, e), e);
     }
+  }
+
+  /** The file to which {@link #retire} renames the database. */
+  public static Path retired(Path directory) {
+    return directory.resolve(JournalDatabase.DATA_FILE + ".migrated");
+  }
+
+  /** Moves a database that nobody serves into a directory, in place of any that is there. */
+  public static void move(Path from, Path to) throws IOException {
+    Files.deleteIfExists(to.resolve(Secrets.NEXT_FILE));
+    for (String part : List.of(Secrets.ADMINISTRATOR_FILE, JournalDatabase.DATA_FILE)) {
+      // The directory may be a link to another disk.
+      Files.move(from.resolve(part), to.resolve(part), StandardCopyOption.REPLACE_EXISTING);
+      DurableFile.force(to.resolve(part));
+    }
+    DurableFile.force(to);
   }
 
   static Connection connect(Path directory) throws SQLException {

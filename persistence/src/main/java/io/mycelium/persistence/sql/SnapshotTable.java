@@ -1,4 +1,4 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import io.mycelium.persistence.SnapshotStore.Snapshot;
 import java.sql.PreparedStatement;

@@ -1,15 +1,12 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.Openness;
-import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** The statements on the table of events. Rows are added and read, never changed. */
 final class EventTable {
@@ -27,6 +24,8 @@ final class EventTable {
           + " FROM JOURNAL.EVENTS"
           + " WHERE ORDERING > ? AND ORDERING < ? AND LEFT(PERSISTENCE_ID, ?) = ?"
           + " ORDER BY ORDERING LIMIT ?";
+  private static final String ALL_IN_ORDER =
+      "SELECT " + COLUMNS + " FROM JOURNAL.EVENTS WHERE ORDERING > ? ORDER BY ORDERING LIMIT ?";
   private static final String FIRST_AFTER =
       "SELECT ORDERING FROM JOURNAL.EVENTS WHERE ORDERING > ? ORDER BY ORDERING LIMIT 1";
 
@@ -34,9 +33,9 @@ final class EventTable {
   static final int WINDOW = 10_000;
 
   private static final String HIGHEST =
-      "SELECT COALESCE((SELECT SEQUENCE_NR FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ?1"
+      "SELECT COALESCE((SELECT SEQUENCE_NR FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ?"
           + " ORDER BY PERSISTENCE_ID DESC, SEQUENCE_NR DESC LIMIT 1),"
-          + " (SELECT SEQUENCE_NR FROM JOURNAL.STUBS WHERE PERSISTENCE_ID = ?1))";
+          + " (SELECT SEQUENCE_NR FROM JOURNAL.STUBS WHERE PERSISTENCE_ID = ?))";
   private static final String IDS = "SELECT DISTINCT PERSISTENCE_ID FROM JOURNAL.EVENTS";
   private static final String OPEN = "SELECT PERSISTENCE_ID FROM JOURNAL.OPEN";
   private static final String ID_PAGE =
@@ -46,7 +45,7 @@ final class EventTable {
       String.valueOf(Character.MAX_VALUE).repeat(Envelope.Content.MAX_ID_LENGTH);
 
   /**
-   * The aim for one answer of the server. It writes a longer one than 64 KiB in parts and without
+   * The aim for one answer of H2's server. It writes a longer one than 64 KiB in parts and without
    * {@code TCP_NODELAY}, so each would wait 40 ms for a delayed acknowledgement.
    */
   private static final int FETCH_BYTES = 40 << 10;
@@ -54,19 +53,6 @@ final class EventTable {
   private static final int OTHER_COLUMNS_BYTES = 150;
 
   private EventTable() {}
-
-  /** Adds the events and their changes of openness in one transaction, and forces it to disk. */
-  static void append(JournalSession session, List<NewEvent> events, Map<String, Openness> changes)
-      throws SQLException {
-    PreparedStatement append = session.prepared("CALL JOURNAL.APPEND(?)");
-    append.setObject(1, new NewEvents(events, changes).encoded());
-    append.execute();
-  }
-
-  /** Returns when everything committed so far is on disk. */
-  static void force(JournalSession session) throws SQLException {
-    session.prepared("CALL JOURNAL.FORCE()").execute();
-  }
 
   static List<StoredRow> ofEntity(JournalSession session, String id, long from, long to, int limit)
       throws SQLException {
@@ -80,12 +66,15 @@ final class EventTable {
 
   static List<StoredRow> inOrder(JournalSession session, long after, String idPrefix, int limit)
       throws SQLException {
+    if (idPrefix.isEmpty()) {
+      return rows(session.bound(ALL_IN_ORDER, after, limit));
+    }
     List<StoredRow> rows = new ArrayList<>();
     for (long from = after, before = 0;
         rows.size() < limit && before != Long.MAX_VALUE;
         from = before - 1) {
       // INVARIANT: first. Rows are committed in order, so a window before a row is complete.
-      before = idPrefix.isEmpty() ? Long.MAX_VALUE : firstAfter(session, from);
+      before = firstAfter(session, from);
       PreparedStatement select = session.prepared(IN_ORDER);
       select.setLong(1, from);
       select.setLong(2, before);
@@ -99,27 +88,17 @@ final class EventTable {
 
   /** The first index after the window that follows this one; the highest number for none. */
   private static long firstAfter(JournalSession session, long from) throws SQLException {
-    PreparedStatement select = session.prepared(FIRST_AFTER);
-    select.setLong(1, Math.min(from, Long.MAX_VALUE - WINDOW) + WINDOW);
-    try (ResultSet result = select.executeQuery()) {
-      return result.next() ? result.getLong(1) : Long.MAX_VALUE;
-    }
+    long end = Math.min(from, Long.MAX_VALUE - WINDOW) + WINDOW;
+    return session.first(Long.class, Long.MAX_VALUE, FIRST_AFTER, end);
   }
 
   /** The last event of the entity, 0 for none. */
   static long highest(JournalSession session, String id) throws SQLException {
-    PreparedStatement select = session.prepared(HIGHEST);
-    select.setString(1, id);
-    try (ResultSet result = select.executeQuery()) {
-      return result.next() ? result.getLong(1) : 0;
-    }
+    return session.first(Long.class, 0L, HIGHEST, id, id);
   }
 
   static long lastIndex(JournalSession session) throws SQLException {
-    try (ResultSet result =
-        session.prepared("SELECT MAX(ORDERING) FROM JOURNAL.EVENTS").executeQuery()) {
-      return result.next() ? result.getLong(1) : 0;
-    }
+    return session.first(Long.class, 0L, "SELECT MAX(ORDERING) FROM JOURNAL.EVENTS");
   }
 
   static List<String> ids(JournalSession session, String prefix, String after, int limit)

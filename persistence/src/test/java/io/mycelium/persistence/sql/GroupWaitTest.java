@@ -1,4 +1,4 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

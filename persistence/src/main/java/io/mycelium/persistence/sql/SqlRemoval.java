@@ -1,15 +1,14 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.persistence.BaseSnapshots;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.SnapshotStore;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.util.List;
 
-/** Removes events from an H2 journal, in sessions of its administrator. */
-record H2Removal(JournalSessions administrator, SnapshotStore snapshots) implements EventRemoval {
+/** Removes events, in sessions that have the right to. */
+record SqlRemoval(JournalSessions administrator, SnapshotStore snapshots) implements EventRemoval {
   /** About this many events go in one transaction, for which appends may have to wait. */
   private static final int EVENTS_AT_ONCE = 2_000;
 
@@ -35,14 +34,13 @@ record H2Removal(JournalSessions administrator, SnapshotStore snapshots) impleme
   private int removeTogether(List<Last> entities) {
     return administrator.call(
         "remove sealed events",
-        session -> {
-          PreparedStatement call = session.prepared("CALL JOURNAL.REMOVE(?, ?)");
-          call.setObject(1, entities.stream().map(Last::persistenceId).toArray(String[]::new));
-          call.setObject(2, entities.stream().map(Last::ordering).toArray(Long[]::new));
-          try (ResultSet result = call.executeQuery()) {
-            return result.next() ? result.getInt(1) : 0;
-          }
-        });
+        session ->
+            session.first(
+                Integer.class,
+                0,
+                "SELECT JOURNAL.REMOVE(?, ?)",
+                entities.stream().map(Last::persistenceId).toArray(String[]::new),
+                entities.stream().map(Last::ordering).toArray(Long[]::new)));
   }
 
   @Override
@@ -66,12 +64,12 @@ record H2Removal(JournalSessions administrator, SnapshotStore snapshots) impleme
               delete.setLong(2, from);
               delete.setLong(3, to);
               int deleted = delete.executeUpdate();
-              EventTable.force(session);
+              administrator.dialect().force(session);
               return deleted;
             });
   }
 
-  /** The server compacts its file by itself. */
+  /** The database reuses the room by itself. */
   @Override
   public void finish(long throughIndex) {}
 }

@@ -1,4 +1,4 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import io.mycelium.persistence.Stub;
 import java.sql.PreparedStatement;
@@ -17,13 +17,9 @@ final class StubTable {
 
   /** Needs a session of the administrator. */
   static boolean archive(JournalSession session, Stub stub) throws SQLException {
-    PreparedStatement call = session.prepared("CALL JOURNAL.ARCHIVE(?, ?, ?)");
-    call.setString(1, stub.persistenceId());
-    call.setLong(2, stub.sequenceNr());
-    call.setBytes(3, stub.bytes());
-    try (ResultSet result = call.executeQuery()) {
-      return result.next() && result.getBoolean(1);
-    }
+    String call = "SELECT JOURNAL.ARCHIVE(?, ?, ?)";
+    return session.first(
+        Boolean.class, false, call, stub.persistenceId(), stub.sequenceNr(), stub.bytes());
   }
 
   static Optional<Stub> find(JournalSession session, String id) throws SQLException {

@@ -1,4 +1,4 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 /**
  * How long a group of writes waits for one more. A commit costs much the same for one write as for

@@ -1,4 +1,4 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Deadline;
@@ -9,7 +9,6 @@ import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.SecondWriterException;
 import io.mycelium.persistence.StoredRow;
 import java.sql.SQLException;
-import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,9 +39,9 @@ final class JournalWriter implements AutoCloseable {
     }
   }
 
-  JournalWriter(JournalSettings settings) {
+  JournalWriter(JournalSettings settings, SqlDialect dialect) {
     this.settings = settings;
-    this.sessions = new JournalSessions(settings.connectionFile(), System::nanoTime);
+    this.sessions = new JournalSessions(dialect, System::nanoTime);
     this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
     this.thread =
         Thread.ofPlatform().daemon().name("mycelium-journal-write").start(this::writeUntilClosed);
@@ -55,9 +54,7 @@ final class JournalWriter implements AutoCloseable {
    */
   CompletableFuture<Done> append(List<NewEvent> events, Map<String, Openness> changes) {
     StoredRow first = events.getFirst().row();
-    Deadline<Done> deadline =
-        Deadline.of(
-            "store event %d of %s".formatted(first.sequenceNr(), first.persistenceId()), settings);
+    Deadline<Done> deadline = Deadline.of(storing(first), settings);
     if (!waiting.offer(new Write(List.copyOf(events), Map.copyOf(changes), deadline))) {
       deadline.fail(
           new JournalUnavailableException(
@@ -109,30 +106,37 @@ final class JournalWriter implements AutoCloseable {
     try {
       sessions.call(
           session -> {
-            EventTable.append(session, events, changes);
+            sessions.dialect().append(session, events, changes);
             return Done.DONE;
           });
       batch.forEach(write -> write.deadline().succeed(Done.DONE));
-    } catch (SQLIntegrityConstraintViolationException e) {
-      separate(batch, e);
     } catch (SQLException e) {
-      batch.forEach(write -> write.deadline().fail(e));
+      fail(batch, e);
     } catch (RuntimeException e) {
       batch.forEach(write -> write.deadline().fail(e));
     }
   }
 
-  /** One entity's second writer must not fail the writes of others. */
-  private void separate(List<Write> batch, SQLException violation) {
-    if (batch.size() > 1) {
+  /** One entity's second writer, or a value that the database refuses, must not fail the others. */
+  private void fail(List<Write> batch, SQLException failure) {
+    boolean taken = JournalSession.isTakenKey(failure);
+    if (batch.size() > 1 && (taken || String.valueOf(failure.getSQLState()).startsWith("22"))) {
       batch.forEach(write -> write(List.of(write)));
-    } else {
-      Write write = batch.getFirst();
+      return;
+    }
+    for (Write write : batch) {
       StoredRow first = write.events().getFirst().row();
       write
           .deadline()
-          .fail(new SecondWriterException(first.persistenceId(), first.sequenceNr(), violation));
+          .fail(
+              taken
+                  ? new SecondWriterException(first.persistenceId(), first.sequenceNr(), failure)
+                  : sessions.dialect().unavailable(storing(first), failure));
     }
+  }
+
+  private static String storing(StoredRow first) {
+    return "store event %d of %s".formatted(first.sequenceNr(), first.persistenceId());
   }
 
   @Override

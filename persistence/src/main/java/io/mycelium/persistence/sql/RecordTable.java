@@ -1,15 +1,13 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.sql;
 
 import io.mycelium.persistence.SharedRecords;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
 
-/** The shared records in H2. Every write is one conditional statement, and is forced to disk. */
+/** The shared records. Every write is one conditional statement, and is durable. */
 record RecordTable(JournalSessions sessions) implements SharedRecords {
   private static final int PER_FORCE = 500;
   private static final String SELECT = "SELECT NAME, CONTENT FROM JOURNAL.RECORDS WHERE KIND = ?";
@@ -51,20 +49,20 @@ record RecordTable(JournalSessions sessions) implements SharedRecords {
               session -> {
                 for (Map.Entry<String, String> each : part) {
                   var _ =
-                      bound(session, INSERT, kind, each.getKey(), each.getValue()).executeUpdate();
+                      session.bound(INSERT, kind, each.getKey(), each.getValue()).executeUpdate();
                 }
-                EventTable.force(session);
+                sessions.dialect().force(session);
                 return true;
               });
     }
   }
 
-  private Map<String, String> select(String sql, String... values) {
+  private Map<String, String> select(String sql, Object... values) {
     return sessions.call(
         "read the shared records",
         session -> {
           Map<String, String> records = new TreeMap<>();
-          try (ResultSet rows = bound(session, sql, values).executeQuery()) {
+          try (ResultSet rows = session.bound(sql, values).executeQuery()) {
             while (rows.next()) {
               records.put(rows.getString(1), rows.getString(2));
             }
@@ -73,28 +71,22 @@ record RecordTable(JournalSessions sessions) implements SharedRecords {
         });
   }
 
-  private boolean write(String sql, String... values) {
+  private boolean write(String sql, Object... values) {
     return sessions.call(
         "write a shared record",
         session -> {
           boolean applied;
           try {
-            applied = bound(session, sql, values).executeUpdate() == 1;
-          } catch (SQLIntegrityConstraintViolationException exists) {
+            applied = session.bound(sql, values).executeUpdate() == 1;
+          } catch (SQLException e) {
+            if (!JournalSession.isTakenKey(e)) {
+              throw e;
+            }
             applied = false;
           }
           // Also after a refusal: a repeated write may find its own value, not yet forced.
-          EventTable.force(session);
+          sessions.dialect().force(session);
           return applied;
         });
-  }
-
-  private static PreparedStatement bound(JournalSession session, String sql, String... values)
-      throws SQLException {
-    PreparedStatement statement = session.prepared(sql);
-    for (int i = 0; i < values.length; i++) {
-      statement.setString(i + 1, values[i]);
-    }
-    return statement;
   }
 }

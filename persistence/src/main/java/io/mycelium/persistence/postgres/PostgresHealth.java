@@ -1,0 +1,59 @@
+package io.mycelium.persistence.postgres;
+
+import io.mycelium.persistence.JournalSpace.Health;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Judges whether PostgreSQL's settings can lose acknowledged events. */
+final class PostgresHealth {
+  private static final String COMMIT = "synchronous_commit";
+  private static final String STANDBYS = "synchronous_standby_names";
+
+  /** The settings that {@link #judge} needs. */
+  static final List<String> SETTINGS = List.of("fsync", "full_page_writes", COMMIT, STANDBYS);
+
+  private PostgresHealth() {}
+
+  /** Judges the settings of the primary, to which so many standbys are connected. */
+  static Health judge(String address, Map<String, String> settings, long standbys) {
+    String commit = settings.getOrDefault(COMMIT, "");
+    boolean named = !settings.getOrDefault(STANDBYS, "").isEmpty();
+    if (named && standbys == 0 && !Set.of("off", "local").contains(commit)) {
+      return new Health(
+          false,
+          false,
+          "%s waits for a synchronous standby, and none is connected; start it, or clear %s"
+              .formatted(address, STANDBYS));
+    }
+    List<String> risks = new ArrayList<>();
+    for (String name : List.of("fsync", "full_page_writes")) {
+      if ("off".equals(settings.get(name))) {
+        risks.add("%s is off, so a power loss can damage the database".formatted(name));
+      }
+    }
+    switch (commit) {
+      case "off" -> risks.add(COMMIT + " is off, so a crash can lose acknowledged events");
+      case "local" -> risks.add(COMMIT + " is local, so a failover can lose acknowledged events");
+      case "remote_write" ->
+          risks.add(
+              COMMIT
+                  + " is remote_write, so a power loss of both servers can lose acknowledged events");
+      default -> {}
+    }
+    if (!named) {
+      risks.add(
+          STANDBYS
+              + " is empty, so a failover or the loss of the disk can lose acknowledged events");
+    }
+    return new Health(
+        true,
+        risks.isEmpty(),
+        address
+            + "; "
+            + (risks.isEmpty()
+                ? "every write is on the disk of a standby too"
+                : String.join("; ", risks)));
+  }
+}

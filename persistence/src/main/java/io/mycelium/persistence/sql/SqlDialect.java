@@ -1,0 +1,27 @@
+package io.mycelium.persistence.sql;
+
+import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.NewEvent;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+/** The steps of a journal's client that differ between SQL databases. */
+public interface SqlDialect {
+  /** Opens a session. */
+  JournalSession connect() throws SQLException;
+
+  /** Adds the events and their changes of openness in one transaction, which is then durable. */
+  void append(JournalSession session, List<NewEvent> events, Map<String, Openness> changes)
+      throws SQLException;
+
+  /** Returns when everything committed so far is durable. */
+  void force(JournalSession session) throws SQLException;
+
+  /** Explains a failure; {@code what} names the operation. */
+  JournalUnavailableException unavailable(String what, SQLException failure);
+
+  /** The most sessions that one pool may have open. */
+  int maxSessions();
+}
