@@ -19,6 +19,7 @@
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
     <!-- For its queue of events. The copy in target/lib also serves ./mycelium simulate. -->
     <dependency><groupId>io.mycelium</groupId><artifactId>simulation</artifactId></dependency>

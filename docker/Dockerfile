@@ -13,7 +13,7 @@ ARG PACKAGES=""
 
 LABEL org.opencontainers.image.title="Mycelium" org.opencontainers.image.version="${VERSION}"
 
-ADD build/mycelium-${VERSION}.tar.gz build/cassandra-driver-${VERSION}.tar.gz build/components-${VERSION}.tar.gz /opt/
+ADD build/mycelium-${VERSION}.tar.gz build/cassandra-driver-${VERSION}.tar.gz build/postgresql-driver-${VERSION}.tar.gz build/components-${VERSION}.tar.gz /opt/
 COPY docker/mycelium-node docker/mycelium-share /usr/local/bin/
 
 # A new volume takes over the owner of its mount point.

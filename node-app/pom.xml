@@ -65,6 +65,7 @@
       <scope>test</scope>
     </dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>advanced-consensus</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram</artifactId><type>pom</type></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>empty</artifactId><type>pom</type></dependency>

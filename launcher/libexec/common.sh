@@ -54,3 +54,13 @@ is_in_use() {
     [[ "$(ps -axww -o args=)" == *"$1/"* ]]
   fi
 }
+
+# Anybody who reaches a trial server may use it. So it stays on loopback, or on a host of the
+# testbed, whose only route is that to the other hosts.
+require_trial_address() {
+  local allowed='127\.[0-9.]+'
+  if [[ "$(ip -o route 2>/dev/null)" =~ ^10\.0\.0\.0/24\ via\ 10\.0\.0\.254\ dev\ eth0\ onlink\ *$ ]]; then
+    allowed='10\.0\.0\.[0-9]+'
+  fi
+  [[ "$1" =~ ^$allowed$ ]] || fail "'$1' must be a loopback address such as 127.0.0.1"
+}

@@ -2,7 +2,7 @@
 # Starts the JVM of the program, in the same way from a checkout and from an installation.
 
 trust_store=""
-cassandra_driver=""
+drivers=""
 is_worker="${MYCELIUM_WORKER:+true}"
 libexec="${BASH_SOURCE[0]%/*}"
 # shellcheck source=launcher/libexec/common.sh
@@ -162,7 +162,7 @@ classify() {
 # launch HOME RUNTIME LIB MORE_JARS ARGUMENT...: replaces this process with the program.
 # MORE_JARS is a folder of jars for the end of the class path, or empty.
 # The variable trust_store, if set, names the authorities for HTTPS in place of the runtime's.
-# The variable cassandra_driver names the folder of that optional driver, which may be missing.
+# The variable drivers names the folder in which the optional drivers of databases have their folders.
 launch() {
   local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache="" role is_short
   local mode="${MYCELIUM_STARTUP_CACHE:-background}"
@@ -211,7 +211,10 @@ launch() {
   if [[ "${1:-}" == demo || "${MYCELIUM_SHORT_LIVED:-}" == true ]]; then
     java+=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})
   fi
-  if [[ -d "$cassandra_driver" ]]; then add_jars "$cassandra_driver"; fi
+  local driver
+  for driver in "$drivers"/{cassandra,postgresql}-driver; do
+    if [[ -n "$drivers" && -d "$driver" ]]; then add_jars "$driver"; fi
+  done
   if [[ -n "$more_jars" ]]; then add_jars "$more_jars"; fi
   local arguments=(io.mycelium.node.Mycelium)
   convert_arguments "$@"

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.cli.startup.RunFailedException;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.cassandra.Cql;
@@ -58,7 +58,7 @@ final class BareCassandra implements BareStore {
             "",
             false,
             "");
-    var _ = CassandraSetup.init(settings);
+    var _ = JournalSetup.init(settings);
     settings.write(folder.resolve("connection"));
     BareCassandra store = new BareCassandra(server, folder.resolve("connection"), settings);
     store.cql.rows(

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The Cassandra nodes of a fleet, on the hosts {@code store}, {@code store-2}, …. */
-final class CassandraCluster implements AutoCloseable {
+final class CassandraCluster implements StoreHosts {
   private static final String EVALUATOR =
       "datastax-java-driver.basic.load-balancing-policy.evaluator.class";
 
@@ -50,21 +50,24 @@ final class CassandraCluster implements AutoCloseable {
     }
   }
 
-  List<Host> hosts() {
+  @Override
+  public List<Host> hosts() {
     return members.stream().map(CassandraHost::host).toList();
   }
 
-  /** The journal's address for the other hosts. */
-  String journal() {
+  @Override
+  public String journal() {
     String names = hosts().stream().map(Host::name).collect(Collectors.joining(","));
     return "cassandra://%s/%s".formatted(names, CassandraHost.KEYSPACE);
   }
 
-  void awaitReady() {
+  @Override
+  public void awaitReady() {
     members.forEach(CassandraHost::awaitReady);
   }
 
-  EventLog openLog() {
+  @Override
+  public EventLog openLog() {
     return members.getFirst().openLog();
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.testbed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,14 +48,21 @@ public final class Fleet implements AutoCloseable {
   }
 
   static Fleet start(FleetPlan plan, Path work, Path data) {
+    String keyspace = "fleet_" + UUID.randomUUID().toString().replace("-", "");
+    return start(
+        plan,
+        work,
+        data,
+        CASSANDRA.isEmpty() ? "" : "cassandra://%s/%s".formatted(CASSANDRA, keyspace));
+  }
+
+  /** The same with the journal at an address; empty for the embedded one. */
+  static Fleet start(FleetPlan plan, Path work, Path data, String address) {
     Fleet fleet = new Fleet(work, data);
     try {
       List<String> up =
           new ArrayList<>(List.of("up", "--nodes", Integer.toString(plan.nodes()), "--detach"));
-      if (!fleet.hasEmbeddedJournal()) {
-        String address =
-            "cassandra://%s/fleet_%s"
-                .formatted(CASSANDRA, UUID.randomUUID().toString().replace("-", ""));
+      if (!address.isEmpty()) {
         fleet.verbs.done("journal", "init", address);
         up.addAll(List.of("--journal", address));
       }
@@ -72,9 +80,9 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /** Whether the warden serves the journal; otherwise it is in Cassandra. */
+  /** Whether the warden serves the journal; otherwise it is in a database. */
   public boolean hasEmbeddedJournal() {
-    return CASSANDRA.isEmpty();
+    return JournalStores.location(data.resolve("journal/journal.connection")).isEmpty();
   }
 
   private List<FleetNode> readyNodes(String output) {

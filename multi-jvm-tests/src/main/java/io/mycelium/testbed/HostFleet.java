@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,18 +32,18 @@ public final class HostFleet implements AutoCloseable {
   private final Network network;
   private final List<Host> planned;
   private final Host client;
-  private final CassandraCluster store;
+  private final StoreHosts store;
   private final Publisher publisher;
   private final List<HostNode> nodes = new CopyOnWriteArrayList<>();
   private volatile int lastReady;
   private volatile String token = "";
 
-  private HostFleet(Path home, Network network, int hosts, int stores) {
+  private HostFleet(Path home, Network network, int hosts, Supplier<StoreHosts> stores) {
     this.home = home;
     this.network = network;
     this.planned = IntStream.rangeClosed(1, hosts).mapToObj(this::addHost).toList();
     this.client = network.add("client");
-    this.store = new CassandraCluster(network, home, stores);
+    this.store = stores.get();
     this.publisher = new Publisher(verbs(), home, work(), List.of("--key", rootKey().toString()));
   }
 
@@ -99,7 +100,17 @@ public final class HostFleet implements AutoCloseable {
     return bare(Network.create(FleetPlan.newFolder("hosts-")), hosts, 1);
   }
 
+  /** The same with PostgreSQL. */
+  static HostFleet bareOnPostgres(int hosts) {
+    Network network = Network.create(FleetPlan.newFolder("hosts-"));
+    return bare(network, hosts, () -> new PostgresHost(network, Fleet.home()));
+  }
+
   private static HostFleet bare(Network network, int hosts, int stores) {
+    return bare(network, hosts, () -> new CassandraCluster(network, Fleet.home(), stores));
+  }
+
+  private static HostFleet bare(Network network, int hosts, Supplier<StoreHosts> stores) {
     try {
       HostFleet fleet = new HostFleet(Fleet.home(), network, hosts, stores);
       fleet.store.awaitReady();
@@ -206,6 +217,16 @@ public final class HostFleet implements AutoCloseable {
     return store.hosts();
   }
 
+  /** The address of the journal. */
+  String journal() {
+    return store.journal();
+  }
+
+  /** Waits until the store takes clients. */
+  void awaitStore() {
+    store.awaitReady();
+  }
+
   /** The host from which {@link #verbs}, {@link #tasks} and {@link HostNode#api} act. */
   public Host client() {
     return client;
@@ -266,7 +287,7 @@ public final class HostFleet implements AutoCloseable {
     return new Tasks(() -> anyReady().api());
   }
 
-  /** Opens the event log in Cassandra, bypassing network faults; the caller closes it. */
+  /** Opens the event log, bypassing network faults; the caller closes it. */
   public EventLog openLog() {
     return store.openLog();
   }

@@ -43,11 +43,17 @@ final class ClusterPage {
         for (Host host : fleet.network().hosts()) {
           Files.createSymbolicLink(host.file(INSTALLATION), Fleet.home());
         }
-      } else {
+      } else if (isForThisStore(block)) {
         output = run(host(block.argument()), block.text());
         System.out.println(block.text() + output);
       }
     }
+  }
+
+  /** The page has one block for each store where they differ. */
+  private boolean isForThisStore(Block block) {
+    String scheme = fleet.journal().replaceFirst(":.*", "://");
+    return !block.text().contains("--journal") || block.text().contains(scheme);
   }
 
   private String run(Host host, String commands) throws IOException {

@@ -1,8 +1,6 @@
 package io.mycelium.testbed;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -24,11 +22,5 @@ final class IdleService {
           serve: {command: [sleep, 1d], health: {command: [test, $PORT, -gt, 0]}}
         """);
     fleet.verbs().done("publish", folder.toString());
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -3,25 +3,14 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.event.AuditSerializer;
-import io.mycelium.actors.event.Audited;
-import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.HybridTime;
-import io.mycelium.actors.event.Openness;
-import io.mycelium.actors.event.Payload;
-import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.machine.journal.JournalMigration;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
-import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import io.mycelium.persistence.cassandra.Cql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
@@ -50,22 +39,6 @@ final class CassandraEndToEnd {
     fleet.assertNoOrphan();
   }
 
-  /** All that a store holds, but its snapshots. */
-  private record Content(
-      List<StoredRow> feed, List<String> ids, List<String> open, List<Stub> stubs) {
-    static Content of(Program fleet) {
-      try (FleetStore store = FleetStore.open(fleet.data())) {
-        JournalReader reader = store.reader();
-        int all = JournalReader.MAX_LIMIT;
-        return new Content(
-            reader.eventsAfter(0, all),
-            reader.persistenceIds("", "", all),
-            reader.openIds("", "", all),
-            reader.stubs("", "", all));
-      }
-    }
-  }
-
   @Test
   void wrongInput_getsOneErrorAndChangesNothing() throws Exception {
     String address = cassandra.newAddress();
@@ -74,9 +47,7 @@ final class CassandraEndToEnd {
         .hasLineCount(1);
     assertThat(
             fleet.refused(
-                "up",
-                "--journal",
-                "cassandra://127.0.0.1:%d/fleet".formatted(CassandraServer.freePort())))
+                "up", "--journal", "cassandra://127.0.0.1:%d/fleet".formatted(SparePorts.next())))
         .contains("no Cassandra answers", "connection refused")
         .hasLineCount(1);
     assertThat(fleet.refused("restore", RELEASED_BACKUP.toString(), "--journal", address))
@@ -119,8 +90,8 @@ final class CassandraEndToEnd {
     assertThatThrownBy(
             () -> JournalMigration.run(fleet.data(), address, CassandraEndToEnd::interrupt))
         .hasMessage("interrupted");
-    long archivedIndex = addEntities();
-    Content embedded = Content.of(fleet);
+    long archivedIndex = JournalContent.addEntities(fleet);
+    JournalContent embedded = JournalContent.of(fleet);
     assertThat(fleet.refused("up", "--journal", address))
         .contains("journal migrate --to " + address);
 
@@ -129,7 +100,7 @@ final class CassandraEndToEnd {
             "moved %d events of %d entities"
                 .formatted(embedded.feed().size(), embedded.ids().size()));
 
-    assertThat(Content.of(fleet)).isEqualTo(embedded);
+    assertThat(JournalContent.of(fleet)).isEqualTo(embedded);
     assertThat(embedded.stubs()).hasSize(1);
     assertThat(embedded.open()).contains("Test|open");
     fleet.done("up", "--detach");
@@ -137,7 +108,7 @@ final class CassandraEndToEnd {
     assertThat(fleet.run("doctor").output())
         .contains(address, "fewer than 3 replicas")
         .doesNotContain("commitlog_sync");
-    Content running = Content.of(fleet);
+    JournalContent running = JournalContent.of(fleet);
     assertThat(running.feed().get(embedded.feed().size()).ordering()).isGreaterThan(archivedIndex);
     Path live = temp.resolve("live.backup");
     fleet.done("backup", live.toString());
@@ -148,13 +119,13 @@ final class CassandraEndToEnd {
 
     Program onH2 = new Program(temp, "h2");
     onH2.done("restore", live.toString());
-    assertThat(Content.of(onH2).feed()).startsWith(running.feed().toArray(StoredRow[]::new));
+    assertThat(JournalContent.of(onH2).feed()).startsWith(running.feed().toArray(StoredRow[]::new));
     Program onCassandra = new Program(temp, "cassandra");
     Program returned = new Program(temp, "returned");
-    Content newest = Content.of(fleet);
+    JournalContent newest = JournalContent.of(fleet);
     assertThat(returned.done("restore", live.toString(), "--journal", address))
         .contains("unchanged");
-    assertThat(Content.of(returned)).isEqualTo(newest);
+    assertThat(JournalContent.of(returned)).isEqualTo(newest);
     assertThat(onH2.refused("journal", "migrate", "--to", address))
         .contains("choose an empty keyspace", "restore FILE --journal " + address);
     assertThat(fleet.refused("restore", live.toString(), "--journal", address, "--journal-only"))
@@ -165,7 +136,7 @@ final class CassandraEndToEnd {
     assertThat(fleet.refused("up", "--journal", other))
         .contains("does not hold this fleet's journal");
     onCassandra.done("restore", stopped.toString(), "--journal", other);
-    assertThat(Content.of(onCassandra)).isEqualTo(Content.of(fleet));
+    assertThat(JournalContent.of(onCassandra)).isEqualTo(JournalContent.of(fleet));
   }
 
   @Test
@@ -189,27 +160,5 @@ final class CassandraEndToEnd {
     if (progress.startsWith("copied")) {
       throw new CancellationException("interrupted");
     }
-  }
-
-  /** Adds an open entity, and after it one that is archived; returns the index of the latter. */
-  private long addEntities() {
-    try (FleetStore store = FleetStore.open(fleet.data())) {
-      store.events().append(firstEvent("Test|open"), Openness.OPENED).join();
-      store.events().append(firstEvent("Test|archived"), Openness.CLOSED).join();
-      long index = store.reader().events("Test|archived", 1, 1, 1).getFirst().ordering();
-      assertThat(store.events().archive(new Stub("Test|archived", 1, new byte[] {1}))).isTrue();
-      return index;
-    }
-  }
-
-  private static List<NewEvent> firstEvent(String id) {
-    Envelope envelope =
-        Audited.empty(id, "")
-            .seal(
-                new Payload("test.noted", 1, new byte[0]),
-                new HybridTime(1, 0),
-                1,
-                Cause.of("test", "note"));
-    return List.of(NewEvent.sealed(envelope, new AuditSerializer().manifest(envelope)));
   }
 }

@@ -9,13 +9,14 @@ import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.distribution.peer.NodeChannels;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.join.JoinToken;
 import io.mycelium.machine.join.JoinTokens;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.settings.DataPlaneSettings;
 import io.mycelium.machine.settings.MemberSettings;
@@ -189,10 +190,7 @@ final class KeyReplacementEndToEnd {
   void stolenMember_afterTheStepsOfThePage_opensNothingNew() throws Exception {
     try (CassandraServer server =
         new CassandraServer(
-                "127.0.0.1",
-                CassandraServer.freePort(),
-                "127.0.0.1",
-                "authenticator: PasswordAuthenticator")
+                "127.0.0.1", SparePorts.next(), "127.0.0.1", "authenticator: PasswordAuthenticator")
             .awaitReady()) {
       found(server);
       Running second =
@@ -255,8 +253,8 @@ final class KeyReplacementEndToEnd {
       assertThat(directory(c).identity("attic").isOfReplacedAuthority()).isFalse();
       assertThat(password(a)).isEqualTo(password(c));
       assertThat(
-              CassandraSetup.settings(
-                      a.data(), CassandraSetup.current(a.data()).orElseThrow().toString())
+              JournalSetup.settings(
+                      a.data(), JournalSetup.current(a.data()).orElseThrow().toString())
                   .password())
           .as("not that of the password's file")
           .isEqualTo(password(c));
@@ -417,7 +415,7 @@ final class KeyReplacementEndToEnd {
   }
 
   private static String password(Program machine) {
-    return CassandraSetup.current(machine.data()).orElseThrow().password();
+    return JournalSetup.current(machine.data()).orElseThrow().password();
   }
 
   private static void awaitUp(Program machine, String... names) {

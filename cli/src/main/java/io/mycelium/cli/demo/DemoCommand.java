@@ -38,8 +38,7 @@ public final class DemoCommand extends BaseCommand {
   @Option(
       names = "--journal",
       paramLabel = "ADDRESS",
-      description =
-          "Keeps the event log in a new Cassandra keyspace, cassandra://HOST:PORT/KEYSPACE.")
+      description = "Keeps the event log at a new postgresql:// or cassandra:// address.")
   private String journal = "";
 
   @Option(names = "--keep", description = "Keeps the fleet directory for inspection afterwards.")

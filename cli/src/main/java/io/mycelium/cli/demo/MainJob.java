@@ -18,7 +18,7 @@ final class MainJob {
    * @param home the project, for the prepared components and the documentation
    * @param work a folder of the demo's own
    * @param fleet the fleet's directory, below it
-   * @param journal the address of a Cassandra keyspace; empty for the embedded journal
+   * @param journal the address of a database; empty for the embedded journal
    */
   record Places(Path home, Path work, Path fleet, String journal) {}
 

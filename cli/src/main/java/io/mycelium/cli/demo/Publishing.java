@@ -1,7 +1,7 @@
 package io.mycelium.cli.demo;
 
 import io.mycelium.cli.client.ListedNode;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class Publishing {
     List<String> start = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
     if (!places.journal().isEmpty()) {
       // The demo prints its commands, so an address with a password must not get that far.
-      String address = CassandraSetup.settings(places.fleet(), places.journal()).toString();
+      String address = JournalSetup.settings(places.fleet(), places.journal()).toString();
       shell.run("journal", "init", address).lines().forEach(shell::say);
       start.addAll(List.of("--journal", address));
     }

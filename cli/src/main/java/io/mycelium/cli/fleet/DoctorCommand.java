@@ -28,10 +28,11 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.WriteProbe;
 import io.mycelium.machine.join.MemberAddresses;
-import io.mycelium.machine.journal.CassandraHealth;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.OrphanNodes;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
+import io.mycelium.persistence.JournalSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ public final class DoctorCommand extends FleetCommand {
     checks.add(
         ofDirectory("fleet", "none in %s yet".formatted(fleet.data()), DoctorCommand::directory));
     checks.add(settings());
-    CassandraHealth.of(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
+    JournalSetup.health(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
     checks.add(ofDirectory("root", NONE, DoctorCommand::root));
     Check certificates = ofDirectory("certificates", NONE, this::certificates);
     if (isWorker()) {
@@ -125,7 +126,7 @@ public final class DoctorCommand extends FleetCommand {
     }
   }
 
-  private static Check journal(CassandraHealth health) {
+  private static Check journal(JournalSpace.Health health) {
     Finding finding = health.durable() ? Finding.OK : health.usable() ? Finding.HINT : Finding.BAD;
     return new Check("journal", finding, health.text());
   }

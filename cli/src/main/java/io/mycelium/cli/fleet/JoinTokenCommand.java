@@ -68,13 +68,14 @@ public final class JoinTokenCommand extends CommandGroup {
 
     @Option(
         names = "--worker",
-        description = "Admits only workers, so that the token never yields the login of Cassandra.")
+        description =
+            "Admits only workers, so that the token never yields the login of the journal's database.")
     private boolean worker;
 
     @Option(
         names = "--promotable",
         description =
-            "Like --worker, but a fleet on Cassandra that lacks a sclerotium may make such a worker a member, which gets that login.")
+            "Like --worker, but a fleet on PostgreSQL or Cassandra that lacks a sclerotium may make such a worker a member, which gets that login.")
     private boolean promotable;
 
     @Option(

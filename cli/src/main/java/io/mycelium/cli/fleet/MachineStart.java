@@ -7,14 +7,13 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.PortProbe;
 import io.mycelium.machine.join.Roster;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.warden.OrphanNodes;
-import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalLocation;
+import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.cassandra.CassandraSettings;
-import io.mycelium.persistence.cassandra.CassandraStore;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -37,15 +36,15 @@ final class MachineStart {
   }
 
   /**
-   * Refuses a machine of a fleet on Cassandra that was restored with an embedded journal. It would
+   * Refuses a machine of a fleet on a database that was restored with an embedded journal. It would
    * run beside the other members, as a second fleet with the same keys.
    */
   static void requireOwnJournal(Path data, @Nullable String journal) {
     if (journal == null
-        && CassandraSetup.current(data).isEmpty()
+        && JournalSetup.current(data).isEmpty()
         && Machine.of(data).filter(last -> !last.embedded()).isPresent()) {
       throw new RefusedException(
-          "this machine last ran on Cassandra, and has the embedded H2 journal now; move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE', or return a restored machine to its running fleet with 'mycelium restore FILE --journal cassandra://HOST/KEYSPACE' into a new directory");
+          "this machine last ran on PostgreSQL or Cassandra, and has the embedded H2 journal now; move the journal with 'mycelium journal migrate --to ADDRESS', or return a restored machine to its running fleet with 'mycelium restore FILE --journal ADDRESS' into a new directory");
     }
   }
 
@@ -56,24 +55,23 @@ final class MachineStart {
         var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
       }
     }
-    machine.withEmbedded(CassandraSetup.current(data).isEmpty()).write(data);
+    machine.withEmbedded(JournalSetup.current(data).isEmpty()).write(data);
   }
 
   /**
-   * Updates the connection file of a member without contacting Cassandra, which may start later.
+   * Updates the connection file of a member without contacting the store, which may start later.
    *
    * @param journal null for the address of the last start
    * @return false if the address is a new one, which must be checked
    */
   static boolean keepsJournal(Path data, @Nullable String journal) {
-    Optional<CassandraSettings> current = CassandraSetup.current(data);
+    Optional<JournalLocation> current = JournalSetup.current(data);
     if (current.isEmpty()) {
       return false;
     }
-    CassandraSettings now =
-        CassandraSetup.settings(
-            data, journal == null ? current.get().address().toString() : journal);
-    if (!now.address().equals(current.get().address())) {
+    JournalLocation now =
+        JournalSetup.settings(data, journal == null ? current.get().toString() : journal);
+    if (!now.isAt(current.get())) {
       return false;
     }
     now.write(FleetStore.connectionFile(FleetDirectory.open(data).orElseThrow()));
@@ -82,18 +80,16 @@ final class MachineStart {
 
   /** Whether an address is a new one, and has this fleet's journal from a restore. */
   static boolean movesToRestored(Path data, String journal) {
-    Optional<CassandraSettings> current = CassandraSetup.current(data);
+    Optional<JournalLocation> current = JournalSetup.current(data);
     if (current.isEmpty() || Machine.of(data).isEmpty()) {
       return false;
     }
     FleetDirectory fleet = FleetDirectory.open(data).orElseThrow();
-    CassandraSettings next = CassandraSetup.settings(data, journal);
-    if (next.address().equals(current.get().address())
-        || !CassandraSetup.holdsJournalOf(fleet, next)) {
+    JournalLocation next = JournalSetup.settings(data, journal);
+    if (next.isAt(current.get()) || !JournalSetup.holdsJournalOf(fleet, next)) {
       return false;
     }
-    try (CassandraStore store =
-        new CassandraStore(next, JournalSettings.defaults(FleetStore.connectionFile(fleet)))) {
+    try (JournalStore store = JournalSetup.open(data, next)) {
       Roster roster = new Roster(store.records(), _ -> false);
       return fleet.nodeNames().stream()
           .anyMatch(name -> roster.hasForgotten(name, FleetMember.readCopy(fleet.node(name))));

@@ -12,9 +12,9 @@ import io.mycelium.machine.backup.JournalRestore;
 import io.mycelium.machine.backup.SharedRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.JournalMigration;
-import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.persistence.JournalLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,13 +41,13 @@ public final class RestoreCommand extends FleetCommand {
       names = "--journal",
       paramLabel = "ADDRESS",
       description =
-          "A keyspace, cassandra://HOST:PORT/KEYSPACE. An empty one gets the backup's event log; one that has the fleet's log keeps it (default: an embedded journal).")
+          "postgresql://USER@HOST/DATABASE or cassandra://HOST/KEYSPACE. An empty one gets the backup's event log; one that has the fleet's log keeps it (default: an embedded journal).")
   private @Nullable String journal;
 
   @Option(
       names = "--journal-only",
       description =
-          "After Cassandra's data was lost: restores only the event log, and keeps this machine's directory.")
+          "After the database was lost: restores only the event log, and keeps this machine's directory.")
   private boolean journalOnly;
 
   @Option(
@@ -98,10 +98,8 @@ public final class RestoreCommand extends FleetCommand {
     if (journalOnly) {
       return restoreJournal(data, status) + consequences(data);
     }
-    if (journal != null) {
-      // A malformed address or a missing driver is refused before the long part.
-      var _ = CassandraSetup.settings(data, journal);
-    }
+    // A malformed address or a missing driver is refused before the long part.
+    String shown = journal == null ? "" : JournalSetup.settings(data, journal).toString();
     String restored =
         FleetRestore.into(
                 file.toAbsolutePath().normalize(),
@@ -112,26 +110,26 @@ public final class RestoreCommand extends FleetCommand {
     if (journal == null) {
       return restored + consequences(data);
     }
-    CassandraSettings keyspace;
+    JournalLocation location;
     try {
       // The restored settings can name files that no backup holds.
-      keyspace = CassandraSetup.settings(data, journal);
+      location = JournalSetup.settings(data, journal);
     } catch (WardenException e) {
       throw new WardenException(
           ("the fleet is restored with an embedded journal, because %s; correct that, and finish"
-                  + " with 'mycelium journal migrate --to %s --data %s', or for a keyspace that has the fleet's journal with 'mycelium journal accept-restore --journal %s --data %s'")
-              .formatted(e.getMessage(), journal, data, journal, data),
+                  + " with 'mycelium journal migrate --to %s --data %s', or for an address that has the fleet's journal with 'mycelium journal accept-restore --journal %s --data %s'")
+              .formatted(e.getMessage(), shown, data, shown, data),
           e);
     }
     try {
       FleetDirectory here = FleetDirectory.open(data).orElseThrow();
-      if (CassandraSetup.holdsJournalOf(here, keyspace)) {
-        JournalRestore.attach(here, keyspace);
+      if (JournalSetup.holdsJournalOf(here, location)) {
+        JournalRestore.attach(here, location);
         return "%s; it uses the fleet's journal at %s, which is unchanged"
-            .formatted(restored, keyspace);
+            .formatted(restored, location);
       }
-      var _ = JournalMigration.run(data, keyspace, status);
-      return "%s, with its journal at %s".formatted(restored, journal) + consequences(data);
+      var _ = JournalMigration.run(data, location, status);
+      return "%s, with its journal at %s".formatted(restored, shown) + consequences(data);
     } catch (IOException e) {
       throw notRestored(data, e);
     } catch (WardenException e) {
@@ -146,11 +144,11 @@ public final class RestoreCommand extends FleetCommand {
   }
 
   private String restoreJournal(Path data, Consumer<String> status) {
-    if (journal == null || CassandraSetup.current(data).isEmpty()) {
+    if (journal == null || JournalSetup.current(data).isEmpty()) {
       throw new RefusedException(
-          "--journal-only needs --journal ADDRESS, and the directory of a fleet on Cassandra in --data; leave it out to restore a whole machine");
+          "--journal-only needs --journal ADDRESS, and the directory of a fleet on PostgreSQL or Cassandra in --data; leave it out to restore a whole machine");
     }
-    CassandraSettings keyspace = CassandraSetup.settings(data, journal);
+    JournalLocation location = JournalSetup.settings(data, journal);
     return StoppedNodes.during(
         data,
         () -> {
@@ -158,7 +156,7 @@ public final class RestoreCommand extends FleetCommand {
             return JournalRestore.into(
                 FleetDirectory.open(data).orElseThrow(),
                 file.toAbsolutePath().normalize(),
-                keyspace,
+                location,
                 status);
           } catch (IOException e) {
             throw notRestored(data, e);
@@ -174,7 +172,7 @@ public final class RestoreCommand extends FleetCommand {
   /** A refused restore leaves nothing, so that it can be repeated; its copy then resumes. */
   private static void discard(Path data, WardenException refusal) {
     try {
-      if (CassandraSetup.current(data).isEmpty()) {
+      if (JournalSetup.current(data).isEmpty()) {
         FileTree.delete(data);
       }
     } catch (IOException e) {

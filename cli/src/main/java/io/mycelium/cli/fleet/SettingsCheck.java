@@ -9,8 +9,8 @@ import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.NodeSettings;
@@ -45,8 +45,7 @@ final class SettingsCheck {
         var _ = TlsListener.from(config, SSLContext.getDefault());
       }
       nodes.forEach(config -> JournalSettings.from(config.getConfig("mycelium.journal")));
-      CassandraSetup.current(root)
-          .ifPresent(last -> CassandraSetup.settings(root, last.address().toString()));
+      JournalSetup.current(root).ifPresent(last -> JournalSetup.settings(root, last.toString()));
       return Optional.empty();
     } catch (ConfigException
         | IllegalArgumentException

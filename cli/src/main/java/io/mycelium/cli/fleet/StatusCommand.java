@@ -30,7 +30,7 @@ import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.warden.StartWait;
 import io.mycelium.machine.warden.WardenState;
@@ -156,9 +156,9 @@ public final class StatusCommand extends FleetCommand {
         .flatMap(DirectoryAccess::caDigest)
         .ifPresent(ca -> status.fact("ca-digest", ca));
     if (Machine.of(fleet.data()).filter(Machine::embedded).isPresent()
-        && CassandraSetup.current(fleet.data()).isEmpty()) {
+        && JournalSetup.current(fleet.data()).isEmpty()) {
       status.note(
-          "this machine has the embedded journal, so it is a single point of failure: while it is down, workers run no tasks; 'mycelium journal migrate --to cassandra://HOST/KEYSPACE' allows further members");
+          "this machine has the embedded journal, so it is a single point of failure: while it is down, workers run no tasks; 'mycelium journal migrate --to ADDRESS' allows further members");
     }
     Optional<WardenState> state =
         WardenState.read(fleet.data())

@@ -12,7 +12,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.join.WorkerArchive;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ public final class UpCommand extends BaseCommand {
       names = "--journal",
       paramLabel = "ADDRESS",
       description =
-          "Keeps the event log in an existing Cassandra keyspace, cassandra://HOST:PORT/KEYSPACE"
+          "Keeps the event log at postgresql://USER@HOST/DATABASE or cassandra://HOST/KEYSPACE"
               + " (default: as before, or embedded for a new fleet).")
   private @Nullable String journal;
 
@@ -110,13 +110,12 @@ public final class UpCommand extends BaseCommand {
       MachineStart.requireFree(machine.get(), data);
     }
     if (journal != null && MachineStart.movesToRestored(data, journal)) {
-      var _ = StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal));
-      note("this machine accepts the restored journal at " + journal);
+      note(StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal)));
     }
     if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
       foundUnderRoot(data);
     } else {
-      CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
+      JournalSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
     }
     machine.ifPresent(each -> MachineStart.store(each, data));
     named.ifPresent(

@@ -6,9 +6,9 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.backup.JournalRestore;
 import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.WardenClient;
-import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.h2.server.JournalFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "accept-restore",
     description =
-        "Lets this machine's stopped nodes run on a journal that was restored from a backup, though they have seen a later one.")
+        "Lets this machine's stopped nodes run on a journal that was restored from a backup or lost commits in a failover, though they have seen a later one.")
 public final class AcceptRestoreCommand extends FleetCommand {
 
   @Option(
       names = "--journal",
       paramLabel = "ADDRESS",
-      description = "The keyspace with the restored journal (default: that of the last start).")
+      description = "The address of the restored journal (default: that of the last start).")
   private @Nullable String journal;
 
   @Override
@@ -40,7 +40,7 @@ public final class AcceptRestoreCommand extends FleetCommand {
   }
 
   /**
-   * Accepts the journal in a keyspace, while no node runs; returns that in words.
+   * Accepts the journal at an address, while no node runs; returns that in words.
    *
    * @param address null for that of the last start
    */
@@ -50,35 +50,35 @@ public final class AcceptRestoreCommand extends FleetCommand {
       return acceptOnWorker(here);
     }
     here.requireMember("journal");
-    Optional<CassandraSettings> current = CassandraSetup.current(data);
-    CassandraSettings keyspace =
-        CassandraSetup.settings(
+    Optional<JournalLocation> current = JournalSetup.current(data);
+    JournalLocation location =
+        JournalSetup.settings(
             data,
             Optional.ofNullable(address)
-                .or(() -> current.map(last -> last.address().toString()))
+                .or(() -> current.map(JournalLocation::toString))
                 .orElseThrow(
                     () ->
                         new RefusedException(
-                            "the fleet in %s has an embedded journal; name its keyspace with --journal"
+                            "the fleet in %s has an embedded journal; name the restored one with --journal"
                                 .formatted(data))));
-    if (!CassandraSetup.holdsJournalOf(here, keyspace)) {
+    if (!JournalSetup.holdsJournalOf(here, location)) {
       throw new RefusedException(
           "%s does not hold this fleet's journal; correct the address, or first run 'mycelium restore FILE --journal %s --journal-only' on one machine"
-              .formatted(keyspace, keyspace));
+              .formatted(location, location));
     }
     if (current.isEmpty() && WardenClient.find(data).isPresent()) {
       throw new RefusedException(
           "the warden serves the embedded journal; run 'mycelium down' first");
     }
     try {
-      JournalRestore.accept(here, keyspace);
+      JournalRestore.accept(here, location);
       if (JournalFiles.exist(here.journal())) {
         var _ = JournalFiles.retire(here.journal());
       }
     } catch (IOException e) {
       throw unchanged(data, e);
     }
-    return "this machine accepts the restored journal at " + keyspace;
+    return "this machine accepts the restored journal at " + location;
   }
 
   private static String acceptOnWorker(FleetDirectory worker) {

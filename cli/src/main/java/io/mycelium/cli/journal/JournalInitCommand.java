@@ -2,8 +2,8 @@ package io.mycelium.cli.journal;
 
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.api.Resource;
-import io.mycelium.machine.journal.CassandraSetup;
-import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.persistence.JournalLocation;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,18 +11,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates a keyspace and the tables of a journal. */
+/** Creates the tables of a journal. */
 @Command(
     name = "init",
     description =
-        "Creates a Cassandra keyspace and the journal's tables, as far as they are missing.")
+        "Creates the journal's tables in PostgreSQL, or its keyspace and tables in Cassandra, as far as they are missing.")
 final class JournalInitCommand extends FleetCommand {
 
   @Parameters(
       arity = "0..1",
       paramLabel = "ADDRESS",
       description =
-          "cassandra://HOST:PORT/KEYSPACE. The other settings are read from mycelium.conf in the fleet directory.")
+          "postgresql://USER@HOST/DATABASE, or cassandra://HOST/KEYSPACE, whose other settings are read from mycelium.conf in the fleet directory.")
   private @Nullable String address;
 
   @Option(
@@ -34,11 +34,11 @@ final class JournalInitCommand extends FleetCommand {
   @Override
   public Integer call() {
     if ((address == null) == (journal == null)) {
-      throw usage("give one address: cassandra://HOST:PORT/KEYSPACE");
+      throw usage("give one address: postgresql://USER@HOST/DATABASE or cassandra://HOST/KEYSPACE");
     }
-    CassandraSettings settings =
-        CassandraSetup.settings(fleet.data(), Objects.requireNonNullElse(address, journal));
-    String done = CassandraSetup.init(settings);
+    JournalLocation settings =
+        JournalSetup.settings(fleet.data(), Objects.requireNonNullElse(address, journal));
+    String done = JournalSetup.init(settings);
     Resource made = new Resource(settings.toString(), Map.of("result", done));
     return done(made, done);
   }

@@ -11,19 +11,19 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Moves the embedded journal to Cassandra. */
+/** Moves the journal to another store. */
 @Command(
     name = "migrate",
     description =
-        "Copies the embedded journal of a stopped fleet to Cassandra, verifies the copy, and switches"
-            + " the fleet to it. Run it again to resume.")
+        "Copies the journal of a stopped fleet to another store, verifies the copy, and switches"
+            + " the fleet to it. Run it again to resume, and then on each other member.")
 final class JournalMigrateCommand extends FleetCommand {
 
   @Option(
       names = "--to",
       required = true,
       paramLabel = "ADDRESS",
-      description = "An empty keyspace, as cassandra://HOST:PORT/KEYSPACE.")
+      description = "postgresql://USER@HOST/DATABASE, cassandra://HOST/KEYSPACE, or 'embedded'.")
   private String address = "";
 
   @Override

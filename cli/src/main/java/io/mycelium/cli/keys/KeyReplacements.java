@@ -20,9 +20,9 @@ import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.LockFile;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalPassword;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -182,7 +182,7 @@ record KeyReplacements(
   int journal() {
     FleetDirectory fleet = directory("journal");
     Resource result = new Resource("journal", Map.of("replaced", true));
-    if (CassandraSetup.current(fleet.root()).isEmpty()) {
+    if (JournalSetup.current(fleet.root()).isEmpty()) {
       if (options.passwordFile != null) {
         throw new RefusedException(
             "the embedded journal makes its own passwords; leave --password-file out");
@@ -208,7 +208,8 @@ record KeyReplacements(
     note.accept(
         "note: no backup has the password, so copy it from %s"
             .formatted(FleetStore.connectionFile(fleet)));
-    note.accept("note: Cassandra keeps open connections; after a theft, restart its nodes in turn");
+    note.accept(
+        "note: the database keeps open connections; after a theft, restart its servers in turn");
     return verb.done(result, "the journal has a new password");
   }
 

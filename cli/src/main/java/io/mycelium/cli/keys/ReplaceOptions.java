@@ -26,7 +26,7 @@ final class ReplaceOptions {
       names = "--password-file",
       paramLabel = "FILE",
       description =
-          "For a journal in Cassandra: has the new password, which may be set there already (default: a random one).")
+          "For a journal in PostgreSQL or Cassandra: has the new password, which may be set there already (default: a random one).")
   @Nullable Path passwordFile;
 
   @Option(

@@ -11,11 +11,11 @@ import io.mycelium.machine.identity.FinishedFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.PrivateFiles;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalMigration;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeFolders;
-import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.h2.server.JournalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,35 +25,35 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Restores a fleet on Cassandra after the loss of a machine or of its keyspace. */
+/** Restores a fleet with a store outside of it, after the loss of a machine or of that store. */
 public final class JournalRestore {
   private JournalRestore() {}
 
-  /** Switches a directory that was just restored to a keyspace that has its fleet's journal. */
-  public static void attach(FleetDirectory fleet, CassandraSettings keyspace) throws IOException {
+  /** Switches a directory that was just restored to a store that has its fleet's journal. */
+  public static void attach(FleetDirectory fleet, JournalLocation journal) throws IOException {
     // The nodes' restored checkpoints would wrongly say that the journal was restored.
     for (String node : fleet.nodeNames()) {
       for (Path file : CheckpointFile.filesOf(fleet.node(node))) {
         Files.deleteIfExists(file);
       }
     }
-    keyspace.write(FleetStore.connectionFile(fleet));
+    journal.write(FleetStore.connectionFile(fleet));
     Files.delete(JournalFiles.retire(fleet.journal()));
   }
 
   /**
-   * Restores a backup's journal into an empty keyspace, and switches a stopped machine to it. The
-   * machine keeps its keys and data, and gains the bundles and archives that it lacks.
+   * Restores a backup's journal into an empty keyspace or schema, and switches a stopped machine to
+   * it. The machine keeps its keys and data, and gains the bundles and archives that it lacks.
    *
    * @return a description of the restored journal
    */
   public static String into(
-      FleetDirectory fleet, Path backup, CassandraSettings keyspace, Consumer<String> progress)
+      FleetDirectory fleet, Path backup, JournalLocation journal, Consumer<String> progress)
       throws IOException {
-    if (CassandraSetup.holdsJournalOf(fleet, keyspace)) {
+    if (JournalSetup.holdsJournalOf(fleet, journal)) {
       throw new WardenException(
-          "%s holds this fleet's journal already; choose an empty keyspace, or continue with that journal after 'mycelium journal accept-restore --journal %s'"
-              .formatted(keyspace, keyspace));
+          "%s holds this fleet's journal already; choose an empty %s, or continue with that journal after 'mycelium journal accept-restore --journal %s'"
+              .formatted(journal, journal.kind().space(), journal));
     }
     Path scratch = fleet.root().resolve("restore.unfinished");
     try {
@@ -68,11 +68,11 @@ public final class JournalRestore {
       }
       copyMissing(saved.source(), fleet.source());
       copyMissing(saved.archives(), fleet.archives());
-      DurableFile.replace(CassandraSetup.restoreMarker(fleet), new byte[0]);
-      var _ = JournalMigration.run(scratch, keyspace, progress);
-      accept(fleet, keyspace);
+      DurableFile.replace(JournalSetup.restoreMarker(fleet), new byte[0]);
+      var _ = JournalMigration.run(scratch, journal, progress);
+      accept(fleet, journal);
       return "the journal of fleet %s into %s%s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
-          .formatted(fleet.fleet(), keyspace, files, keyspace);
+          .formatted(fleet.fleet(), journal, files, journal);
     } finally {
       FileTree.delete(scratch);
     }
@@ -93,7 +93,7 @@ public final class JournalRestore {
    * Lets a machine whose nodes are stopped run on a journal that is older than what they have seen.
    * Their records of the lost journal move to {@code before-restore/TIME} in their directories.
    */
-  public static void accept(FleetDirectory fleet, CassandraSettings keyspace) throws IOException {
+  public static void accept(FleetDirectory fleet, JournalLocation journal) throws IOException {
     Instant now = InstantSource.system().instant();
     Files.deleteIfExists(fleet.root().resolve(LastVerification.FILE));
     for (String name : fleet.nodeNames()) {
@@ -105,13 +105,13 @@ public final class JournalRestore {
       moveAll(List.of(folders.timeline(), folders.replayPoints()), aside);
       moveAll(CheckpointFile.filesOf(node), aside);
       CheckpointFile.recordRestore(node, now);
-      // INVARIANT: last, since the node refuses the new journal as long as it has its old roster.
-      moveAll(List.of(FleetMember.copyIn(node)), aside);
+      // INVARIANT: last, since the node refuses the new journal as long as it has these.
+      moveAll(List.of(FleetMember.copyIn(node), folders.seenEvent()), aside);
       DurableFile.force(node);
     }
     PrivateFiles.createDirectories(fleet.journal());
-    keyspace.write(FleetStore.connectionFile(fleet));
-    Files.deleteIfExists(CassandraSetup.restoreMarker(fleet));
+    journal.write(FleetStore.connectionFile(fleet));
+    Files.deleteIfExists(JournalSetup.restoreMarker(fleet));
   }
 
   /** Lets a stopped worker follow a release log that lacks statements which it has seen. */

@@ -153,7 +153,7 @@ public record FleetMember(
         .orElse("URL");
   }
 
-  /** Keeps the roster for the warden and the command line, which don't connect to Cassandra. */
+  /** Keeps the roster for the warden and the command line, which don't connect to the store. */
   public static void writeCopy(Path node, List<FleetMember> members) {
     PrivateFiles.write(copyIn(node), members);
   }

@@ -60,7 +60,7 @@ public record Machine(
     this(advertise, bind, zone, peer, false);
   }
 
-  /** A copy for a start on the embedded journal, or on Cassandra. */
+  /** A copy for a start on the embedded journal, or on another store. */
   public Machine withEmbedded(boolean now) {
     return new Machine(advertise, bind, zone, peer, now);
   }

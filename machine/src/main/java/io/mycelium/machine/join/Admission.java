@@ -14,9 +14,11 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.RevokedNodes;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.SharedRecords;
+import io.mycelium.persistence.StoreKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -126,17 +128,19 @@ public final class Admission {
     }
     requireReachable(request);
     String own = NodeAddress.bracketed(address.ip());
+    JournalLocation journal = JournalSetup.current(fleet.root()).orElseThrow();
     return new JoinMessages.Checked(
         List.of(),
-        CassandraSetup.current(fleet.root()).orElseThrow().address().contactPoints(),
+        journal.contactPoints(),
         List.of(own + ":" + address.clusterPort(), own + ":" + address.dataPort()),
-        null);
+        null,
+        journal.kind() == StoreKind.CASSANDRA ? null : journal.kind().scheme());
   }
 
   /** Why the machine becomes a worker; nothing for a member. Counts the request. */
   private Optional<String> whyWorker(JoinMessages.Request request, JoinTokens.Entry token) {
     Optional<String> demand =
-        CassandraSetup.current(fleet.root()).isEmpty()
+        JournalSetup.current(fleet.root()).isEmpty()
             ? Optional.of("the fleet has the embedded H2 journal, which only its founder reaches")
             : Optional.of("the join token admits only workers").filter(_ -> token.forWorkers());
     Optional<String> why =

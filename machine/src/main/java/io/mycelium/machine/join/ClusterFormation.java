@@ -1,5 +1,6 @@
 package io.mycelium.machine.join;
 
+import io.mycelium.machine.journal.RecordCopies;
 import io.mycelium.machine.warden.MemberAddress;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
@@ -38,7 +39,7 @@ public final class ClusterFormation {
 
   /** Creates the formation state of one node process, identified by {@code self}. */
   public ClusterFormation(SharedRecords store, ClusterRecord.Seed self, LongSupplier nanos) {
-    this.records = new Records<>(store, "cluster", ClusterRecord.class);
+    this.records = new Records<>(store, RecordCopies.CLUSTER, ClusterRecord.class);
     this.self = self;
     this.nanos = nanos;
   }

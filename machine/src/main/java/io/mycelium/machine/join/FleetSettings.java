@@ -8,19 +8,25 @@ import com.typesafe.config.ConfigUtil;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.HostOfferSettings;
 import io.mycelium.machine.settings.OperatorFile;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.h2.server.JournalServer;
+import io.mycelium.persistence.postgres.PostgresAddress;
+import io.mycelium.persistence.postgres.PostgresSettings;
+import io.mycelium.persistence.postgres.PostgresUrl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -75,21 +81,22 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
 
   /** The settings of the machine with this fleet directory, for a member. */
   static FleetSettings of(Path root) throws IOException {
-    CassandraSettings journal = CassandraSetup.current(root).orElseThrow();
-    Config config =
-        ConfigFactory.parseMap(
-                Map.of(
-                    "datacenter",
-                    journal.datacenter(),
-                    "user",
-                    journal.user(),
-                    "tls.enabled",
-                    journal.tls(),
-                    "tls.authorities",
-                    journal.authorities()))
-            .atPath(CASSANDRA)
-            .withFallback(OperatorFile.readSet(root.resolve(FleetDirectory.OPERATOR_FILE)));
-    return of(config, journal.address().toString(), journal.password());
+    JournalLocation journal = JournalSetup.current(root).orElseThrow();
+    Config config = OperatorFile.readSet(root.resolve(FleetDirectory.OPERATOR_FILE));
+    if (journal instanceof CassandraSettings cassandra) {
+      config =
+          ConfigFactory.parseMap(
+                  Map.of(
+                      "datacenter", cassandra.datacenter(),
+                      "user", cassandra.user(),
+                      "tls.enabled", cassandra.tls(),
+                      "tls.authorities", cassandra.authorities()))
+              .atPath(CASSANDRA)
+              .withFallback(config);
+    } else {
+      config = config.withoutPath(CASSANDRA);
+    }
+    return of(config, journal.toString(), journal.password());
   }
 
   private static FleetSettings of(Config set, String journal, String password) throws IOException {
@@ -98,7 +105,8 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
       config = config.withoutPath(path);
     }
     Map<String, byte[]> files = new TreeMap<>();
-    for (String file : namedFiles(config)) {
+    Optional<String> authorities = postgres(journal).flatMap(PostgresAddress::authorities);
+    for (String file : Stream.concat(namedFiles(config).stream(), authorities.stream()).toList()) {
       files.put(file, Files.readAllBytes(Path.of(file)));
     }
     return new FleetSettings(
@@ -106,6 +114,12 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
         files,
         journal,
         password);
+  }
+
+  private static Optional<PostgresAddress> postgres(String journal) {
+    return Optional.of(journal)
+        .filter(PostgresUrl::matches)
+        .map(url -> PostgresUrl.parse(url, Map.of()).address());
   }
 
   private static List<String> namedFiles(Config config) {
@@ -133,10 +147,11 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
   void install(Path root) throws IOException {
     String text = config;
     Path folder = root.resolve(FleetDirectory.FLEET_FILES);
-    int count = 0;
+    Map<String, Path> copies = new HashMap<>();
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       PrivateFiles.createDirectories(folder);
-      Path copy = folder.resolve("file-" + ++count);
+      Path copy = folder.resolve("file-" + (copies.size() + 1));
+      copies.put(file.getKey(), copy);
       DurableFile.replace(copy, file.getValue(), DurableFile.OWNER_ONLY);
       text =
           text.replace(
@@ -151,11 +166,20 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
     if (journal.isEmpty()) {
       return;
     }
+    PrivateFiles.createDirectories(root.resolve("journal"));
+    location(root, copies).write(root.resolve("journal").resolve(JournalServer.CONNECTION_FILE));
+  }
+
+  private JournalLocation location(Path root, Map<String, Path> copies) {
+    PostgresAddress address = postgres(journal).orElse(null);
+    if (address != null) {
+      return new PostgresSettings(
+          address.authorities().map(copies::get).map(address::withAuthorities).orElse(address),
+          password);
+    }
     Config cassandra =
         OperatorFile.read(root.resolve(FleetDirectory.OPERATOR_FILE)).getConfig(CASSANDRA);
-    PrivateFiles.createDirectories(root.resolve("journal"));
-    CassandraSettings.from(CassandraAddress.parse(journal), cassandra, root, password)
-        .write(root.resolve("journal").resolve(JournalServer.CONNECTION_FILE));
+    return CassandraSettings.from(CassandraAddress.parse(journal), cassandra, root, password);
   }
 
   @Override

@@ -21,7 +21,7 @@ import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.settings.LinkSettings;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.StoreKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -41,6 +41,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A machine's side of joining. Refusals are {@link WardenException}s. */
@@ -194,8 +195,15 @@ public final class JoinClient {
   /** Refuses unless this installation can run a member of several machines. */
   public static void requireMemberSoftware() {
     WorkerArchive.refuse("its installation lacks the jars of the cluster");
+    if (Stream.of(StoreKind.values()).noneMatch(StoreKind::hasDriver)) {
+      throw new WardenException(
+          "joining a fleet as a member needs the driver of its journal's store, and none is installed; unpack postgresql-driver-VERSION.tar.gz or cassandra-driver-VERSION.tar.gz where you unpacked Mycelium");
+    }
+  }
+
+  private static void requireDriver(StoreKind store) {
     try {
-      CassandraSettings.requireDriver("joining a fleet");
+      store.requireDriver("joining this fleet");
     } catch (JournalUnavailableException e) {
       throw new WardenException(String.valueOf(e.getMessage()), e);
     }
@@ -298,10 +306,12 @@ public final class JoinClient {
 
   private static void requireReachable(JoinMessages.Checked checked) {
     requireMemberSoftware();
+    StoreKind store = checked.store() == null ? StoreKind.CASSANDRA : StoreKind.POSTGRESQL;
+    requireDriver(store);
     if (checked.cassandra().stream().allMatch(point -> failure(point).isPresent())) {
       throw new WardenException(
-          "this machine can't reach the fleet's Cassandra at %s; open the firewall, or restart the fleet with a --journal address that all machines reach"
-              .formatted(String.join(", ", checked.cassandra())));
+          "this machine can't reach the fleet's %s at %s; open the firewall, or restart the fleet with a --journal address that all machines reach"
+              .formatted(store, String.join(", ", checked.cassandra())));
     }
     for (String port : checked.ports()) {
       Optional<String> failure = failure(port);

@@ -111,17 +111,28 @@ public final class JoinMessages {
    * The answer to a request that only checks.
    *
    * @param authorities the URLs to ask instead, if this node can't admit; otherwise empty
-   * @param cassandra the contact points, of which the machine must reach one
+   * @param cassandra the servers of the journal's store, of which the machine must reach one
    * @param ports the node's cluster and data ports as HOST:PORT, which the machine must reach; for
    *     a worker the gateways, of which it must reach one
    * @param worker why the machine becomes a worker; null for a member
+   * @param store the scheme of the journal's address; null for Cassandra, and for a worker
    */
   @Field(schema = "JoinCheck")
   public record Checked(
       List<String> authorities,
       List<String> cassandra,
       List<String> ports,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String worker) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String worker,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String store) {
+    /** An answer that names no store. */
+    public Checked(
+        List<String> authorities,
+        List<String> cassandra,
+        List<String> ports,
+        @Nullable String worker) {
+      this(authorities, cassandra, ports, worker, null);
+    }
+  }
 
   /**
    * The answer to a request that commits.

@@ -38,8 +38,8 @@ public final class FleetStore implements JournalStore {
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
     fleet.requireMember("journal");
-    boolean remote = CassandraSetup.current(root).isPresent();
-    JournalStore store = CassandraSetup.refusing(() -> JournalStores.open(connectionFile(fleet)));
+    boolean remote = JournalSetup.current(root).isPresent();
+    JournalStore store = JournalSetup.refusing(() -> JournalStores.open(connectionFile(fleet)));
     try {
       if (remote) {
         store.reader().check();

@@ -6,8 +6,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.persistence.JournalLogin;
-import io.mycelium.persistence.cassandra.CassandraLogin;
-import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,12 +40,12 @@ public record JournalPassword(Path folder, JournalLogin login) {
   /** The password of this fleet directory; empty for the embedded journal and without a login. */
   public static Optional<JournalPassword> of(FleetDirectory fleet) {
     Path file = FleetStore.connectionFile(fleet);
-    return CassandraSettings.read(file)
+    return JournalStores.location(file)
         .filter(settings -> !settings.user().isEmpty())
         .map(
             settings -> {
               settings.requireDriver();
-              return new JournalPassword(fleet.journal(), new CassandraLogin(file));
+              return new JournalPassword(fleet.journal(), settings.login(file));
             });
   }
 
@@ -60,9 +59,12 @@ public record JournalPassword(Path folder, JournalLogin login) {
   public void replace(@Nullable String wanted, Runnable spread, Consumer<String> done) {
     if (login.accepts(random())) {
       throw new WardenException(
-          "the journal's store takes any password; make it demand one, as with Cassandra's PasswordAuthenticator");
+          "the journal's store takes any password; make it demand one, as with Cassandra's PasswordAuthenticator or scram-sha-256 in PostgreSQL's pg_hba.conf");
     }
     settle();
+    if (wanted == null || !login.accepts(wanted)) {
+      login.requireChangeable();
+    }
     // An earlier attempt's password may have been copied, but the store may still get it.
     String next = wanted != null ? wanted : random();
     PrivateFiles.write(

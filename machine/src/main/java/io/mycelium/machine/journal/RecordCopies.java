@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /**
  * Copies the shared records that move with a journal: the join tokens, the keys of erasable tasks,
  * the roster's workers and the departed ones. Members stay behind, because a member finds out that
- * its keyspace was restored by missing its own entry.
+ * its journal was restored by missing its own entry.
  */
 public final class RecordCopies {
   /** The kind of the records of join tokens. */
@@ -22,6 +22,9 @@ public final class RecordCopies {
 
   /** The kind of the roster's records. */
   public static final String ROSTER = "member";
+
+  /** The kind of the record of the running members, which is not copied. */
+  public static final String CLUSTER = "cluster";
 
   /** The kind of the records of departed workers that the roster no longer lists. */
   public static final String DEPARTED = "departed";
@@ -75,7 +78,7 @@ public final class RecordCopies {
           if (next.isEmpty() && kind.equals(ROSTER)) {
             // A store may refuse a deleted name, and that node could then never register.
             throw new WardenException(
-                "an unfinished copy of another state of the fleet lists %s as a worker; choose an empty keyspace"
+                "an unfinished copy of another state of the fleet lists %s as a worker; choose an empty keyspace or schema"
                     .formatted(name));
           }
           if (!next.equals(text) && !target.swap(kind, name, text, next)) {

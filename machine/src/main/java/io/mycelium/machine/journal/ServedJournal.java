@@ -17,11 +17,13 @@ public final class ServedJournal implements AutoCloseable {
     this.server = server;
   }
 
-  /** Starts the embedded server, unless the journal is in Cassandra or the machine is a worker. */
+  /**
+   * Starts the embedded server, unless the journal is in another store or the machine is a worker.
+   */
   public static ServedJournal start(FleetDirectory fleet) {
     return new ServedJournal(
         fleet,
-        fleet.isWorker() || CassandraSetup.current(fleet.root()).isPresent()
+        fleet.isWorker() || JournalSetup.current(fleet.root()).isPresent()
             ? Optional.empty()
             : Optional.of(JournalServer.start(fleet.journal(), 0)));
   }
@@ -40,16 +42,13 @@ public final class ServedJournal implements AutoCloseable {
   /** Backs up a journal that this machine does not serve now. */
   public static void backupStopped(FleetDirectory fleet, Path file, Consumer<String> progress) {
     fleet.requireMember("journal");
-    CassandraSetup.current(fleet.root())
+    JournalSetup.current(fleet.root())
         .ifPresentOrElse(
-            cassandra -> {
-              CassandraSetup.refusing(
-                  () -> {
-                    cassandra.requireDriver();
-                    return CassandraBackup.write(
-                        cassandra, fleet.root().resolve("backup.journal"), file, progress);
-                  });
-            },
+            remote ->
+                JournalSetup.refusing(
+                    () ->
+                        RemoteBackup.write(
+                            remote, fleet.root().resolve("backup.journal"), file, progress)),
             () -> JournalServer.backup(fleet.journal(), file));
   }
 

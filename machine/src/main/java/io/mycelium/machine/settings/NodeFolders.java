@@ -59,6 +59,11 @@ public record NodeFolders(Path root) {
     return root.resolve("releases.seen");
   }
 
+  /** The newest event that the node has seen in a store that can lose its last commits. */
+  public Path seenEvent() {
+    return root.resolve("journal.seen");
+  }
+
   /** The node's verified copy of the release log, which can be read from the fleet again. */
   public Path releases() {
     return root.resolve("releases");

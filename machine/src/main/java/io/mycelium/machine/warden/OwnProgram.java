@@ -2,6 +2,7 @@ package io.mycelium.machine.warden;
 
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.postgres.PostgresUrl;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,8 @@ public final class OwnProgram {
           KeyFiles.TOKEN_VARIABLE,
           "MYCELIUM_TOKEN",
           "MYCELIUM_JOIN_TOKEN",
-          CassandraSettings.PASSWORD_VARIABLE);
+          CassandraSettings.PASSWORD_VARIABLE,
+          PostgresUrl.PASSWORD_VARIABLE);
 
   /** A worker's warden serves no journal. The launcher gives a foreground warden the same flags. */
   private static final List<String> WORKERS_WARDEN = List.of("-Xms8m", "-XX:TieredStopAtLevel=1");

@@ -13,9 +13,10 @@ import io.mycelium.machine.identity.Expulsion;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.identity.RevokedNodes;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.NodeChannel;
@@ -23,6 +24,7 @@ import io.mycelium.node.wiring.LocalNode;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.RunningNode;
 import io.mycelium.node.worker.WorkerNode;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -121,7 +123,11 @@ public final class BootstrapAgent implements RunningNode {
           var _ = networking.leave();
         };
     Consumer<String> lasting = reason -> channel.report(new ControlLine.Refused(reason, true));
-    boolean embedded = CassandraSetup.current(fleet.root()).isEmpty();
+    boolean embedded = JournalSetup.current(fleet.root()).isEmpty();
+    Optional<JournalWatch> watch =
+        embedded
+            ? Optional.empty()
+            : Optional.of(watch(networking, fleet.node(order.name()), lasting));
     Optional<MachineWiring> machine = Optional.empty();
     if (address.isAdvertised()) {
       machine = Optional.of(new MachineWiring(fleet, settings, networking, revoked));
@@ -134,6 +140,7 @@ public final class BootstrapAgent implements RunningNode {
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
     }
+    watch.ifPresent(JournalWatch::start);
     Expulsion expulsion =
         new Expulsion(new NodeId(identity.nodeId()), revoked, networking::expel, ended);
     LocalNode self = LocalNode.of(fleet, settings, networking.tls(), expulsion);
@@ -165,6 +172,17 @@ public final class BootstrapAgent implements RunningNode {
             new PeerEndpoints(system, cluster::home),
             machine.map(own -> own.roster().workers()).orElseGet(WorkerBoard::new),
             NodeNameFiles.cached(self.directory(), self.name(), InstantSource.system())));
+  }
+
+  /** Checks a store outside of the fleet early, so that a refused node disturbs no cluster. */
+  private static JournalWatch watch(
+      BasicNetworking networking, Path node, Consumer<String> lasting) {
+    JournalWatch watch =
+        new JournalWatch(
+            SystemStore.of(networking.system()), new NodeFolders(node).seenEvent(), lasting);
+    var _ = watch.check();
+    networking.beforeTermination(watch::save);
+    return watch;
   }
 
   private static void refuseTwin(

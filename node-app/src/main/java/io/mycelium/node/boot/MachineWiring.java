@@ -18,7 +18,7 @@ import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.join.Admission;
 import io.mycelium.machine.join.AuthorityNews;
 import io.mycelium.machine.join.Roster;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.rotation.OwnCertificate;
 import io.mycelium.machine.rotation.SuccessionRecord;
@@ -58,7 +58,7 @@ final class MachineWiring {
   private static final Duration ROSTER_EVERY = Duration.ofSeconds(30);
   private static final Duration RENEWAL_EVERY = Duration.ofSeconds(15);
   private static final String REPLACED =
-      "the keyspace is not the one that this node ran on: it is empty, or was restored from a backup; after the restore, run 'mycelium journal accept-restore' on this machine";
+      "the journal is not the one that this node ran on: it is empty, or was restored from a backup; after the restore, run 'mycelium journal accept-restore' on this machine";
 
   private final FleetDirectory fleet;
   private final MemberSettings member;
@@ -202,7 +202,7 @@ final class MachineWiring {
 
   private boolean isJournalReplaced() {
     // An embedded journal is restored together with its machine.
-    return CassandraSetup.current(fleet.root()).isPresent()
+    return JournalSetup.current(fleet.root()).isPresent()
         && roster.hasForgotten(member.name(), FleetMember.readCopy(fleet.node(member.name())));
   }
 

@@ -20,7 +20,7 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.peer.Wire;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.context.ContextWiring;
@@ -131,7 +131,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
                 this::lost));
     this.enlisting =
         roster
-            .filter(_ -> CassandraSetup.current(context.self().directory().root()).isPresent())
+            .filter(_ -> JournalSetup.current(context.self().directory().root()).isPresent())
             .map(known -> new EnlistWiring(context, known));
     Member self = Cluster.get(context.system()).selfMember();
     this.exchange =

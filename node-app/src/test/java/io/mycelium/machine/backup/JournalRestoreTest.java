@@ -3,7 +3,7 @@ package io.mycelium.machine.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
@@ -46,6 +46,6 @@ final class JournalRestoreTest {
       assertThat(aside.resolve(name)).hasContent("later");
     }
     assertThat(volume).hasContent("kept");
-    assertThat(CassandraSetup.current(root)).contains(keyspace);
+    assertThat(JournalSetup.current(root)).contains(keyspace);
   }
 }

@@ -20,8 +20,8 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.JoinedDirectory;
 import io.mycelium.machine.identity.Machine;
-import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
@@ -179,8 +179,7 @@ final class JoinTest {
         .contains(root.resolve("machine.json"), root.resolve("fleet.conf"));
     assertThatThrownBy(joined::client).hasMessageContaining("mycelium login");
     assertThat(Machine.of(root)).contains(new Machine("", "", "east", "127.0.0.1"));
-    assertThat(CassandraSetup.current(root))
-        .isEqualTo(CassandraSetup.current(founder.fleet().root()));
+    assertThat(JournalSetup.current(root)).isEqualTo(JournalSetup.current(founder.fleet().root()));
     Config settings = OperatorFile.read(root.resolve("mycelium.conf"));
     assertThat(settings.getInt("mycelium.cache.max-bytes")).isEqualTo(7);
     assertThat(Path.of(settings.getConfigList("mycelium.sources").getFirst().getString("login")))

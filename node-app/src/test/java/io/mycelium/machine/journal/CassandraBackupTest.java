@@ -33,12 +33,11 @@ final class CassandraBackupTest {
       append(store, "Task|a");
 
       assertThatThrownBy(
-              () ->
-                  CassandraBackup.write(settings, scratch, file, _ -> append(store, "Archive|log")))
+              () -> RemoteBackup.write(settings, scratch, file, _ -> append(store, "Archive|log")))
           .hasMessageContaining("'journal archive' ran during the backup");
       assertThat(temp).isEmptyDirectory();
 
-      assertThat(CassandraBackup.write(settings, scratch, file, _ -> {})).isNotEmptyFile();
+      assertThat(RemoteBackup.write(settings, scratch, file, _ -> {})).isNotEmptyFile();
     }
   }
 

@@ -150,7 +150,7 @@ public final class EntityChecks {
               ProblemCode.JOURNAL_DOWN,
               "fleet",
               "nothing is accepted, placed or recorded: " + e.getMessage(),
-              "'mycelium doctor' on a member names the cause; free space on the journal's disk, or start the warden ('mycelium up') or Cassandra"));
+              "'mycelium doctor' on a member names the cause; free space on the journal's disk, or start the warden ('mycelium up') or the database"));
     }
   }
 

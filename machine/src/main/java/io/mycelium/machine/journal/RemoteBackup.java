@@ -3,11 +3,10 @@ package io.mycelium.machine.journal;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.persistence.JournalCopies;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
-import io.mycelium.persistence.cassandra.CassandraSettings;
-import io.mycelium.persistence.cassandra.CassandraStore;
+import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.h2.server.JournalImport;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
@@ -18,27 +17,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Backs a journal in Cassandra up by copying it into a temporary embedded one. All backups then
- * have one format, and each can be restored to either store.
+ * Backs a journal outside of the fleet up by copying it into a temporary embedded one. All backups
+ * then have one format, and each can be restored to any store.
  */
-final class CassandraBackup {
+final class RemoteBackup {
   private static final String ARCHIVE_LOG = "Archive|";
 
-  private CassandraBackup() {}
+  private RemoteBackup() {}
 
   /** Copies the feed as far as it reaches now; returns the file. */
-  static Path write(
-      CassandraSettings settings, Path scratch, Path file, Consumer<String> progress) {
-    try {
+  static Path write(JournalLocation settings, Path scratch, Path file, Consumer<String> progress) {
+    try (RemoteStore source = JournalSetup.open(scratch, settings)) {
       FileTree.delete(scratch);
       try (JournalServer server = JournalServer.start(scratch, 0);
-          JournalStore copy = JournalStores.open(server.connectionFile());
-          CassandraStore source =
-              new CassandraStore(settings, JournalSettings.defaults(server.connectionFile()))) {
-        source.reader().check();
-        copyEvents(source, scratch, progress);
-        JournalCopies.snapshots(source, copy, progress);
-        RecordCopies.copy(source.records(), copy.records());
+          JournalStore copy = JournalStores.open(server.connectionFile())) {
+        copy(source, copy, scratch, progress);
         server.backup(file);
       } finally {
         FileTree.delete(scratch);
@@ -49,7 +42,15 @@ final class CassandraBackup {
     }
   }
 
-  private static void copyEvents(CassandraStore source, Path scratch, Consumer<String> progress) {
+  /** Fills the empty embedded journal that this process serves in a folder. */
+  static void copy(RemoteStore source, JournalStore copy, Path folder, Consumer<String> progress) {
+    source.reader().check();
+    copyEvents(source, folder, progress);
+    JournalCopies.snapshots(source, copy, progress);
+    RecordCopies.copy(source.records(), copy.records());
+  }
+
+  private static void copyEvents(RemoteStore source, Path scratch, Consumer<String> progress) {
     try (JournalImport into = JournalImport.into(scratch)) {
       // The entities that may be removed meanwhile, of which the copy could then hold a part.
       Set<String> sealed = new HashSet<>();

@@ -1,0 +1,63 @@
+package io.mycelium.machine.journal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.persistence.SharedRecords;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The shared record by which a migration keeps nodes off the store that the journal leaves. A
+ * member reads it after it has entered the cluster's record, and a migration reads that record
+ * after it has written this one, so one of the two gives way.
+ *
+ * @param attempt new for each write, since a record must not return to an earlier text
+ * @param to the new address; empty if the journal stays
+ * @param by the node of the machine that copies
+ * @param done whether the copy is verified, so that the fleet may run on it
+ */
+public record JournalMove(String attempt, String to, String by, boolean done) {
+  private static final String KIND = "journal";
+  private static final String NAME = "move";
+  private static final JournalMove NONE = new JournalMove("", "", "", false);
+
+  /** Why no node may run on this store, if its journal is moving or has moved. */
+  public static Optional<String> refusal(SharedRecords records) {
+    JournalMove move = read(records);
+    return move.to().isEmpty() ? Optional.empty() : Optional.of(move.refusal());
+  }
+
+  String refusal() {
+    return done
+        ? "the journal was moved from this address to %s; run 'mycelium journal migrate --to %s' on this machine too"
+            .formatted(to, to)
+        : "%s is moving the journal to %s; if that was interrupted, repeat 'mycelium journal migrate' there, or call it off by giving --to the old address"
+            .formatted(by, to);
+  }
+
+  static JournalMove read(SharedRecords records) {
+    String text = records.get(KIND, NAME);
+    if (text.isEmpty()) {
+      return NONE;
+    }
+    JsonNode move =
+        Json.readObject(text.getBytes(StandardCharsets.UTF_8), "the record of a migration");
+    return new JournalMove(
+        move.path("attempt").asText(),
+        move.path("to").asText(),
+        move.path("by").asText(),
+        move.path("done").asBoolean());
+  }
+
+  /** Stores the next state in place of this one, and returns it. */
+  JournalMove change(SharedRecords records, String target, String machine, boolean verified) {
+    JournalMove next = new JournalMove(UUID.randomUUID().toString(), target, machine, verified);
+    if (!records.swap(KIND, NAME, equals(NONE) ? "" : Json.write(this), Json.write(next))) {
+      throw new WardenException(
+          "another machine has run 'journal migrate' meanwhile; run it on one machine at a time");
+    }
+    return next;
+  }
+}

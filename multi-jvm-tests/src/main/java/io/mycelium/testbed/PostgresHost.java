@@ -1,0 +1,66 @@
+package io.mycelium.testbed;
+
+import io.mycelium.persistence.postgres.PostgresUrl;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** One PostgreSQL server on a host of its own, run by {@code scripts/postgres}. */
+final class PostgresHost implements StoreHosts {
+  private static final int PORT = 5432;
+
+  private final Host host;
+  private final Path script;
+  private final Tunnel tunnel;
+  private volatile Process process;
+
+  PostgresHost(Network network, Path home) {
+    this.host = network.add("store");
+    this.script = home.resolve("scripts/postgres");
+    this.process = start();
+    host.onRestart(() -> process = start());
+    this.tunnel = Tunnel.plain(host, host, PORT);
+  }
+
+  private Process start() {
+    return host.start(host.command(script.toString(), "postgres", host.address()));
+  }
+
+  @Override
+  public List<Host> hosts() {
+    return List.of(host);
+  }
+
+  @Override
+  public String journal() {
+    return "postgresql://fleet:fleet@store/fleet";
+  }
+
+  /** Like a service manager, it starts a server again that a full disk has ended. */
+  @Override
+  public void awaitReady() {
+    Waiting.awaitTrue(
+        "the start of PostgreSQL (its log is %s)".formatted(host.output()),
+        Waiting.LIMIT,
+        () -> {
+          if (!process.isAlive()) {
+            process = start();
+          }
+          return host.run("pg_isready", "-q", "-h", host.address()).code() == 0;
+        });
+  }
+
+  @Override
+  public EventLog openLog() {
+    Path connection = host.output().resolveSibling("journal.connection");
+    PostgresUrl.parse(
+            journal().replace("store", "127.0.0.1:" + tunnel.address().getPort()), Map.of())
+        .write(connection);
+    return EventLog.open(connection);
+  }
+
+  @Override
+  public void close() {
+    tunnel.close();
+  }
+}

@@ -1,0 +1,126 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.journal.JournalMove;
+import io.mycelium.machine.lease.LeaseKeeper;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.RollbackGuard;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a member off a store outside of the fleet that the journal has left, or that has lost an
+ * event which the member has seen.
+ */
+final class JournalWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalWatch.class);
+  private static final Duration EVERY = Duration.ofSeconds(1);
+  private static final Pattern STORED = Pattern.compile("(\\d{1,18}) ((?:\\p{XDigit}{64})?)");
+
+  private final JournalStore store;
+  private final Path file;
+  private final Consumer<String> lasting;
+  private RollbackGuard.Mark saved;
+
+  /**
+   * A watch that goes on from the node's last run.
+   *
+   * @param lasting is called with the reason why the node can't run until an operator acts
+   */
+  JournalWatch(JournalStore store, Path file, Consumer<String> lasting) {
+    this.store = store;
+    this.file = file;
+    this.lasting = lasting;
+    this.saved = read(file);
+    store.guard().ifPresent(guard -> guard.demand(saved));
+  }
+
+  /** The file is not forced to disk, so a power loss may leave it empty. */
+  private static RollbackGuard.Mark read(Path file) {
+    try {
+      Matcher line = STORED.matcher(Files.readString(file));
+      return line.lookingAt()
+          ? new RollbackGuard.Mark(Long.parseLong(line.group(1)), line.group(2))
+          : RollbackGuard.Mark.START;
+    } catch (IOException none) {
+      return RollbackGuard.Mark.START;
+    }
+  }
+
+  /** Refuses the start if the node must not run on the store; false if that does not answer. */
+  boolean check() {
+    try {
+      Optional<String> refusal = JournalMove.refusal(store.records()).or(this::loss);
+      if (refusal.isPresent()) {
+        lasting.accept(refusal.get());
+        throw new WardenException(refusal.get());
+      }
+      return true;
+    } catch (JournalUnavailableException e) {
+      LOG.debug("the journal can't be checked yet", e);
+      return false;
+    }
+  }
+
+  /** Checks as soon as the store answers, and from then on halts the node when events are lost. */
+  void start() {
+    while (!check()) {
+      Deadline.pauseUnlessInterrupted(EVERY);
+    }
+    if (store.guard().isPresent()) {
+      var _ =
+          Executors.newSingleThreadScheduledExecutor(
+                  Thread.ofPlatform().daemon().name("journal-watch").factory())
+              .scheduleWithFixedDelay(this::tick, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void tick() {
+    // Also while the store is away, since the node may end before it returns.
+    save();
+    try {
+      // An orderly stop would act on a state that the journal no longer has.
+      loss().ifPresent(LeaseKeeper::halt);
+    } catch (RuntimeException e) {
+      LOG.debug("the journal can't be checked now", e);
+    }
+  }
+
+  private Optional<String> loss() {
+    Optional<RollbackGuard> failed = store.guard().filter(guard -> !guard.advance());
+    save();
+    return failed.map(
+        guard ->
+            ("the journal has lost event %d, which this node has seen: a standby that lacked it was promoted, or the database was restored;"
+                    + " put the server that has it back and start the node, or go on without it after 'mycelium journal accept-restore' on this machine")
+                .formatted(guard.mark().index()));
+  }
+
+  /** Notes the newest event in the node's directory. */
+  synchronized void save() {
+    RollbackGuard.Mark mark = store.guard().map(RollbackGuard::mark).orElse(saved);
+    if (!mark.equals(saved)) {
+      try {
+        AtomicFile.replace(
+            file, draft -> Files.writeString(draft, mark.index() + " " + mark.digest() + "\n"));
+        saved = mark;
+      } catch (IOException e) {
+        // The node reports a full disk by itself.
+        LOG.debug("{} can't be written", file, e);
+      }
+    }
+  }
+}
