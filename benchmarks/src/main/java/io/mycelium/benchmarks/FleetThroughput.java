@@ -41,7 +41,7 @@ record FleetThroughput(
   /** So many nodes with the embedded journal. */
   List<Row> onH2(LoopbackMachines machines, int nodes) throws IOException, InterruptedException {
     progress.accept("starting the fleet");
-    return measure(machines, machines.local("--nodes", Integer.toString(nodes)), Map.of());
+    return measure(machines, machines.local("--nodes", Integer.toString(nodes)), Map::of);
   }
 
   /** Three nodes that all write to one Cassandra server. */
@@ -53,16 +53,33 @@ record FleetThroughput(
       String journal =
           CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString();
       Path data = machines.local("--nodes", "3", "--journal", journal);
-      return measure(machines, data, Map.of("Cassandra", List.of(store.pid())));
+      return measure(machines, data, () -> Map.of("Cassandra", List.of(store.pid())));
     }
   }
 
-  private List<Row> measure(LoopbackMachines machines, Path data, Map<String, List<Long>> others)
+  /** Three nodes that all write to one PostgreSQL server. */
+  List<Row> onPostgres(LoopbackMachines machines, Path folder)
+      throws IOException, InterruptedException {
+    progress.accept("starting PostgreSQL and the fleet");
+    try (BarePostgres store =
+        BarePostgres.start(home, Files.createDirectory(folder.resolve("postgres")))) {
+      Path data = machines.local("--nodes", "3", "--journal", store.address());
+      return measure(machines, data, () -> Map.of("PostgreSQL", store.pids()));
+    }
+  }
+
+  private List<Row> measure(
+      LoopbackMachines machines, Path data, Supplier<Map<String, List<Long>>> others)
       throws IOException {
     publish(data);
-    Map<String, List<Long>> processes = new HashMap<>(others);
-    processes.put("the nodes", machines.nodes());
-    processes.put("the warden", machines.wardens());
+    Map<String, List<Long>> own =
+        Map.of("the nodes", machines.nodes(), "the warden", machines.wardens());
+    Supplier<Map<String, List<Long>>> processes =
+        () -> {
+          Map<String, List<Long>> all = new HashMap<>(own);
+          all.putAll(others.get());
+          return all;
+        };
     List<URI> addresses =
         WardenState.read(data).orElseThrow().nodes().stream()
             .map(node -> URI.create(node.http()))

@@ -117,7 +117,7 @@ public final class RestateCommand implements Callable<Integer> {
     var _ = await(INGRESS, HANDLER, "{}");
     var measured =
         new ThroughputRun.Server(
-            Map.of("the server", List.of(server), "the service", List.of(service)),
+            () -> Map.of("the server", List.of(server), "the service", List.of(service)),
             work,
             new HttpLoad(List.of(INGRESS), this::say),
             RestateCommand::task);

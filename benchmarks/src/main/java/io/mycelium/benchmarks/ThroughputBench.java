@@ -48,7 +48,8 @@ final class ThroughputBench implements Callable<Integer> {
     ONE_NODE,
     RESTATE,
     THREE_NODES,
-    CASSANDRA;
+    CASSANDRA,
+    POSTGRESQL;
 
     String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -67,7 +68,7 @@ final class ThroughputBench implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "commands, one-node, restate, three-nodes or cassandra, which needs JDK 17 (default: all).")
+          "commands, one-node, restate, three-nodes, cassandra, which needs JDK 17, or postgresql (default: all).")
   private List<String> named = List.of();
 
   @Option(
@@ -174,6 +175,7 @@ final class ThroughputBench implements Callable<Integer> {
         case RESTATE -> restate().measure(folder, sizes, rounds, progress);
         case THREE_NODES -> fleet.onH2(machines, 3);
         case CASSANDRA -> fleet.onCassandra(machines, folder);
+        case POSTGRESQL -> fleet.onPostgres(machines, folder);
       };
     } finally {
       FileTree.delete(folder);

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The steps that every system goes through: idle, warm-up, bursts, single tasks and rest. */
 final class ThroughputRun {
@@ -31,12 +32,15 @@ final class ThroughputRun {
   /**
    * A system that has just started.
    *
-   * @param processes its process ids, by kind
+   * @param processes its current process ids, by kind
    * @param folder where it writes
    * @param task runs one empty task to its end
    */
   record Server(
-      Map<String, List<Long>> processes, Path folder, HttpLoad load, HttpLoad.Call task) {}
+      Supplier<Map<String, List<Long>>> processes,
+      Path folder,
+      HttpLoad load,
+      HttpLoad.Call task) {}
 
   private final Server server;
   private final ThroughputSizes sizes;
@@ -179,6 +183,6 @@ final class ThroughputRun {
   }
 
   private ServerUsage usage() throws IOException {
-    return ServerUsage.read(server.processes(), server.folder());
+    return ServerUsage.read(server.processes().get(), server.folder());
   }
 }

@@ -50,6 +50,14 @@ final class ThroughputBenchEndToEnd {
   }
 
   @Test
+  void throughput_onPostgres_countsTheServerToo() throws Exception {
+    assertThat(new BenchRun(temp).rows("throughput --part postgresql --large 0" + SMALL))
+        .filteredOn(row -> row.metric().endsWith("each of 30 tasks, part of PostgreSQL"))
+        .singleElement()
+        .matches(row -> row.value() > 0);
+  }
+
+  @Test
   void throughput_onCassandra_countsTheServerToo() throws Exception {
     assertThat(new BenchRun(temp).rows("throughput --part cassandra --large 0" + SMALL))
         .extracting(Row::metric)
