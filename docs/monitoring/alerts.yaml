@@ -37,7 +37,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} can't reach the journal"
-          description: "Check the warden or Cassandra, and run 'mycelium doctor'."
+          description: "Check the warden or the database, and run 'mycelium doctor'."
       - alert: MyceliumJournalWritesFail
         expr: increase(mycelium_journal_write_duration_seconds_count{outcome="failed"}[15m]) > 2
         labels: {severity: warning}

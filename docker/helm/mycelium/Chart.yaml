@@ -1,6 +1,6 @@
 apiVersion: v2
 name: mycelium
-description: A fleet of Mycelium nodes with its journal in an existing Cassandra cluster.
+description: A fleet of Mycelium nodes with its journal in an existing PostgreSQL or Cassandra.
 type: application
 version: 0.3.0
 appVersion: 0.3.0

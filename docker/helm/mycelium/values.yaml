@@ -10,6 +10,7 @@ image:
 replicas: 3
 
 journal:
+  # postgresql://USER@HOST[:PORT][,HOST[:PORT]]/DATABASE, whose database must exist, or
   # cassandra://[USER@]HOST[:PORT][,HOST[:PORT]]/KEYSPACE. A missing keyspace is created.
   address: cassandra://cassandra:9042/mycelium
   # The password of USER: either the text, or the name of a Secret with the key "password".

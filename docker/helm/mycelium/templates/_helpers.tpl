@@ -71,7 +71,7 @@ securityContext:
 
 {{- define "mycelium.password" -}}
 {{- if or .Values.journal.password .Values.journal.existingSecret -}}
-- name: MYCELIUM_CASSANDRA_PASSWORD
+- name: {{ hasPrefix "postgres" .Values.journal.address | ternary "PGPASSWORD" "MYCELIUM_CASSANDRA_PASSWORD" }}
   valueFrom:
     secretKeyRef:
       name: {{ .Values.journal.existingSecret | default (printf "%s-journal" (include "mycelium.name" .)) }}
@@ -108,8 +108,8 @@ timeoutSeconds: 5
 
 {{/* Refuses values that Kubernetes would accept and a node would not. */}}
 {{- define "mycelium.check" -}}
-{{- if not (regexMatch "^cassandra://([^:@/]+@)?[^@/]+/\\w+$" .Values.journal.address) }}
-{{- fail "journal.address must be cassandra://[USER@]HOST[:PORT]/KEYSPACE; put a password into journal.password or journal.existingSecret" }}
+{{- if or (contains "password=" .Values.journal.address) (not (regexMatch "^(cassandra://([^:@/]+@)?[^@/]+/\\w+|postgres(ql)?://[^:@/]+@[^@/]+/[^@]+)$" .Values.journal.address)) }}
+{{- fail "journal.address must be cassandra://[USER@]HOST[:PORT]/KEYSPACE or postgresql://USER@HOST[:PORT]/DATABASE; put a password into journal.password or journal.existingSecret" }}
 {{- end }}
 {{- if and .Values.journal.password .Values.journal.existingSecret }}
 {{- fail "set journal.password or journal.existingSecret, not both" }}

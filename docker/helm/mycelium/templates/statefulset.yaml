@@ -68,7 +68,7 @@ spec:
             - {name: api, containerPort: 7480}
             - {name: cluster, containerPort: 7481}
             - {name: data, containerPort: 7482}
-          # A new pod waits for Cassandra, or for the join token.
+          # A new pod waits for the database, or for the join token.
           startupProbe: {{- include "mycelium.probe" "live" | nindent 12 }}
             periodSeconds: 5
             failureThreshold: 120

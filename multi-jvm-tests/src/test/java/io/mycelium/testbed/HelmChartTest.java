@@ -208,6 +208,7 @@ final class HelmChartTest {
   @CsvSource({
     "journal.address=db:9042, must be cassandra://",
     "journal.address=cassandra://app:secret@db/fleet, put a password into journal.password",
+    "journal.address=postgresql://app:secret@db/fleet, put a password into journal.password",
     "'journal.password=a,journal.existingSecret=b', not both",
     "resources.limits=null, resources.limits.memory is missing",
     "'workers.replicas=1,workers.resources.requests.cpu=1', workers.resources.limits.memory is",

@@ -81,7 +81,7 @@ final class RecoveryEndToEnd {
     assertThat(done(1, "mycelium token list; mycelium audit verify")).contains("bob", "intact");
 
     journalIsLostUnderRunningNodes();
-    run("Cassandra's data is lost");
+    run("The database is lost");
     awaitHealthy(3);
     assertThat(done(1, SAMPLE + " --on node-2; mycelium audit verify")).contains("intact");
 

@@ -15,7 +15,7 @@ final class UnitVariables {
   /** The credentials and targets of commands, and the variables that the launcher sets. */
   private static final Pattern NOT_FOR_NODES =
       Pattern.compile(
-          "MYCELIUM_(.*(TOKEN|PASS|PKCS).*|DATA|URL|CONTEXT|CONFIG|HOME|COMMAND|COMMIT|CONVERTED|SLOT)");
+          "MYCELIUM_(.*(TOKEN|PASS|PKCS).*|DATA|JOURNAL|URL|CONTEXT|CONFIG|HOME|COMMAND|COMMIT|CONVERTED|SLOT)");
 
   private UnitVariables() {}
 

@@ -50,6 +50,7 @@ public final class OwnProgram {
           KeyFiles.TOKEN_VARIABLE,
           "MYCELIUM_TOKEN",
           "MYCELIUM_JOIN_TOKEN",
+          "MYCELIUM_JOURNAL",
           CassandraSettings.PASSWORD_VARIABLE,
           PostgresUrl.PASSWORD_VARIABLE);
 
