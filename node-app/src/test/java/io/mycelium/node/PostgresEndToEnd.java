@@ -3,9 +3,14 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.cli.journal.AcceptRestoreCommand;
 import io.mycelium.machine.backup.FleetRestore;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.ServedJournal;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.cassandra.CassandraServer;
@@ -87,6 +92,23 @@ final class PostgresEndToEnd {
         JournalSetup.open(fleet.data(), JournalSetup.current(fleet.data()).orElseThrow())) {
       assertThat(store.head()).isEqualTo(archivedIndex);
     }
+
+    // A member that has missed the moves still names the first store.
+    Path connection = FleetStore.connectionFile(FleetDirectory.open(fleet.data()).orElseThrow());
+    JournalLocation last = JournalSetup.current(fleet.data()).orElseThrow();
+    JournalLocation left = PostgresServer.settings(first);
+    left.write(connection);
+    assertThatThrownBy(
+            () ->
+                ServedJournal.backupStopped(
+                    FleetDirectory.open(fleet.data()).orElseThrow(), temp.resolve("old"), _ -> {}))
+        .hasMessageContaining("was moved");
+    assertThatThrownBy(() -> migrate(postgres.newAddress())).hasMessageContaining("was moved");
+    assertThat(JournalMigration.run(fleet.data(), last, _ -> {})).contains("now uses");
+
+    assertThat(AcceptRestoreCommand.accept(fleet.data(), first)).contains("accepts");
+    JournalSetup.beforeStart(fleet.data(), null, () -> {});
+    assertThat(JournalSetup.current(fleet.data())).contains(left);
   }
 
   @Test

@@ -45,4 +45,10 @@ public interface JournalLocation {
   default void requireDriver() {
     kind().requireDriver(toString());
   }
+
+  /** An address as a word of a command that a message suggests. */
+  static String quoted(Object address) {
+    String text = address.toString();
+    return text.matches(".*[?\\[].*") ? '"' + text + '"' : text;
+  }
 }

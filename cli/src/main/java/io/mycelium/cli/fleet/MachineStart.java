@@ -8,6 +8,7 @@ import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.PortProbe;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.warden.OrphanNodes;
@@ -91,8 +92,9 @@ final class MachineStart {
     }
     try (JournalStore store = JournalSetup.open(data, next)) {
       Roster roster = new Roster(store.records(), _ -> false);
-      return fleet.nodeNames().stream()
-          .anyMatch(name -> roster.hasForgotten(name, FleetMember.readCopy(fleet.node(name))));
+      return JournalMove.refusal(store.records()).isEmpty()
+          && fleet.nodeNames().stream()
+              .anyMatch(name -> roster.hasForgotten(name, FleetMember.readCopy(fleet.node(name))));
     } catch (JournalUnavailableException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -99,7 +99,8 @@ public final class RestoreCommand extends FleetCommand {
       return restoreJournal(data, status) + consequences(data);
     }
     // A malformed address or a missing driver is refused before the long part.
-    String shown = journal == null ? "" : JournalSetup.settings(data, journal).toString();
+    String shown =
+        journal == null ? "" : JournalLocation.quoted(JournalSetup.settings(data, journal));
     String restored =
         FleetRestore.into(
                 file.toAbsolutePath().normalize(),

@@ -12,6 +12,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.join.WorkerArchive;
+import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;
@@ -110,7 +111,10 @@ public final class UpCommand extends BaseCommand {
       MachineStart.requireFree(machine.get(), data);
     }
     if (journal != null && MachineStart.movesToRestored(data, journal)) {
-      note(StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal)));
+      note(
+          JournalMigration.hasLeft(data)
+              ? JournalMigration.run(data, journal, _ -> {})
+              : StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal)));
     }
     if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
       foundUnderRoot(data);

@@ -6,9 +6,12 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.backup.JournalRestore;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.persistence.JournalLocation;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.h2.server.JournalFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,11 +67,14 @@ public final class AcceptRestoreCommand extends FleetCommand {
     if (!JournalSetup.holdsJournalOf(here, location)) {
       throw new RefusedException(
           "%s does not hold this fleet's journal; correct the address, or first run 'mycelium restore FILE --journal %s --journal-only' on one machine"
-              .formatted(location, location));
+              .formatted(location, JournalLocation.quoted(location)));
     }
     if (current.isEmpty() && WardenClient.find(data).isPresent()) {
       throw new RefusedException(
           "the warden serves the embedded journal; run 'mycelium down' first");
+    }
+    if (current.filter(last -> !last.isAt(location)).isPresent()) {
+      reopen(data, location);
     }
     try {
       JournalRestore.accept(here, location);
@@ -79,6 +85,15 @@ public final class AcceptRestoreCommand extends FleetCommand {
       throw unchanged(data, e);
     }
     return "this machine accepts the restored journal at " + location;
+  }
+
+  /** The way back to a store that a migration has left, after its successor was lost. */
+  private static void reopen(Path data, JournalLocation location) {
+    try (JournalStore store = JournalSetup.open(data, location)) {
+      JournalMove.undo(store.records());
+    } catch (JournalUnavailableException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   private static String acceptOnWorker(FleetDirectory worker) {

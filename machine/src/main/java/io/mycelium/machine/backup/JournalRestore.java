@@ -53,7 +53,7 @@ public final class JournalRestore {
     if (JournalSetup.holdsJournalOf(fleet, journal)) {
       throw new WardenException(
           "%s holds this fleet's journal already; choose an empty %s, or continue with that journal after 'mycelium journal accept-restore --journal %s'"
-              .formatted(journal, journal.kind().space(), journal));
+              .formatted(journal, journal.kind().space(), JournalLocation.quoted(journal)));
     }
     Path scratch = fleet.root().resolve("restore.unfinished");
     try {
@@ -72,7 +72,7 @@ public final class JournalRestore {
       var _ = JournalMigration.run(scratch, journal, progress);
       accept(fleet, journal);
       return "the journal of fleet %s into %s%s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
-          .formatted(fleet.fleet(), journal, files, journal);
+          .formatted(fleet.fleet(), journal, files, JournalLocation.quoted(journal));
     } finally {
       FileTree.delete(scratch);
     }

@@ -11,6 +11,7 @@ import io.mycelium.machine.identity.Machine;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalSpace;
 import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.h2.server.JournalFiles;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -51,6 +52,15 @@ public final class JournalMigration {
     return locked(root, progress, migration -> migration.to(target));
   }
 
+  /** Whether the store of this machine answers, and says that a migration has left it. */
+  public static boolean hasLeft(Path root) {
+    try (RemoteStore store = JournalSetup.open(root, JournalSetup.current(root).orElseThrow())) {
+      return JournalMove.outdated(store.records()).isPresent();
+    } catch (JournalUnavailableException gone) {
+      return false;
+    }
+  }
+
   private static String locked(
       Path root, Consumer<String> progress, Function<JournalMigration, String> work) {
     FleetDirectory fleet =
@@ -75,14 +85,17 @@ public final class JournalMigration {
           left.stay();
           return "the journal is at %s already".formatted(target);
         }
-        if (left.hasMoved() && JournalSetup.holdsJournalOf(fleet, target)) {
+        if (JournalSetup.holdsJournalOf(fleet, target) && left.hasMovedTo(target)) {
           switchTo(target);
           return "this machine now uses the journal at " + target;
         }
         requireFree(space, target);
         String copied =
-            left.leave(target.toString(), () -> copy(source, source.head(), space, target));
-        return finish(space, target, copied, current);
+            left.leave(
+                target.toString(),
+                () -> copy(source, source.head(), space, target),
+                () -> complete(space));
+        return finish(target, copied, current);
       }
     }
   }
@@ -93,7 +106,7 @@ public final class JournalMigration {
     if (owner.equals(Optional.of(new JournalSpace.Owner(fleet.fleet(), true)))) {
       throw new WardenException(
           "%s holds this fleet's journal already; choose an empty %s, or return a machine to that journal with 'mycelium restore FILE --journal %s' into a new directory"
-              .formatted(target, word, target));
+              .formatted(target, word, JournalLocation.quoted(target)));
     }
     if (owner.filter(known -> !known.fleet().equals(fleet.fleet())).isPresent()) {
       throw new WardenException(
@@ -108,7 +121,8 @@ public final class JournalMigration {
         JournalStore source = JournalStores.open(server.connectionFile())) {
       copied = copy(source, JournalFiles.lastIndex(fleet.journal()), space, target);
     }
-    String done = finish(space, target, copied, JournalFiles.retired(fleet.journal()));
+    complete(space);
+    String done = finish(target, copied, JournalFiles.retired(fleet.journal()));
     var _ = JournalFiles.retire(fleet.journal());
     return done;
   }
@@ -126,9 +140,12 @@ public final class JournalMigration {
     }
   }
 
-  private String finish(JournalSpace space, JournalLocation target, String copied, Object before) {
-    // INVARIANT: before the switch, so that no fleet runs on a copy that counts as unfinished.
+  // INVARIANT: before the switch, so that no fleet runs on a copy that counts as unfinished.
+  private void complete(JournalSpace space) {
     space.claim(new JournalSpace.Owner(fleet.fleet(), true));
+  }
+
+  private String finish(JournalLocation target, String copied, Object before) {
     switchTo(target);
     return "moved %s to %s and verified them; %s is no longer used"
         .formatted(copied, target, before);
@@ -154,7 +171,7 @@ public final class JournalMigration {
       LeftStore left = new LeftStore(fleet, source, progress);
       left.requireOnlyMember();
       FileTree.delete(scratch);
-      String copied = left.leave(EMBEDDED, () -> copyInto(scratch, source));
+      String copied = left.leave(EMBEDDED, () -> copyInto(scratch, source), () -> {});
       JournalFiles.move(scratch, fleet.journal());
       Machine.of(fleet.root()).ifPresent(machine -> machine.withEmbedded(true).write(fleet.root()));
       forgetRoster();

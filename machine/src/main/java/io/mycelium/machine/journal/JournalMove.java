@@ -3,6 +3,7 @@ package io.mycelium.machine.journal;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.SharedRecords;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.UUID;
  * @param attempt new for each write, since a record must not return to an earlier text
  * @param to the new address; empty if the journal stays
  * @param by the node of the machine that copies
- * @param done whether the copy is verified, so that the fleet may run on it
+ * @param done whether the copy is complete, so that the fleet runs on it
  */
 public record JournalMove(String attempt, String to, String by, boolean done) {
   private static final String KIND = "journal";
@@ -29,10 +30,23 @@ public record JournalMove(String attempt, String to, String by, boolean done) {
     return move.to().isEmpty() ? Optional.empty() : Optional.of(move.refusal());
   }
 
+  /** Why this store is outdated, if its journal has moved. */
+  public static Optional<String> outdated(SharedRecords records) {
+    return Optional.of(read(records)).filter(JournalMove::done).map(JournalMove::refusal);
+  }
+
+  /** Lets nodes run on this store again, though its journal has moved. */
+  public static void undo(SharedRecords records) {
+    JournalMove move = read(records);
+    if (!move.to().isEmpty()) {
+      var _ = move.change(records, "", "", false);
+    }
+  }
+
   String refusal() {
     return done
         ? "the journal was moved from this address to %s; run 'mycelium journal migrate --to %s' on this machine too"
-            .formatted(to, to)
+            .formatted(to, JournalLocation.quoted(to))
         : "%s is moving the journal to %s; if that was interrupted, repeat 'mycelium journal migrate' there, or call it off by giving --to the old address"
             .formatted(by, to);
   }

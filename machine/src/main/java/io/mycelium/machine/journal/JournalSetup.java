@@ -86,6 +86,7 @@ public final class JournalSetup {
     // untried.
     return current(root)
         .filter(last -> last.kind() == given.kind() && last.user().equals(given.user()))
+        .filter(last -> !Collections.disjoint(last.contactPoints(), given.contactPoints()))
         .filter(last -> !last.password().equals(given.password()))
         .filter(last -> given.password().isEmpty() || (last.isAt(given) && !opens(given)))
         .map(last -> given.withPassword(last.password()))
@@ -165,7 +166,7 @@ public final class JournalSetup {
         && known.filter(fleet -> JournalFiles.exist(fleet.journal())).isPresent()) {
       throw new WardenException(
           "the fleet in %s has an embedded journal; move it with 'mycelium journal migrate --to %s'. If that address has this fleet's journal, use 'mycelium restore FILE --journal %s' with a new directory"
-              .formatted(root, settings, settings));
+              .formatted(root, JournalLocation.quoted(settings), JournalLocation.quoted(settings)));
     }
     var _ =
         at(
@@ -241,7 +242,7 @@ public final class JournalSetup {
       throw new WardenException(
           ("%s does not hold this fleet's journal, which was at %s; correct the address, or"
                   + " restore it with 'mycelium restore FILE --journal %s --journal-only'")
-              .formatted(settings, current.get(), settings));
+              .formatted(settings, current.get(), JournalLocation.quoted(settings)));
     }
   }
 

@@ -5,6 +5,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.SharedRecords;
@@ -21,20 +22,36 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
   /** More than two of the periods in which running members rewrite the cluster's record. */
   private static final Duration SILENCE = Duration.ofSeconds(5);
 
-  /** Whether a migration has verified its copy. */
-  boolean hasMoved() {
-    return JournalMove.read(store.records()).done();
-  }
-
   /** Calls an interrupted migration off. */
   void stay() {
+    JournalMove.outdated(store.records())
+        .ifPresent(
+            why -> {
+              throw new WardenException(why);
+            });
+    JournalMove.undo(store.records());
+  }
+
+  /**
+   * Whether a migration has made this complete journal of the fleet. Finishes one of this machine
+   * that was interrupted just after that.
+   */
+  boolean hasMovedTo(JournalLocation target) {
     JournalMove move = JournalMove.read(store.records());
-    if (move.done()) {
-      throw new WardenException(move.refusal());
+    if (!move.done() && move.by().equals(self()) && move.to().equals(target.toString())) {
+      move = move.change(store.records(), move.to(), move.by(), true);
     }
-    if (!move.to().isEmpty()) {
-      var _ = move.change(store.records(), "", "", false);
+    try (RemoteStore copy = JournalSetup.open(fleet.root(), target)) {
+      if (move.done() && copy.head() < store.head()) {
+        throw new WardenException(
+            "%s has an older journal of this fleet; %s".formatted(target, move.refusal()));
+      }
     }
+    return move.done();
+  }
+
+  private String self() {
+    return String.join(", ", fleet.nodeNames());
   }
 
   /** Refuses a fleet that has members on other machines. */
@@ -56,17 +73,23 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
     }
   }
 
-  /** Runs the copy while no node can start on this store, and closes the store if it succeeds. */
-  String leave(String target, Supplier<String> copy) {
+  /**
+   * Runs the copy while no node can start on this store, and closes the store if it succeeds.
+   *
+   * @param complete makes the copy usable
+   */
+  String leave(String target, Supplier<String> copy, Runnable complete) {
     SharedRecords records = store.records();
-    String self = String.join(", ", fleet.nodeNames());
     JournalMove found = JournalMove.read(records);
-    boolean own = found.by().equals(self) && (!found.done() || found.to().equals(target));
-    if (!found.to().isEmpty() && !own) {
+    // Only this machine can run on its embedded copy, and it has not switched yet.
+    boolean repeats =
+        found.by().equals(self())
+            && (!found.done() || found.to().equals(JournalMigration.EMBEDDED));
+    if (!found.to().isEmpty() && !repeats) {
       throw new WardenException(found.refusal());
     }
-    // After a verified copy, the move stands even if this run fails.
-    JournalMove move = found.done() ? found : found.change(records, target, self, false);
+    JournalMove move = found.change(records, target, self(), false);
+    String copied;
     try {
       String before = activity();
       if (Machine.of(fleet.root()).isPresent()) {
@@ -74,16 +97,16 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
         Deadline.pauseUnlessInterrupted(SILENCE);
         requireUnchanged(before);
       }
-      String copied = copy.get();
+      copied = copy.get();
       requireUnchanged(before);
-      var _ = move.change(records, target, self, true);
-      return copied;
     } catch (RuntimeException e) {
-      if (!move.done()) {
-        callOff(move, e);
-      }
+      callOff(move, e);
       throw e;
     }
+    // INVARIANT: in this order, so that a closed store always has a successor.
+    complete.run();
+    var _ = move.change(records, target, self(), true);
+    return copied;
   }
 
   private void callOff(JournalMove move, RuntimeException cause) {

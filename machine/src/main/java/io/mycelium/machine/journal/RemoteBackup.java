@@ -2,6 +2,7 @@ package io.mycelium.machine.journal;
 
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.persistence.JournalCopies;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalReader;
@@ -28,6 +29,11 @@ final class RemoteBackup {
   /** Copies the feed as far as it reaches now; returns the file. */
   static Path write(JournalLocation settings, Path scratch, Path file, Consumer<String> progress) {
     try (RemoteStore source = JournalSetup.open(scratch, settings)) {
+      JournalMove.outdated(source.records())
+          .ifPresent(
+              why -> {
+                throw new WardenException(why);
+              });
       FileTree.delete(scratch);
       try (JournalServer server = JournalServer.start(scratch, 0);
           JournalStore copy = JournalStores.open(server.connectionFile())) {

@@ -28,12 +28,17 @@ import org.slf4j.LoggerFactory;
 final class JournalWatch {
   private static final Logger LOG = LoggerFactory.getLogger(JournalWatch.class);
   private static final Duration EVERY = Duration.ofSeconds(1);
+
+  /** A migration waits longer than this for a sign of a running member. */
+  private static final int TICKS_PER_MOVE = 4;
+
   private static final Pattern STORED = Pattern.compile("(\\d{1,18}) ((?:\\p{XDigit}{64})?)");
 
   private final JournalStore store;
   private final Path file;
   private final Consumer<String> lasting;
   private RollbackGuard.Mark saved;
+  private int ticksToMove;
 
   /**
    * A watch that goes on from the node's last run.
@@ -75,17 +80,15 @@ final class JournalWatch {
     }
   }
 
-  /** Checks as soon as the store answers, and from then on halts the node when events are lost. */
+  /** Checks as soon as the store answers, and from then on halts the node if it must not run. */
   void start() {
     while (!check()) {
       Deadline.pauseUnlessInterrupted(EVERY);
     }
-    if (store.guard().isPresent()) {
-      var _ =
-          Executors.newSingleThreadScheduledExecutor(
-                  Thread.ofPlatform().daemon().name("journal-watch").factory())
-              .scheduleWithFixedDelay(this::tick, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
-    }
+    var _ =
+        Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("journal-watch").factory())
+            .scheduleWithFixedDelay(this::tick, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void tick() {
@@ -94,7 +97,13 @@ final class JournalWatch {
     try {
       // An orderly stop would act on a state that the journal no longer has.
       loss().ifPresent(LeaseKeeper::halt);
+      // A migration takes a member that is cut off from the store for a stopped one.
+      if (--ticksToMove <= 0) {
+        JournalMove.outdated(store.records()).ifPresent(LeaseKeeper::halt);
+        ticksToMove = TICKS_PER_MOVE;
+      }
     } catch (RuntimeException e) {
+      ticksToMove = 0;
       LOG.debug("the journal can't be checked now", e);
     }
   }

@@ -39,7 +39,7 @@ public record CassandraAddress(String user, List<String> contactPoints, String k
 
   /** Parses an address. Errors never repeat a password. */
   public static CassandraAddress parse(String text) {
-    if (text.replaceFirst("://", "").matches("(?is).*:.*@.*|.*[?&;]password.*")) {
+    if (text.replaceFirst("://", "").matches("(?is).*:.*@.*|.*([?&;]password|password\\s*=).*")) {
       throw new IllegalArgumentException(
           "a journal address must not contain a password; put it into %s or the file named by %s"
               .formatted(

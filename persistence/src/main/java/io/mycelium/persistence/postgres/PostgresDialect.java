@@ -102,15 +102,13 @@ final class PostgresDialect implements SqlDialect {
   }
 
   /**
-   * A commit becomes visible before the standby has it only if its wait was ended, by a restart or
-   * a cancellation. Both close the session, and a new session's first commit waits for all before.
+   * A commit is visible before the standby has it if a restart or a cancellation has ended its
+   * wait. A new commit waits for all before it.
    */
   @Override
   public void force(JournalSession session) throws SQLException {
-    if (!session.hasPrepared(TAKE_TURN)) {
-      var _ = session.first(Long.class, 0L, TAKE_TURN);
-      requireReplicated(session.prepared(TAKE_TURN));
-    }
+    var _ = session.first(Long.class, 0L, TAKE_TURN);
+    requireReplicated(session.prepared(TAKE_TURN));
   }
 
   @Override

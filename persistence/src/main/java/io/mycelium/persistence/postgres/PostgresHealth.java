@@ -16,15 +16,15 @@ final class PostgresHealth {
 
   private PostgresHealth() {}
 
-  /** Judges the settings of the primary, to which so many standbys are connected. */
-  static Health judge(String address, Map<String, String> settings, long standbys) {
+  /** Judges the settings of the primary, and whether a standby confirms its commits. */
+  static Health judge(String address, Map<String, String> settings, boolean followed) {
     String commit = settings.getOrDefault(COMMIT, "");
     boolean named = !settings.getOrDefault(STANDBYS, "").isEmpty();
-    if (named && standbys == 0 && !Set.of("off", "local").contains(commit)) {
+    if (named && !followed && !Set.of("off", "local").contains(commit)) {
       return new Health(
           false,
           false,
-          "%s waits for a synchronous standby, and none is connected; start it, or clear %s"
+          "%s waits for a synchronous standby, and none answers; start it, or clear %s"
               .formatted(address, STANDBYS));
     }
     List<String> risks = new ArrayList<>();

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** The schema of a journal. Its database must exist. */
 final class PostgresSchema implements JournalSpace {
@@ -28,17 +27,24 @@ final class PostgresSchema implements JournalSpace {
       """
       SELECT relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
       WHERE nspname = ? AND relkind IN ('r', 'p', 'v') ORDER BY 1""";
+
+  /** An ordinary user can't see which standby is synchronous, but sees its own commits wait. */
+  private static final String FOLLOWED =
+      """
+      SELECT EXISTS (SELECT FROM pg_stat_replication) AND NOT EXISTS (SELECT FROM pg_stat_activity
+        WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5 s')""";
+
   private static final String CLAIM =
       "UPDATE JOURNAL.state SET fleet = ?, complete = ? WHERE coalesce(fleet, ?) = ? AND (? OR NOT complete)";
 
   private final PostgresSettings settings;
   private final PostgresAddress address;
-  private @Nullable JournalSession open;
+  private final Connector connector;
 
-  /** Connects on first use. */
   PostgresSchema(PostgresSettings settings) {
     this.settings = settings;
     this.address = settings.address();
+    this.connector = new Connector(address);
   }
 
   static JournalSession session(Connection connection, PostgresAddress address) {
@@ -199,17 +205,15 @@ final class PostgresSchema implements JournalSpace {
           for (String name : PostgresHealth.SETTINGS) {
             values.put(name, setting(session, name));
           }
-          long standbys = session.first(Long.class, 0L, "SELECT count(*) FROM pg_stat_replication");
-          return PostgresHealth.judge(address.toString(), values, standbys);
+          return PostgresHealth.judge(
+              address.toString(), values, session.first(Boolean.class, false, FOLLOWED));
         });
   }
 
+  /** Each call has a connection of its own, since one could be dropped during a long copy. */
   private <T> T call(String what, JournalSessions.SqlWork<T> work) {
-    try {
-      if (open == null) {
-        open = session(new Connector(address).connect(settings.password()), address);
-      }
-      return work.on(open);
+    try (JournalSession session = session(connector.connect(settings.password()), address)) {
+      return work.on(session);
     } catch (SQLException e) {
       throw PostgresDialect.unavailable(address, what, e);
     }
@@ -221,9 +225,5 @@ final class PostgresSchema implements JournalSpace {
   }
 
   @Override
-  public void close() {
-    if (open != null) {
-      open.close();
-    }
-  }
+  public void close() {}
 }

@@ -97,7 +97,7 @@ public final class PostgresUrl {
     Optional<Path> usual =
         Optional.ofNullable(environment.get("HOME"))
             .map(home -> Path.of(home, ".postgresql", "root.crt"))
-            .filter(file -> !system && mode.startsWith("verify-") && Files.exists(file));
+            .filter(file -> !system && mode.matches("require|verify-.*") && Files.exists(file));
     if (usual.isEmpty()
         && !mode.equals("verify-full")
         && (mode.equals("verify-ca") || (system && !mode.isEmpty()))) {

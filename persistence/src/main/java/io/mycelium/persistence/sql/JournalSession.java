@@ -49,11 +49,6 @@ public final class JournalSession implements AutoCloseable {
     }
   }
 
-  /** Whether the session has used this statement. */
-  public boolean hasPrepared(String sql) {
-    return prepared.containsKey(sql);
-  }
-
   /** Whether a statement failed because a key is taken. */
   static boolean isTakenKey(SQLException failure) {
     return "23505".equals(failure.getSQLState());

@@ -5,7 +5,9 @@ import io.mycelium.persistence.BaseSnapshots;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.SnapshotStore;
 import java.sql.PreparedStatement;
+import java.util.Arrays;
 import java.util.List;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** Removes events, in sessions that have the right to. */
 record SqlRemoval(JournalSessions administrator, SnapshotStore snapshots) implements EventRemoval {
@@ -45,7 +47,15 @@ record SqlRemoval(JournalSessions administrator, SnapshotStore snapshots) implem
 
   @Override
   public void trim(StoredSnapshot base, long from) {
-    BaseSnapshots.save(snapshots, base);
+    // Saving deletes first, and an earlier run may have removed the events that the base replaces.
+    boolean isStored =
+        snapshots
+            .latest(BaseSnapshots.idOf(base.persistenceId()), SnapshotSelectionCriteria.latest())
+            .filter(stored -> Arrays.equals(stored.bytes(), base.encoded()))
+            .isPresent();
+    if (!isStored) {
+      BaseSnapshots.save(snapshots, base);
+    }
     for (long next = Math.max(2, from); next < base.sequenceNr(); next += EVENTS_AT_ONCE) {
       delete(base.persistenceId(), next, Math.min(next + EVENTS_AT_ONCE, base.sequenceNr()) - 1);
     }

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 /** A client of a real primary and its standby. */
 @Tag("postgresql")
 final class PostgresFailoverTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
   private final PostgresServer primary = new PostgresServer("").start();
   private final PostgresServer standby = primary.standby();
   private final String address = primary.newJournal(standby);
@@ -52,11 +54,14 @@ final class PostgresFailoverTest {
     assertThat(health().durable()).isTrue();
     assertThat(append(store, "before")).isEqualTo("stored");
 
+    assertThat(store.events().highest("before")).isOne();
+
     standby.kill();
     assertThat(health().usable()).isFalse();
     CompletableFuture<String> waiting =
         CompletableFuture.supplyAsync(() -> append(store, "cancelled"), Thread::startVirtualThread);
     await()
+        .atMost(LIMIT)
         .until(
             () ->
                 primary
@@ -65,18 +70,28 @@ final class PostgresFailoverTest {
     primary.admin(
         "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
     assertThat(waiting.join()).isEqualTo("JournalUnavailableException");
-    standby.start();
+    CompletableFuture<Long> recovery =
+        CompletableFuture.supplyAsync(
+            () -> store.events().highest("cancelled"), Thread::startVirtualThread);
     await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> append(store, "after " + UUID.randomUUID()).equals("stored"));
+        .atMost(LIMIT)
+        .until(
+            () ->
+                primary
+                    .admin("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+                    .equals("1"));
+    assertThat(recovery).isNotDone();
+    standby.start();
+    await().atMost(LIMIT).until(() -> append(store, "after " + UUID.randomUUID()).equals("stored"));
     List<StoredRow> acknowledged = store.reader().eventsAfter(0, 100);
 
     primary.kill();
     await()
+        .atMost(LIMIT)
         .untilAsserted(() -> assertThatThrownBy(store::head).hasMessageContaining("is a standby"));
     standby.promote();
 
-    await().ignoreExceptions().until(() -> store.guard().orElseThrow().advance());
+    await().atMost(LIMIT).ignoreExceptions().until(() -> store.guard().orElseThrow().advance());
     assertThat(store.reader().eventsAfter(0, 100)).isEqualTo(acknowledged);
   }
 
@@ -87,6 +102,7 @@ final class PostgresFailoverTest {
         "SELECT count(*) FROM %s.events"
             .formatted(PostgresServer.settings(address).address().schema());
     await()
+        .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(AssertionError.class)
         .until(() -> standby.admin(count).equals("1"));
     standby.kill();
@@ -95,7 +111,7 @@ final class PostgresFailoverTest {
     primary.kill();
     standby.start().promote();
 
-    await().ignoreExceptions().until(() -> !guard.advance());
+    await().atMost(LIMIT).ignoreExceptions().until(() -> !guard.advance());
     try (JournalStore unaware = PostgresServer.open(address)) {
       assertThat(List.of(append(unaware, "second"), append(unaware, "third")))
           .containsOnly("stored");
@@ -104,6 +120,7 @@ final class PostgresFailoverTest {
     assertThat(guard.advance()).isFalse();
     assertThat(guard.mark().index()).isEqualTo(2);
     await()
+        .atMost(LIMIT)
         .untilAsserted(
             () ->
                 assertThatThrownBy(

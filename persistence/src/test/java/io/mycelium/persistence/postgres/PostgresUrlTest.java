@@ -75,6 +75,20 @@ final class PostgresUrlTest {
   }
 
   @Test
+  void parse_withLibpqsDefaultAuthorities_verifiesAlsoForRequire(@TempDir Path home)
+      throws IOException {
+    Path file =
+        Files.createFile(Files.createDirectory(home.resolve(".postgresql")).resolve("root.crt"));
+
+    assertThat(
+            PostgresUrl.parse(
+                    "postgresql://db/fleet?sslmode=require", Map.of("HOME", home.toString()))
+                .address()
+                .authorities())
+        .contains(file.toString());
+  }
+
+  @Test
   void passwordFile_givesTheFirstMatch_unlessOthersMayReadIt(@TempDir Path home)
       throws IOException {
     Path file = home.resolve(".pgpass");
@@ -105,10 +119,10 @@ final class PostgresUrlTest {
   void health_namesEachSettingThatCanLoseCommits(String name, String value, String says) {
     Map<String, String> settings = new HashMap<>();
     PostgresHealth.SETTINGS.forEach(each -> settings.put(each, "on"));
-    assertThat(PostgresHealth.judge("db", settings, 1).durable()).isTrue();
+    assertThat(PostgresHealth.judge("db", settings, true).durable()).isTrue();
     settings.put(name, value);
 
-    assertThat(PostgresHealth.judge("db", settings, 1))
+    assertThat(PostgresHealth.judge("db", settings, true))
         .matches(health -> health.usable() && !health.durable() && health.text().contains(says));
   }
 }
