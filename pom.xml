@@ -65,6 +65,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.2.3</caffeine.version>
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <chicory.version>1.7.5</chicory.version>
     <config.version>1.4.9</config.version>
     <cron-utils.version>9.2.1</cron-utils.version>
@@ -236,6 +237,7 @@
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
+      <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency>
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>

@@ -49,7 +49,10 @@ final class PostgresFaultsEndToEnd {
 
       load.stop().forEach(fleet.tasks()::awaitSuccess);
       assertThat(fleet.verbs().done("audit", "verify")).contains("intact");
-      assertThat(fleet.violations()).isEmpty();
+      try (EventLog log = fleet.openLog()) {
+        assertThat(log.brokenChains()).isEmpty();
+        assertThat(History.violations(log.events(""))).isEmpty();
+      }
     }
   }
 

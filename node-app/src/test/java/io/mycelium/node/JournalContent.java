@@ -1,5 +1,7 @@
 package io.mycelium.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mycelium.actors.event.AuditSerializer;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Cause;
