@@ -1,6 +1,7 @@
 package io.mycelium.audit.proof;
 
 import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.RollbackGuard;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.postgres.PostgresServer;
 import io.mycelium.persistence.sql.JournalSession;
@@ -37,6 +38,8 @@ final class PostgresLog implements Tampering, AutoCloseable {
     } catch (SQLException e) {
       throw new IllegalStateException(e);
     }
+    // This client would refuse to go on, but whoever tampers has another.
+    store.guard().orElseThrow().demand(RollbackGuard.Mark.START);
   }
 
   JournalStore store() {

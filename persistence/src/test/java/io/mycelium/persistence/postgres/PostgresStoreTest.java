@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("postgresql")
+@SuppressWarnings("NullAway.Init")
 class PostgresStoreTest extends StoreContract {
   @TempDir private static Path directory;
   private static PostgresSettings settings;
