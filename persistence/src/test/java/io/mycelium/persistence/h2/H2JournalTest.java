@@ -21,7 +21,6 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,22 +125,22 @@ class H2JournalTest {
 
   @Test
   void openEntities_areThoseWhoseLastWordWasThatTheyAreOpen() {
-    try (JournalWriter writer = new JournalWriter(settings())) {
-      writer.append(row(1), Map.of("Ledger|w", Openness.OPENED)).join();
-      writer.append(row(2), Map.of()).join();
+    try (H2Store writer = new H2Store(settings())) {
+      writer.append(row(1), Openness.OPENED).join();
+      writer.append(row(2), Openness.UNCHANGED).join();
       assertThat(reader.openIds("Ledger|", "", 10)).containsExactly("Ledger|w");
       assertThat(reader.openIds("Ledger|", "Ledger|w", 10)).isEmpty();
       assertThat(reader.openIds("Other|", "", 10)).isEmpty();
-      writer.append(row(3), Map.of("Ledger|w", Openness.CLOSED)).join();
+      writer.append(row(3), Openness.CLOSED).join();
       assertThat(reader.openIds("Ledger|", "", 10)).isEmpty();
     }
   }
 
   @Test
   void openEntities_whenTheirEventIsRefused_areAsTheyWere() {
-    try (JournalWriter writer = new JournalWriter(settings())) {
-      writer.append(row(1), Map.of()).join();
-      assertThatThrownBy(() -> writer.append(row(1), Map.of("Ledger|w", Openness.OPENED)).join())
+    try (H2Store writer = new H2Store(settings())) {
+      writer.append(row(1), Openness.UNCHANGED).join();
+      assertThatThrownBy(() -> writer.append(row(1), Openness.OPENED).join())
           .hasCauseInstanceOf(SecondWriterException.class);
       assertThat(reader.openIds("", "", 10)).isEmpty();
     }
@@ -149,16 +148,16 @@ class H2JournalTest {
 
   @Test
   void append_whileTheServerIsGone_failsAtOnceAndGoesOnWithItsSuccessor() {
-    try (JournalWriter writer = new JournalWriter(settings())) {
-      writer.append(row(1), Map.of()).join();
+    try (H2Store writer = new H2Store(settings())) {
+      writer.append(row(1), Openness.UNCHANGED).join();
       server.close();
       long asked = System.nanoTime();
-      assertThatThrownBy(() -> writer.append(row(2), Map.of()).join())
+      assertThatThrownBy(() -> writer.append(row(2), Openness.UNCHANGED).join())
           .hasCauseInstanceOf(JournalUnavailableException.class)
           .hasMessageContaining("could not store event 2 of Ledger|w");
       assertThat(Duration.ofNanos(System.nanoTime() - asked)).isLessThan(Duration.ofSeconds(4));
       server = JournalServer.start(directory.resolve("journal"), 0);
-      writer.append(row(2), Map.of()).join();
+      writer.append(row(2), Openness.UNCHANGED).join();
     }
   }
 
@@ -167,16 +166,16 @@ class H2JournalTest {
   void append_whileAStrangerHasThePort_isFreeAgainWhenTheJournalIs() throws IOException {
     JournalEndpoint own = JournalEndpoint.read(server.connectionFile());
     try (ServerSocket stranger = new ServerSocket(0, 9, InetAddress.ofLiteral("127.0.0.1"));
-        JournalWriter writer = new JournalWriter(settings())) {
+        H2Store writer = new H2Store(settings())) {
       new JournalEndpoint(stranger.getLocalPort(), own.user(), own.password())
           .write(server.connectionFile());
-      assertThatThrownBy(() -> writer.append(row(1), Map.of()).join())
+      assertThatThrownBy(() -> writer.append(row(1), Openness.UNCHANGED).join())
           .hasMessageContaining("mycelium.journal.timeout");
       own.write(server.connectionFile());
       Awaitility.await()
           .atMost(Duration.ofSeconds(40))
           .ignoreExceptions()
-          .until(() -> writer.append(row(1), Map.of()).join() == Done.DONE);
+          .until(() -> writer.append(row(1), Openness.UNCHANGED).join() == Done.DONE);
     }
   }
 
