@@ -198,6 +198,7 @@ final class OpenApiEndToEnd {
     fleet.verbs().done("wait", "service", "web", "--for", "state=running");
     call("listServices");
     call("listPrometheusTargets");
+    call("getTraefikRoutes");
     check(
         "rollBackService",
         api.post(

@@ -3,8 +3,10 @@ package io.mycelium.actors.service;
 import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.actors.service.ServiceReply.Status;
+import io.mycelium.api.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Describes a service's status, and why it does not run as its rule asks. */
 record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
@@ -35,16 +37,21 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
         found.reason(),
         state.wanted(),
         situation.connections(),
-        situation.reports().values().stream()
-            .map(MemberReport::address)
-            .filter(is -> !is.isEmpty())
-            .distinct()
-            .sorted()
-            .toList(),
+        addresses(_ -> true),
         state.replicas().stream()
             .map(each -> each.at(each.stage(), each.serial(), reason(each)))
             .toList(),
-        state.stopped());
+        state.stopped(),
+        addresses(member -> !situation.isDrained(member)));
+  }
+
+  private List<String> addresses(Predicate<NodeId> members) {
+    return situation.reports().values().stream()
+        .filter(report -> members.test(report.member()) && !report.address().isEmpty())
+        .map(MemberReport::address)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private String reason(Replica replica) {

@@ -1,6 +1,7 @@
 package io.mycelium.actors.service;
 
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -9,8 +10,13 @@ import java.util.List;
 /** The events of {@link ServiceActor}. */
 public sealed interface ServiceEvent {
   /** The rule was added, has replaced another, or is tried again after a rollback. */
-  @EventType(name = "service.rule-set", openness = Openness.OPENED)
-  record RuleSet(ServiceRule rule) implements ServiceEvent {}
+  @EventType(name = "service.rule-set", version = 2, baseVersion = 1, openness = Openness.OPENED)
+  record RuleSet(ServiceRule rule) implements ServiceEvent, Extensible {
+    @Override
+    public boolean usesAddedFields() {
+      return !rule.hosts().isEmpty();
+    }
+  }
 
   /** The connections need another number of replicas. */
   @EventType(name = "service.scaled")

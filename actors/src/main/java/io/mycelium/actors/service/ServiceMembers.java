@@ -81,6 +81,7 @@ final class ServiceMembers {
                         each.zone(),
                         each.port(),
                         each.revision().version()))
-            .toList());
+            .toList(),
+        rule == null || state.removing() ? List.of() : rule.hosts());
   }
 }

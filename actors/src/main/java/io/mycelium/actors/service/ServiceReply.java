@@ -24,6 +24,7 @@ public sealed interface ServiceReply extends WireMessage {
    * @param reason why it is not running as the rule asks; empty if it is
    * @param addresses HOST:PORT of the members that listen
    * @param stopped the last replicas that have stopped; null from a node of version 0.2.0
+   * @param undrained the addresses of the members that are not drained; null from that version too
    */
   record Description(
       String name,
@@ -34,7 +35,8 @@ public sealed interface ServiceReply extends WireMessage {
       long connections,
       List<String> addresses,
       List<Replica> replicas,
-      @Nullable List<Replica.Stopped> stopped)
+      @Nullable List<Replica.Stopped> stopped,
+      @Nullable List<String> undrained)
       implements ServiceReply {}
 
   /** The status of a service: the first of these that applies. */

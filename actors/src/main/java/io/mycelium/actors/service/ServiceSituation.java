@@ -51,6 +51,11 @@ record ServiceSituation(
     return node != null && node.reachable();
   }
 
+  boolean isDrained(NodeId id) {
+    NodeFacts node = nodes.get(id);
+    return node != null && node.drained();
+  }
+
   long connections() {
     return reports.values().stream().mapToLong(MemberReport::connections).sum();
   }

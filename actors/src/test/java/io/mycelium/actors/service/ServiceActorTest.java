@@ -108,6 +108,8 @@ final class ServiceActorTest {
     }
 
     Golden.verify(ServiceEvent.class, ServiceActor.EVENTS, events);
+    Golden.verify(
+        ServiceActor.EVENTS, new ServiceEvent.RuleSet(RULE.withHosts(List.of("a.example"))));
     Golden.verify(ServiceState.class, ServiceActor.STATES, List.of(state));
   }
 

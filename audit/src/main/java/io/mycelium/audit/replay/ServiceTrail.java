@@ -87,7 +87,7 @@ final class ServiceTrail extends Trail {
     String who = Sentences.who(recorded.envelope().cause());
     return switch (recorded.event()) {
       case ServiceEvent.RuleSet(var rule) ->
-          "%s %s service %s: operation '%s' of %s%s, replicas %s on %s, port %d."
+          "%s %s service %s: operation '%s' of %s%s, replicas %s on %s, port %d%s."
               .formatted(
                   who,
                   recorded.before().rule() == null ? "added" : "replaced",
@@ -97,7 +97,8 @@ final class ServiceTrail extends Trail {
                   rule.tasks().range().equals(VersionRange.ANY) ? "" : " " + rule.tasks().range(),
                   rule.scaling().replicas(),
                   rule.tasks().selector(),
-                  rule.port());
+                  rule.port(),
+                  rule.hosts().isEmpty() ? "" : ", host names " + String.join(", ", rule.hosts()));
       case ServiceEvent.Scaled e ->
           "%s scaled from %d to %d; open connections: %d."
               .formatted(who, recorded.before().wanted(), e.wanted(), e.connections());

@@ -73,7 +73,11 @@ public final class Retained {
 
   /** Of these it reads only the present values. */
   private static final Set<String> WITHOUT_HISTORY =
-      Set.of(CORE_STORES + "webhooks", CORE_STORES + "ports", CORE_STORES + "kubernetes");
+      Set.of(
+          CORE_STORES + "webhooks",
+          CORE_STORES + "ports",
+          CORE_STORES + "kubernetes",
+          CORE_STORES + "host-names");
 
   private Retained() {}
 

@@ -4,6 +4,8 @@ import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,6 +23,13 @@ final class ServiceAddCommand extends FleetCommand {
       required = true,
       description = "The port on which members accept connections.")
   private int port;
+
+  @Option(
+      names = "--host",
+      paramLabel = "NAME",
+      split = ",",
+      description = "A host name by which a reverse proxy routes to the service.")
+  private List<String> hosts = new ArrayList<>();
 
   @Option(
       names = "--replicas",
@@ -80,7 +89,8 @@ final class ServiceAddCommand extends FleetCommand {
             port,
             connections,
             idle,
-            drainTimeout);
+            drainTimeout,
+            hosts);
     return show(ServicesApi.ADD_SERVICE.at().body(body));
   }
 }

@@ -154,4 +154,13 @@ final class FleetDocumentTest {
     Path file = Files.write(folder.resolve("fleet.yaml"), content);
     return CommandLine.populateCommand(new FleetFileOptions(), "-f", file.toString()).read().file();
   }
+
+  @Test
+  void service_withoutHostNames_isSentWithoutTheField() throws IOException {
+    String service = "services:\n  web:\n    component: c\n    operation: o\n    port: 80\n";
+
+    assertThat(Json.write(read(service.getBytes(UTF_8)))).doesNotContain("hosts");
+    assertThat(Json.write(read((service + "    hosts: [a.example, no]").getBytes(UTF_8))))
+        .contains("\"hosts\":[\"a.example\",\"no\"]");
+  }
 }

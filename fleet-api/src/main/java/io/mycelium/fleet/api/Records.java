@@ -76,6 +76,9 @@ public final class Records {
 
   /** A missing number is read as 0, so a 0 that the field does not allow is written as missing. */
   private static boolean isUnset(Member member, Object value) {
+    if (member.field().added()) {
+      return value.equals(List.of());
+    }
     return value.equals(0)
         && member.component().getType().isPrimitive()
         && member.field().min() > 0

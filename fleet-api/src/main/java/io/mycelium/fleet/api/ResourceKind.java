@@ -58,7 +58,7 @@ public enum ResourceKind {
       "schedule component cron time-zone state next last reason", "state component", Scope.WORK),
   /** The rules that keep healthy replicas behind one port. */
   SERVICES(
-      "service component port replicas state healthy version reason",
+      "service component port hosts replicas state healthy version reason",
       "state component",
       Scope.WORK),
   /** The current failures, and those due within 30 days. */

@@ -1,12 +1,17 @@
 package io.mycelium.fleet.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import java.util.List;
 import java.util.Map;
 
-/** The route by which monitoring finds the replicas of services. */
+/** The routes by which monitoring and reverse proxies find services. */
 public final class DiscoveryApi {
+  /** The component to which a token is limited that may read the routes, but no work. */
+  public static final String ROUTES_COMPONENT = "mycelium.routes";
+
   public static final Operation<Void, TargetGroup[]> LIST_TARGETS =
       new Group("services")
           .get(
@@ -15,6 +20,15 @@ public final class DiscoveryApi {
               Body.json(TargetGroup[].class),
               "The healthy replicas of services, for the HTTP service discovery of Prometheus")
           .with(Detail.query("service", String.class, "Only the replicas of this service"));
+
+  public static final Operation<Void, JsonNode> GET_TRAEFIK_ROUTES =
+      new Group("services")
+          .get(
+              "/v1/discovery/traefik",
+              "getTraefikRoutes",
+              Body.json(JsonNode.class),
+              "All host names with the members' ports of their services, for the HTTP provider of Traefik")
+          .fails(ApiError.UNAVAILABLE);
 
   private DiscoveryApi() {}
 

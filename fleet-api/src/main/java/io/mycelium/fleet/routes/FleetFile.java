@@ -80,8 +80,40 @@ public record FleetFile(
       @Field(required = true, min = 1, max = 65_535) int port,
       @Field(orElse = "" + ServicesApi.DEFAULT_CONNECTIONS) int connections,
       @Field(orElse = "\"" + ServicesApi.DEFAULT_IDLE + "\"") String idle,
-      @Field(orElse = "\"" + ServicesApi.DEFAULT_DRAIN_TIMEOUT + "\"") String drainTimeout)
+      @Field(orElse = "\"" + ServicesApi.DEFAULT_DRAIN_TIMEOUT + "\"") String drainTimeout,
+      @Field(added = true, value = ServicesApi.HOSTS) List<String> hosts)
       implements ApiRecord, TaskFields {
+
+    /** A service without host names. */
+    public ServiceEntry(
+        String component,
+        String operation,
+        String versions,
+        @Nullable JsonNode input,
+        byte @Nullable [] inputBase64,
+        Map<String, JsonNode> options,
+        String on,
+        String replicas,
+        int port,
+        int connections,
+        String idle,
+        String drainTimeout) {
+      this(
+          component,
+          operation,
+          versions,
+          input,
+          inputBase64,
+          options,
+          on,
+          replicas,
+          port,
+          connections,
+          idle,
+          drainTimeout,
+          List.of());
+    }
+
     /** The rule of a request, whose fields have other names and defaults. */
     public static ServiceEntry of(ServicesApi.ServiceBody body) {
       TaskSubmission task = body.task();
@@ -97,7 +129,8 @@ public record FleetFile(
           body.port(),
           body.connections(),
           body.idle(),
-          body.drainTimeout());
+          body.drainTimeout(),
+          body.hosts());
     }
   }
 

@@ -25,6 +25,9 @@ public final class ServicesApi {
   /** The time that connections get to end, unless the service names one. */
   public static final String DEFAULT_DRAIN_TIMEOUT = "30s";
 
+  static final String HOSTS =
+      "The names by which a reverse proxy routes to it; each has one service";
+
   private static final Group API = new Group("services");
 
   public static final Operation<ServiceBody, Resource> ADD_SERVICE =
@@ -103,8 +106,64 @@ public final class ServicesApi {
       @Field(
               orElse = "\"" + DEFAULT_DRAIN_TIMEOUT + "\"",
               value = "How long a replica that is to stop may keep its connections")
-          String drainTimeout)
+          String drainTimeout,
+      @Field(added = true, value = HOSTS) List<String> hosts)
       implements ApiRecord {
+
+    /** A service without host names. */
+    public ServiceBody(
+        String name,
+        boolean replace,
+        String component,
+        String versions,
+        String operation,
+        byte @Nullable [] input,
+        @Nullable JsonNode inputJson,
+        Map<String, JsonNode> options,
+        String on,
+        String replicas,
+        int port,
+        int connections,
+        String idle,
+        String drainTimeout) {
+      this(
+          name,
+          replace,
+          component,
+          versions,
+          operation,
+          input,
+          inputJson,
+          options,
+          on,
+          replicas,
+          port,
+          connections,
+          idle,
+          drainTimeout,
+          List.of());
+    }
+
+    /** The same with these host names. */
+    public ServiceBody withHosts(List<String> names) {
+      return new ServiceBody(
+          name,
+          replace,
+          component,
+          versions,
+          operation,
+          input,
+          inputJson,
+          options,
+          on,
+          replicas,
+          port,
+          connections,
+          idle,
+          drainTimeout,
+          names);
+    }
+
     /** A service on any nodes, with the defaults. */
     public static ServiceBody of(
         String name, String component, String operation, String replicas, int port) {
@@ -151,8 +210,47 @@ public final class ServicesApi {
       @Field("As the members have last reported them") long openConnections,
       @Field("HOST:PORT of the members that listen") List<String> addresses,
       @Field("The replicas that get new connections") List<ReplicaFacts> endpoints,
-      @Field("The replicas that start or stop") List<ReplicaFacts> others)
-      implements ApiRecord {}
+      @Field("The replicas that start or stop") List<ReplicaFacts> others,
+      @Field(HOSTS) List<String> hosts)
+      implements ApiRecord {
+    /** A service without host names. */
+    public ServiceFacts(
+        String service,
+        String component,
+        int port,
+        String replicas,
+        String state,
+        int healthy,
+        int wanted,
+        String version,
+        String reason,
+        String versions,
+        String operation,
+        String on,
+        long openConnections,
+        List<String> addresses,
+        List<ReplicaFacts> endpoints,
+        List<ReplicaFacts> others) {
+      this(
+          service,
+          component,
+          port,
+          replicas,
+          state,
+          healthy,
+          wanted,
+          version,
+          reason,
+          versions,
+          operation,
+          on,
+          openConnections,
+          addresses,
+          endpoints,
+          others,
+          List.of());
+    }
+  }
 
   /** One replica of a service. */
   public record ReplicaFacts(

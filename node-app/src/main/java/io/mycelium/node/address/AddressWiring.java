@@ -7,15 +7,19 @@ import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.retention.Retained;
+import io.mycelium.fleet.routes.DiscoveryApi;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.context.MemberChannels;
 import io.mycelium.node.link.Purposes;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.runtime.health.AttemptPorts;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +31,9 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /** Wires the ports of services to the data plane and to the services' entities. */
 public final class AddressWiring implements AutoCloseable {
+  /** Two questions in a row fit into the five seconds that Traefik waits. */
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
   private final NodeContext context;
   private final ServicePorts ports;
   private final PrometheusTargets targets;
@@ -111,9 +118,29 @@ public final class AddressWiring implements AutoCloseable {
     return ports.whyTaken(port);
   }
 
-  /** The route for the HTTP service discovery of Prometheus. */
-  public Route discovery() {
-    return targets.route();
+  /** The routes that Prometheus and Traefik poll. */
+  public List<Route> discovery() {
+    ProxyRoutes routes =
+        new ProxyRoutes(
+            new ProxyRoutes.Ports(
+                ports::tables,
+                ports::address,
+                this::services,
+                name ->
+                    context
+                        .entities()
+                        .ask(
+                            ServiceCommand.KEY, name, ServiceCommand.Describe::new, ANSWER_LIMIT)));
+    return List.of(
+        targets.route(),
+        Route.of(DiscoveryApi.GET_TRAEFIK_ROUTES, _ -> TraefikFormat.of(routes.backends())));
+  }
+
+  private List<String> services() {
+    String prefix = Retained.prefixOf(ServiceCommand.KEY);
+    return context.journal().openIds(prefix, prefix, JournalReader.MAX_LIMIT).stream()
+        .map(Retained::nameOf)
+        .toList();
   }
 
   /** The metrics of the ports. */

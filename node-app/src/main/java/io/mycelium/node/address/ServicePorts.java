@@ -128,6 +128,15 @@ public final class ServicePorts implements AutoCloseable {
         .toList();
   }
 
+  /** HOST:PORT, if this member listens for the service. */
+  Optional<String> address(String name) {
+    return Optional.ofNullable(services.get(name))
+        .filter(service -> service.listeners().isListening())
+        .map(
+            service ->
+                NodeAddress.bracketed(settings.host()) + ":" + service.balancer().table().port());
+  }
+
   /** The metrics of all services. */
   public List<Metric> metrics() {
     return services.values().stream()
@@ -162,9 +171,7 @@ public final class ServicePorts implements AutoCloseable {
             table.serial(),
             service.connections().takePeak(),
             service.balancer().inUse(),
-            service.listeners().isListening()
-                ? NodeAddress.bracketed(settings.host()) + ":" + table.port()
-                : "",
+            address(name).orElse(""),
             service.listeners().problem());
     if (table.port() == 0 && report.connections() == 0) {
       services.remove(name);

@@ -9,6 +9,9 @@
  * ReplicaLinks} reaches a replica of another node through a channel of the data plane, at whose
  * other end {@code LocalReplicas} makes the connection on loopback. All I/O blocks on virtual
  * threads.
+ *
+ * <p>The tables also answer the polls of Prometheus ({@code PrometheusTargets}) and of a reverse
+ * proxy ({@code ProxyRoutes}).
  */
 @NullMarked
 package io.mycelium.node.address;

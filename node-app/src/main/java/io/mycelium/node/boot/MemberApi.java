@@ -146,7 +146,7 @@ final class MemberApi implements AutoCloseable {
     List<Route> routes = new ArrayList<>(named(dashboard.start(login, remote::call)));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files.routes());
-    routes.add(features.address.discovery());
+    routes.addAll(features.address.discovery());
     routes.addAll(kinds(regions, settings));
     routes.addAll(
         ErasureWiring.start(

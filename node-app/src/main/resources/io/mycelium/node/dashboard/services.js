@@ -39,7 +39,8 @@ export function serviceView(name) {
   return [
     header(service.service, badge(service.state), whyLink('services', service.service)),
     facts(['Component', componentLink(service.component)], ['Operation', service.operation],
-      ['Addresses', service.addresses.join(', ')], ['Replicas', service.replicas], ['Healthy', healthy(service)],
+      ['Host names', (service.hosts ?? []).join(', ')], ['Addresses', service.addresses.join(', ')],
+      ['Replicas', service.replicas], ['Healthy', healthy(service)],
       ['Open connections', String(service['open-connections'])], ['Reason', named(service.reason)]),
     section('Replicas',
       table([...service.endpoints, ...service.others], (is) => is.task, REPLICA_COLUMNS, empty('No replicas'))),

@@ -27,6 +27,7 @@ import java.util.Optional;
 final class RuleChecks {
   private static final Version SINCE = Version.parse("0.2.0");
   private static final Version OPERATING_SINCE = Version.parse("0.3.0");
+  private static final Version HOSTS_SINCE = Version.parse("0.3.0");
 
   private final ComponentRegistry registry;
   private final ResidentOrders residents;
@@ -51,7 +52,7 @@ final class RuleChecks {
 
   /** Checks a service, but not its port. */
   void check(ServiceName name, ServiceRule rule, Principal who) {
-    gate.refusal("a service", SINCE).ifPresent(Outcome::orThrow);
+    ofService(!rule.hosts().isEmpty(), gate).ifPresent(Outcome::orThrow);
     ResidentRule tasks = rule.tasks();
     checkTasks("service." + name, tasks, who);
     residents
@@ -76,6 +77,10 @@ final class RuleChecks {
     }
     NetworkTask body = new NetworkTask.RunComponent(rule.component(), rule.range(), rule.work());
     policy.refusal(new TaskId(id), body, who).ifPresent(Outcome::orThrow);
+  }
+
+  static Optional<Outcome.Refused> ofService(boolean hasHosts, VersionGate gate) {
+    return hasHosts ? gate.refusal("a host name", HOSTS_SINCE) : gate.refusal("a service", SINCE);
   }
 
   static Optional<Outcome.Refused> ofResident(int batch, boolean offline, VersionGate gate) {

@@ -6,6 +6,7 @@ import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.actors.service.ServiceRule;
+import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -14,12 +15,16 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
+import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +37,8 @@ final class ServiceOrders {
   private final TaskBoard tasks;
   private final RuleChecks checks;
   private final IntFunction<Optional<String>> whyTaken;
+  private final Function<String, KeyValueStore> locks;
+  private final InstantSource clock;
 
   ServiceOrders(KindPorts ports) {
     this.asking = ports.asking();
@@ -39,6 +46,8 @@ final class ServiceOrders {
     this.tasks = ports.tasks();
     this.checks = ports.checks();
     this.whyTaken = ports.whyTaken();
+    this.locks = who -> ports.context().store("host-names", who);
+    this.clock = ports.clock();
   }
 
   /** The rule of a request or a file; throws {@link IllegalArgumentException} if it is invalid. */
@@ -51,23 +60,21 @@ final class ServiceOrders {
             1),
         Scaling.parse(entry.replicas(), entry.connections(), Durations.parse(entry.idle())),
         entry.port(),
-        Durations.parse(entry.drainTimeout()));
+        Durations.parse(entry.drainTimeout()),
+        entry.hosts());
   }
 
   /** Checks and sets a rule. Synchronized, so that two requests to a node can't get one port. */
   synchronized Resource add(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
     checks.check(name, rule, who);
     checkPort(rule.port(), Set.of(name.value()));
-    return set(name, rule, replace, who);
+    return set(name, rule, replace, Set.of(), who);
   }
 
   /** Refuses a port of another program, or of a service other than those that are rearranged. */
   void checkPort(int port, Set<String> rearranged) {
     List<ServiceReply.Description> owners =
-        services.names().stream()
-            .flatMap(name -> ServiceQueries.find(asking, name).stream())
-            .filter(each -> each.rule().port() == port)
-            .toList();
+        services.all().filter(each -> each.rule().port() == port).toList();
     Optional<String> problem =
         owners.isEmpty()
             ? whyTaken.apply(port)
@@ -86,9 +93,60 @@ final class ServiceOrders {
     }
   }
 
-  /** Sets a rule that has passed {@link RuleChecks} and {@link #checkPort}. */
-  Resource set(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
+  /** The rules of the other services that have one of this rule's host names. */
+  Map<String, ServiceRule> rivals(ServiceName name, ServiceRule rule) {
+    if (rule.hosts().isEmpty()) {
+      return Map.of();
+    }
+    return services
+        .all()
+        .filter(
+            each ->
+                each.status() != ServiceReply.Status.REMOVING && !each.name().equals(name.value()))
+        .filter(each -> !Collections.disjoint(each.rule().hosts(), rule.hosts()))
+        .collect(Collectors.toMap(ServiceReply.Description::name, ServiceReply.Description::rule));
+  }
+
+  /**
+   * Sets a rule that has passed {@link RuleChecks} and {@link #checkPort}.
+   *
+   * @param yielding the services from which it may take host names
+   */
+  Resource set(
+      ServiceName name, ServiceRule rule, boolean replace, Set<String> yielding, Principal who) {
     KindRefusals.requireRoom(ResourceKind.SERVICES, services.names(), name.value(), MAX_SERVICES);
+    if (rule.hosts().isEmpty()) {
+      return store(name, rule, replace, who);
+    }
+    return new HostNameLock(locks.apply(who.name()), clock, HostNameLock.WAIT_LIMIT)
+        .holding(() -> freeHosts(name, rule, yielding, who), () -> store(name, rule, replace, who));
+  }
+
+  private void freeHosts(ServiceName name, ServiceRule rule, Set<String> yielding, Principal who) {
+    Map<String, ServiceRule> rivals = rivals(name, rule);
+    rivals.forEach(
+        (rival, its) -> {
+          if (!yielding.contains(rival)) {
+            throw new ApiException(
+                ApiError.CONFLICT,
+                "host name %s belongs to service '%s'; choose another, or replace that service's rule by one without it"
+                    .formatted(
+                        its.hosts().stream()
+                            .filter(rule.hosts()::contains)
+                            .findFirst()
+                            .orElseThrow(),
+                        rival));
+          }
+        });
+    rivals.forEach(
+        (rival, its) -> {
+          List<String> kept =
+              its.hosts().stream().filter(is -> !rule.hosts().contains(is)).toList();
+          var _ = store(new ServiceName(rival), its.withHosts(kept), true, who);
+        });
+  }
+
+  private Resource store(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
     Cause cause = cause(who, "add-service");
     return order(name, replyTo -> new ServiceCommand.Add(rule, replace, cause, replyTo));
   }

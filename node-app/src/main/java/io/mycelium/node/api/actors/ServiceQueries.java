@@ -5,6 +5,7 @@ import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceReply;
+import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.distribution.extension.JsonFields;
@@ -20,12 +21,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and describes services. Calls block, and may throw {@link UnavailableException}. */
 record ServiceQueries(EntityClient asking) implements Listing {
   List<String> names() {
     return asking.names(ServiceCommand.KEY).open();
+  }
+
+  /** All services; fails if one does not answer. */
+  Stream<ServiceReply.Description> all() {
+    return names().stream().flatMap(name -> find(asking, name).stream());
+  }
+
+  /** A service that is not being removed. */
+  Optional<ServiceRule> rule(String name) {
+    return find(asking, name)
+        .filter(each -> each.status() != ServiceReply.Status.REMOVING)
+        .map(ServiceReply.Description::rule);
   }
 
   @Override
@@ -82,7 +96,8 @@ record ServiceQueries(EntityClient asking) implements Listing {
             service.connections(),
             service.addresses(),
             endpoints,
-            replicas(service, false)));
+            replicas(service, false),
+            service.rule().hosts()));
   }
 
   /** The present and the stopped replicas, oldest first; {@code tasks} knows when they ended. */

@@ -5,7 +5,6 @@ import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceEvent;
 import io.mycelium.actors.service.ServiceName;
-import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.actors.service.ServiceState;
 import io.mycelium.fleet.api.Principal;
@@ -37,12 +36,7 @@ record ServiceSection(
 
   @Override
   public Map<String, ServiceEntry> stored() {
-    return Section.byName(
-        services.names(),
-        name ->
-            ServiceQueries.find(services.asking(), name)
-                .filter(each -> each.status() != ServiceReply.Status.REMOVING)
-                .map(each -> entry(each.rule())));
+    return Section.byName(services.names(), name -> services.rule(name).map(this::entry));
   }
 
   @Override
@@ -64,7 +58,8 @@ record ServiceSection(
         rule.port(),
         rule.scaling().connections(),
         Durations.typed(rule.scaling().idle()),
-        Durations.typed(rule.drainTimeout()));
+        Durations.typed(rule.drainTimeout()),
+        rule.hosts());
   }
 
   @Override
@@ -84,10 +79,23 @@ record ServiceSection(
                 "service '%s' has port %d too; choose another port, or remove that service"
                     .formatted(other, each.port()));
           }
+          for (String host : rule.hosts()) {
+            if (each.hosts().contains(host) && !other.equals(name)) {
+              throw new IllegalArgumentException(
+                  "service '%s' has the host name %s too; leave it to one of them"
+                      .formatted(other, host));
+            }
+          }
         });
     checks.check(service, rule, who);
     orders.checkPort(rule.port(), Set.copyOf(services.names()));
-    return () -> orders.set(service, rule, true, who);
+    Set<String> yielding = orders.rivals(service, rule).keySet();
+    return () -> {
+      // Yielding a host name may have been its whole change, and a repetition would end a rollback.
+      if (!services.rule(name).equals(Optional.of(rule))) {
+        var _ = orders.set(service, rule, true, yielding, who);
+      }
+    };
   }
 
   @Override

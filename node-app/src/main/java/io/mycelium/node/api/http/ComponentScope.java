@@ -13,6 +13,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.DiscoveryApi;
 import io.mycelium.fleet.routes.ExtensionsApi;
 import io.mycelium.fleet.routes.FilesApi;
 import io.mycelium.fleet.routes.JobsApi;
@@ -108,6 +109,14 @@ public final class ComponentScope {
     if (operation == null
         ? route.template().equals(Protocol.DASHBOARD_CODES)
         : OPEN.contains(operation)) {
+      return;
+    }
+    if (DiscoveryApi.GET_TRAEFIK_ROUTES.equals(operation)) {
+      // A filtered answer would make the proxy drop the other routes.
+      if (!request.who().mayUse(DiscoveryApi.ROUTES_COMPONENT)) {
+        throw refusal(
+            request, "this route needs a token with --components " + DiscoveryApi.ROUTES_COMPONENT);
+      }
       return;
     }
     List<String> concerned =

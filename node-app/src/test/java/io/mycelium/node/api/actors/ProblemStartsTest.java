@@ -93,7 +93,7 @@ final class ProblemStartsTest {
         new ServiceRule(RULE, new Scaling(1, 1, 1, Duration.ofMinutes(1)), 80, Duration.ZERO);
     return WorkProblems.of(
         new ServiceReply.Description(
-            "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), null),
+            "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), null, null),
         history(reader, ServiceActor.EVENTS));
   }
 
