@@ -21,6 +21,8 @@ public enum ProblemCode {
   SERVICE_FAILING,
   /** An update or a restart of a service has failed, and the old replicas go on. */
   UPDATE_FAILED,
+  /** A service has a host name that another has too. */
+  HOST_NAME_SHARED,
   /** A resident does not run on all of its nodes. */
   RESIDENT_FAILING,
   /** The last run of a schedule failed. */

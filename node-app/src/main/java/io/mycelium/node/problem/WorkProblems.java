@@ -14,9 +14,12 @@ import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.fleet.api.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -31,6 +34,9 @@ public final class WorkProblems {
   static final Duration START_GRACE = Duration.ofMinutes(5);
 
   private static final Duration SILENCE_GRACE = Duration.ofMinutes(1);
+
+  /** Services answer at different moments, so a name that moves may be seen with both. */
+  private static final Duration MOVE_GRACE = Duration.ofSeconds(15);
 
   private WorkProblems() {}
 
@@ -79,6 +85,33 @@ public final class WorkProblems {
           case REMOVING, RUNNING, IDLE -> Optional.empty();
         };
     return found.map(each -> each.of(service.rule().tasks().component()));
+  }
+
+  /** A finding for each service and each of its host names that another service has too. */
+  public static List<Finding> ofHostNames(List<ServiceReply.Description> services) {
+    Map<String, List<ServiceReply.Description>> owners = new TreeMap<>();
+    for (ServiceReply.Description service : services) {
+      if (service.status() != ServiceReply.Status.REMOVING) {
+        for (String host : service.rule().hosts()) {
+          owners.computeIfAbsent(host, _ -> new ArrayList<>()).add(service);
+        }
+      }
+    }
+    owners.values().removeIf(all -> all.size() == 1);
+    List<Finding> found = new ArrayList<>();
+    owners.forEach((host, all) -> all.forEach(each -> found.add(shared(host, each))));
+    return found;
+  }
+
+  private static Finding shared(String host, ServiceReply.Description service) {
+    return Finding.of(
+            ProblemCode.HOST_NAME_SHARED,
+            "service/" + service.name(),
+            "another service has the host name %s too, and only one gets its requests"
+                .formatted(host),
+            "'mycelium get services' lists the names; repeat 'mycelium service add' for one of the services with --replace, and without that name")
+        .of(service.rule().tasks().component())
+        .after(MOVE_GRACE);
   }
 
   private static Onsets.Mark failure(ServiceEvent event) {

@@ -100,6 +100,14 @@ final class ProxyRoutesTest {
   }
 
   @Test
+  void name_ofTwoServices_hasOneRouter_toTheLastOfThem() {
+    tables.addFirst(new Table("docs", 1, 80, List.of(), HOSTS));
+
+    assertThat(TraefikFormat.of(routes.backends()).at("/http/routers").findValuesAsText("service"))
+        .containsExactly("web");
+  }
+
+  @Test
   void member_thatMayLackATableWithNames_refuses() {
     journalIsDown = true;
     assertThatThrownBy(routes::backends).hasMessageContaining("the journal can't be reached");

@@ -187,14 +187,25 @@ public final class EntityChecks {
   }
 
   private List<Finding> services() {
-    return work(
-        new Kind<>(
-            "service", ProblemCode.SERVICE_FAILING, ServiceCommand.KEY, ServiceOrders.MAX_SERVICES),
-        ServiceCommand.Describe::new,
-        (String name, ServiceReply reply) ->
-            reply instanceof ServiceReply.Description service
-                ? WorkProblems.of(service, history(ServiceCommand.KEY, name, ServiceActor.EVENTS))
-                : Optional.empty());
+    List<ServiceReply.Description> described = new ArrayList<>();
+    List<Finding> found =
+        work(
+            new Kind<>(
+                "service",
+                ProblemCode.SERVICE_FAILING,
+                ServiceCommand.KEY,
+                ServiceOrders.MAX_SERVICES),
+            ServiceCommand.Describe::new,
+            (String name, ServiceReply reply) -> {
+              if (!(reply instanceof ServiceReply.Description service)) {
+                return Optional.empty();
+              }
+              described.add(service);
+              return WorkProblems.of(
+                  service, history(ServiceCommand.KEY, name, ServiceActor.EVENTS));
+            });
+    found.addAll(WorkProblems.ofHostNames(described));
+    return found;
   }
 
   private List<Finding> residents() {

@@ -140,6 +140,35 @@ final class ProblemStartsTest {
     assertThat(service(onsets, ServiceReply.Status.ROLLED_BACK)).isEmpty();
   }
 
+  private static ServiceReply.Description named(
+      String name, ServiceReply.Status status, String... hosts) {
+    Scaling scaling = new Scaling(1, 1, 1, Duration.ofMinutes(1));
+    ServiceRule rule = new ServiceRule(RULE, scaling, 80, Duration.ZERO, List.of(hosts));
+    return new ServiceReply.Description(
+        name, rule, status, "", 1, 0, List.of(), List.of(), null, null);
+  }
+
+  @Test
+  void hostName_ofTwoServices_isAProblemOfBoth_afterAGrace() {
+    List<Finding> found =
+        WorkProblems.ofHostNames(
+            List.of(
+                named("docs", ServiceReply.Status.IDLE, "docs.example", "shop.example"),
+                named("web", ServiceReply.Status.RUNNING, "shop.example"),
+                named("former", ServiceReply.Status.REMOVING, "blog.example"),
+                named("blog", ServiceReply.Status.RUNNING, "blog.example")));
+
+    assertThat(found)
+        .allSatisfy(
+            each -> {
+              assertThat(each.problem().says()).contains("shop.example");
+              assertThat(each.problem().component()).isEqualTo("app");
+              assertThat(each.grace()).isPositive();
+            })
+        .map(each -> each.problem().id())
+        .containsExactly("host-name-shared:service/docs", "host-name-shared:service/web");
+  }
+
   @Test
   void resident_failsSinceTheFirstFailureInARow() {
     int hour = 0;
