@@ -21,6 +21,7 @@ class VersionsTest {
           """
           pom.xml,                         <artifactId>mycelium</artifactId>\\s*<version>
           pom.xml,                         <program.version>
+          clients/python/pyproject.toml,   \\nversion\\s=\\s.
           docker/Dockerfile,               ARG VERSION=
           docker/Dockerfile,               --tag mycelium:
           docker/compose.yaml,             MYCELIUM_IMAGE:-mycelium:

@@ -1,0 +1,96 @@
+"""Finds local input files, by the names that a task sees. Nothing is read yet."""
+
+import glob
+import os
+import re
+import stat
+from collections.abc import Iterable, Iterator
+from itertools import islice
+from pathlib import Path
+
+from ._errors import RefusedError
+from ._files import MAX_FILES, check_names
+
+StrPath = str | os.PathLike[str]
+Paths = StrPath | Iterable[StrPath]
+
+_MAX_FILE_BYTES = 10 << 30
+
+
+def task_inputs(paths: Paths) -> dict[str, Path]:
+    """A file keeps its last name, and the files of a folder their paths from its name on."""
+    files: dict[str, Path] = {}
+    for given in [paths] if isinstance(paths, str | os.PathLike) else paths:
+        if not os.fspath(given):
+            raise RefusedError("a path is empty; name a file or a folder")
+        path = _absolute(given)
+        found = list(islice(_walk(path, frozenset()), MAX_FILES + 1))
+        if not found:
+            raise RefusedError(f"the folder {path} has no files; leave it out")
+        for file in found:
+            name = file.relative_to(path.parent).as_posix()
+            if not files.setdefault(name, file).samefile(file):
+                raise RefusedError(
+                    f"{files[name]} and {file} would both be the input '{name}'; rename one, or"
+                    " give the folders that hold them"
+                )
+    return _checked(dict(sorted(files.items())))
+
+
+def job_inputs(each: Paths) -> dict[str, Path]:
+    """The files by their paths from the glob's fixed part, or from the folder that has them all."""
+    if isinstance(each, str | os.PathLike):
+        return _checked(_matching(os.fspath(each)))
+    files = [_absolute(file) for file in islice(each, MAX_FILES + 1)]
+    if not files:
+        raise RefusedError("the job has no files; give at least one")
+    base = os.path.commonpath([file.parent for file in files])
+    names = [file.relative_to(base).as_posix() for file in files]
+    check_names(names)
+    return _checked(dict(zip(names, files, strict=True)))
+
+
+def _absolute(given: StrPath) -> Path:
+    path = Path(given).absolute()
+    # A link keeps its own name, but '..' after a link leads to the parent of its target.
+    return path.resolve() if path.name == ".." else path.parent.resolve() / path.name
+
+
+def _matching(pattern: str) -> dict[str, Path]:
+    fixed = re.split(r"[*?\[]", pattern, maxsplit=1)[0]
+    cut = max(fixed.rfind("/"), fixed.rfind(os.sep)) + 1
+    base = Path(pattern[:cut]).expanduser()
+    found = glob.iglob(pattern[cut:], root_dir=base, recursive=True)  # noqa: PTH207
+    # Unlike Path.glob, this leaves out hidden files, as a shell does.
+    names = islice((Path(n).as_posix() for n in found if not (base / n).is_dir()), MAX_FILES + 1)
+    files = {name: base / name for name in sorted(names)}
+    if not files:
+        raise RefusedError(
+            f"'{pattern}' matches no file in {base.absolute()}; give a glob like 'books/*.txt',"
+            " or 'books/**' with subfolders"
+        )
+    return files
+
+
+def _walk(path: Path, above: frozenset[Path]) -> Iterator[Path]:
+    if not path.is_dir():
+        yield path
+    elif (real := path.resolve()) in above:
+        raise RefusedError(f"the link {path} leads to a folder that holds it; remove the link")
+    else:
+        for child in path.iterdir():
+            yield from _walk(child, above | {real})
+
+
+def _checked(files: dict[str, Path]) -> dict[str, Path]:
+    check_names(files)
+    for file in files.values():
+        found = file.stat()
+        if not stat.S_ISREG(found.st_mode):
+            raise RefusedError(f"{file} is not a regular file; write its content to one")
+        if found.st_size > _MAX_FILE_BYTES:
+            raise RefusedError(
+                f"{file} has {found.st_size} bytes; the limit is 10 GiB, so split or compress it"
+            )
+        file.open("rb").close()
+    return files

@@ -1,0 +1,168 @@
+"""A task that the fleet has accepted."""
+
+from collections.abc import Iterator
+from itertools import islice
+from pathlib import Path
+from typing import Any
+
+from ._api import Api, route
+from ._credentials import Json
+from ._deadline import Deadline
+from ._errors import FailedError, RefusedError, WaitTimeoutError
+from ._folder import Folder
+from ._inputs import StrPath
+from ._logs import follow_log, log_end, read_log
+from ._outputs import Outputs
+from ._progress import Listener, Meter
+
+ENDED = ("succeeded", "failed", "cancelled")
+
+_MAX_FAILURES = 10
+# Short enough that proxies keep a request open.
+_WAIT_SECONDS = 20
+
+
+class Task:
+    """One run of an operation or a pipeline, much like a `concurrent.futures.Future`.
+
+    The task goes on when your program ends; `Fleet.task(task.id)` returns to it. A method with a
+    `timeout` waits for the task's end, also while no node answers. After that many seconds it
+    raises WaitTimeoutError, or UndecidedError if the fleet is still away.
+    """
+
+    def __init__(self, api: Api, listener: Listener, id: str, facts: Json | None = None) -> None:
+        self.id = id
+        self._api = api
+        self._listener = listener
+        self._success = facts if facts and facts["state"] == "succeeded" else None
+
+    def __repr__(self) -> str:
+        return f"<Task {self.id}>"
+
+    def facts(self) -> dict[str, Any]:
+        """What `mycelium describe task` shows now, such as "state", "node" and "outputs"."""
+        return dict(self._api.get(route("tasks", self.id))["facts"])
+
+    def done(self) -> bool:
+        """Whether the task has succeeded, has failed or was cancelled."""
+        return self.facts()["state"] in ENDED
+
+    def wait(self, timeout: float | None = None) -> str:
+        """Waits, and returns "succeeded", "failed" or "cancelled"."""
+        return str(self._ended(timeout)["state"])
+
+    def result(self, timeout: float | None = None) -> bytes:
+        """Waits, and returns the result, which is a program's standard output.
+
+        Raises FailedError, with the end of the log, unless the task has succeeded.
+        """
+        return self._outputs(timeout, partial=False).result()
+
+    def download(
+        self,
+        folder: StrPath,
+        *,
+        overwrite: bool = False,
+        partial: bool = False,
+        timeout: float | None = None,
+    ) -> list[Path]:
+        """Waits, fetches the output files into the folder, and returns their paths.
+
+        A file appears only when it is whole and has its digest. Nothing is written if a link is in
+        the way, or without `overwrite` a file with other content. Raises FailedError unless the
+        task has succeeded; with `partial`, it fetches whatever such a task has left instead.
+        """
+        Path(folder).mkdir(parents=True, exist_ok=True)
+        return self._outputs(timeout, partial=partial).save(Folder(Path(folder), overwrite))
+
+    def logs(
+        self, *, follow: bool = False, tail: int | None = None, attempt: int | None = None
+    ) -> Iterator[str]:
+        """The lines that the latest attempt has logged so far, or only the last `tail` of them.
+
+        With `follow`, the lines of all attempts as they come, until the task ends.
+        """
+        return (follow_log if follow else read_log)(self._api, self.id, attempt, tail)
+
+    def steps(self) -> dict[str, dict[str, Any]]:
+        """The steps of a pipeline by name, each with "state", "ran", "reused" and "failed"."""
+        return self._steps(None)
+
+    def cancel(self) -> bool:
+        """Asks the task to stop, also if it runs. False if it has succeeded or failed before."""
+        try:
+            self._api.post(route("tasks", self.id, "cancel"))
+        except RefusedError as e:
+            if e.code != "conflict":
+                raise
+            return bool(self.facts()["state"] == "cancelled")
+        return True
+
+    def _steps(self, deadline: Deadline | None) -> dict[str, Json]:
+        steps = self._api.get(route("tasks", self.id, "steps"), deadline)["items"]
+        return {step["name"]: step["facts"] for step in steps}
+
+    def _ended(self, timeout: float | None) -> Json:
+        deadline = Deadline(timeout)
+        meter = Meter(self._listener, f"task {self.id}")
+        while self._success is None:
+            pace = Deadline(0.15)
+            wait = min(deadline.left(), 1 if self._listener else _WAIT_SECONDS)
+            target = route("tasks", self.id, wait=f"{int(wait * 1000)}ms")
+            facts: Json = self._api.get(target, deadline)["facts"]
+            if self._listener:
+                meter.report(*self._progress(facts, deadline), is_last=facts["state"] in ENDED)
+            if facts["state"] == "succeeded":
+                self._success = facts
+            elif facts["state"] in ENDED:
+                return facts
+            elif deadline.is_over():
+                raise WaitTimeoutError(
+                    f"task {self.id} is {_state(facts)} after {timeout} s; wait again, or"
+                    " cancel it",
+                    "timeout",
+                    self.id,
+                )
+            else:
+                # A busy node answers without waiting.
+                deadline.pause(pace.left())
+        return self._success
+
+    def _progress(self, facts: Json, deadline: Deadline) -> tuple[int, int, str]:
+        steps = self._steps(deadline) if _is_pipeline(facts) else {}
+        if not steps:
+            part = 1 if facts["state"] == "succeeded" else facts.get("progress", 0)
+            return int(part * 100), 100, _state(facts)
+        ended = {name: s["ran"] + s["reused"] + s["failed"] for name, s in steps.items()}
+        counts = ", ".join(f"{name} {ended[name]}/{s['items']}" for name, s in steps.items())
+        return sum(ended.values()), sum(step["items"] for step in steps.values()), counts
+
+    def _outputs(self, timeout: float | None, *, partial: bool) -> Outputs:
+        facts = self._ended(timeout)
+        if facts["state"] != "succeeded" and not partial:
+            why = facts.get("message") or facts.get("reason", "")
+            logs = (
+                "".join(islice(self._failed_items(), _MAX_FAILURES)) if _is_pipeline(facts) else ""
+            )
+            raise FailedError(
+                f"task {self.id} {facts['state']}: {why}{logs or log_end(self._api, self.id)}",
+                facts.get("code") or facts["state"],
+                self.id,
+            )
+        return Outputs(self._api, self._listener, self.id, facts)
+
+    def _failed_items(self) -> Iterator[str]:
+        for name in (name for name, step in self.steps().items() if step["failed"]):
+            failed = self._api.get(route("tasks", self.id, "steps", name, state="failed"))
+            for item in (each["facts"] for each in failed["items"] if each["facts"]["task"]):
+                label = f"{name} {item['item']}".strip()
+                yield f"\n  {label} (task {item['task']}){log_end(self._api, item['task'])}"
+
+
+def _state(facts: Json) -> str:
+    reason = facts.get("reason", "").partition("\n")[0]
+    return f"{facts['state']} ({reason})" if reason else str(facts["state"])
+
+
+def _is_pipeline(facts: Json) -> bool:
+    return any(need.partition(" ")[0] == "pipelines" for need in facts.get("loads", [])[:1])
