@@ -79,6 +79,7 @@ final class LauncherTest {
     FakeCheckout.script(temp.resolve("tools/mvn"), "echo \"maven $*\"");
 
     assertThat(checkout.refused("lint")).contains("apt-get install shellcheck", "lint java");
+    assertThat(checkout.refused("lint", "python")).contains("ruff or mypy is missing");
     assertThat(checkout.refused("lint", "jav")).contains("no linter 'jav'");
     assertThat(checkout.done("lint", "java")).contains("-Plint");
   }
