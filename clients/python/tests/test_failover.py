@@ -1,6 +1,7 @@
 """Nodes that are dead, frozen or busy, and answers that are lost."""
 
 import json
+from unittest import mock
 
 from support import LIMIT, NODES, Cut, FleetTest
 
@@ -52,6 +53,29 @@ class FailoverTest(FleetTest):
 
         task = self.fleet.submit("probe", "echo", b"once", id=caught.exception.id)
         self.assertEqual((lost, task.result(LIMIT)), ([task.id], b"once"))
+
+    def test_undecided_upload_and_wait_name_the_id_too(self):
+        fleet = self.client(self.relay(lambda _: Cut()), patience=0)
+        file = self.write("input", "x")
+        for call in (
+            lambda: fleet.submit("probe", "copy", files=file, id="mine"),
+            lambda: fleet.map("probe", "echo", [1], id="mine"),
+            lambda: fleet.map_files("probe", "copy", [file], id="mine"),
+            lambda: fleet.task("mine").result(timeout=0),
+            lambda: fleet.job("mine").download(self.work / "out", timeout=0),
+        ):
+            with self.raises(UndecidedError, "unreachable") as caught:
+                call()
+            self.assertEqual(caught.exception.id, "mine")
+
+    def test_interrupted_call_names_the_work_that_may_go_on(self):
+        with (
+            mock.patch("socket.socket.send", side_effect=KeyboardInterrupt),
+            self.assertLogs("mycelium") as log,
+            self.assertRaises(KeyboardInterrupt),
+        ):
+            self.fleet.job("mine").results()
+        self.assertIn("fleet.job('mine')", log.output[0])
 
     def test_dead_and_frozen_nodes_are_left(self):
         silent = [self.silent_port(listens=False), self.silent_port(listens=True)]

@@ -8,6 +8,7 @@ import json
 import logging
 import weakref
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from http.client import HTTPException, HTTPResponse
 from typing import TypeVar
@@ -35,6 +36,19 @@ def route(*parts: object, **query: object) -> str:
     given = urlencode({name: value for name, value in query.items() if value is not None})
     path = "/".join(quote(str(part), safe="") for part in parts)
     return f"/v1/{path}?{given}" if given else f"/v1/{path}"
+
+
+@contextmanager
+def concerning(kind: str, id: str) -> Iterator[None]:
+    """Names the task or job that may go on after a call has broken off, lest it be run twice."""
+    try:
+        yield
+    except UndecidedError as e:
+        e.id = id
+        raise
+    except KeyboardInterrupt:
+        LOG.warning("nothing is cancelled; if it was submitted, fleet.%s(%r) finds it", kind, id)
+        raise
 
 
 class Api:

@@ -8,7 +8,7 @@ class MyceliumError(Exception):
 
     `code` is stable: the API's error code, a task's failure code, or one of the client's own,
     which are `no-fleet`, `unreachable`, `untrusted`, `damaged`, `exists`, `gone` and `timeout`.
-    `id` names the task or job that was submitted or awaited, and is empty otherwise.
+    `id` names the task or job whose submission or wait is undecided, has failed or has timed out.
     """
 
     def __init__(self, message: str, code: str = "invalid", id: str = "") -> None:

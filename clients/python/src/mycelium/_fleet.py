@@ -6,7 +6,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 from ._access import choose
-from ._api import Api, route
+from ._api import Api, concerning, route
 from ._bodies import Args, Option, checked_id, encode_input, encode_options, pages, value_items
 from ._credentials import Json, Token
 from ._errors import RefusedError, UndecidedError
@@ -97,8 +97,9 @@ class Fleet:
                 `time_limit=60`, `after=[task]`, `after_job=job` or `where={"disk": "ssd"}`.
         """
         id = f"task-{uuid.uuid4()}" if id is None else checked_id(id)
-        body = self._work(component, operation, args, files, versions, options)
-        return self.task(self._start("tasks", id, {"id": id, **body})["name"])
+        with concerning("task", id):
+            body = self._work(component, operation, args, files, versions, options)
+            return self.task(self._start("tasks", id, {"id": id, **body})["name"])
 
     def map(
         self,
@@ -121,9 +122,10 @@ class Fleet:
         `batch=100` suits short programs. The other arguments are those of `submit`.
         """
         items = value_items(values, key, args or {})
-        job = self._check_job(component, operation, id, versions, parallel)
-        work = self._work(component, operation, b"", files, versions, options)
-        return self._start_job(job, work, items)
+        with concerning("job", id := _job_id(id)):
+            job = self._check_job(component, operation, id, versions, parallel)
+            work = self._work(component, operation, b"", files, versions, options)
+            return self._start_job(job, work, items)
 
     def map_files(
         self,
@@ -145,13 +147,14 @@ class Fleet:
         gets `files`. The other arguments are those of `map`.
         """
         found = job_inputs(each)
-        job = self._check_job(component, operation, id, versions, parallel)
-        work = self._work(component, operation, args, files, versions, options)
-        items = [
-            {"name": file.name, "files": [file._replace(name=Path(file.name).name).to_json()]}
-            for file in Upload(self._api, self._listener, found).run()
-        ]
-        return self._start_job(job, work, items)
+        with concerning("job", id := _job_id(id)):
+            job = self._check_job(component, operation, id, versions, parallel)
+            work = self._work(component, operation, args, files, versions, options)
+            items = [
+                {"name": file.name, "files": [file._replace(name=Path(file.name).name).to_json()]}
+                for file in Upload(self._api, self._listener, found).run()
+            ]
+            return self._start_job(job, work, items)
 
     def pipeline(
         self, file: StrPath, *, files: Paths = (), id: str | None = None, dry_run: bool = False
@@ -198,12 +201,10 @@ class Fleet:
         return work | {"files": [file.to_json() for file in stored]}
 
     def _check_job(
-        self, component: str, operation: str, id: str | None, versions: str, parallel: int | None
+        self, component: str, operation: str, id: str, versions: str, parallel: int | None
     ) -> Json:
         """The fields of a job itself. Refuses what would fail only after the upload."""
-        if id is None:
-            id = f"{datetime.now(timezone.utc):%Y%m%d-%H%M%S}-{uuid.uuid4().hex[:12]}"
-        job: Json = {"name": checked_id(id, _MAX_JOB_ID)}
+        job: Json = {"name": id}
         if parallel is not None:
             if not 1 <= parallel <= _MAX_PARALLEL:
                 raise RefusedError(f"parallel is {parallel}; give 1 to {_MAX_PARALLEL}")
@@ -235,5 +236,10 @@ class Fleet:
                 f"{id} may have been submitted: {e.message}. Repeat the call with id={id!r},"
                 " which starts nothing twice",
                 e.code,
-                id,
             ) from None
+
+
+def _job_id(given: str | None) -> str:
+    if given is None:
+        return f"{datetime.now(timezone.utc):%Y%m%d-%H%M%S}-{uuid.uuid4().hex[:12]}"
+    return checked_id(given, _MAX_JOB_ID)

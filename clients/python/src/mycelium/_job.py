@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ._api import Api, route
+from ._api import Api, concerning, route
 from ._credentials import Json
 from ._deadline import Deadline
 from ._errors import FailedError, RefusedError, WaitTimeoutError
@@ -45,8 +45,9 @@ class Job:
 
     def wait(self, timeout: float | None = None) -> str:
         """Waits, and returns "succeeded", "failed" or "cancelled"."""
-        for facts in self._watch(Deadline(timeout)):
-            state: str = facts["state"]
+        with concerning("job", self.id):
+            for facts in self._watch(Deadline(timeout)):
+                state: str = facts["state"]
         return state
 
     def results(self, timeout: float | None = None) -> list[bytes]:
@@ -54,20 +55,22 @@ class Job:
 
         Raises FailedError unless all have succeeded; `as_completed` then gives the others.
         """
-        results = {
-            item["number"]: self._outputs(item).result()
-            for item in self._succeeded(timeout, or_raise=True)
-        }
+        with concerning("job", self.id):
+            results = {
+                item["number"]: self._outputs(item).result()
+                for item in self._succeeded(timeout, or_raise=True)
+            }
         return [results[number] for number in sorted(results)]
 
     def as_completed(self, timeout: float | None = None) -> Iterator[tuple[str, Task]]:
         """Yields the name and the task of each item as it succeeds, and in the end those that
         have failed. Items that a cancelled job has not started are left out.
         """
-        for item in self._succeeded(timeout, or_raise=False):
-            task = self._task_of(item)
-            yield item["item"], Task(self._api, self._listener, task["name"], task["facts"])
-        yield from self.tasks("failed").items()
+        with concerning("job", self.id):
+            for item in self._succeeded(timeout, or_raise=False):
+                task = self._task_of(item)
+                yield item["item"], Task(self._api, self._listener, task["name"], task["facts"])
+            yield from self.tasks("failed").items()
 
     def download(
         self, folder: StrPath, *, overwrite: bool = False, timeout: float | None = None
@@ -77,7 +80,10 @@ class Job:
         An item gets a folder of its name, with its result as `stdout`, by the rules of
         `Task.download`. One that fails or is refused raises only after all others are there.
         """
-        root = Folder(Path(folder), overwrite)
+        with concerning("job", self.id):
+            return self._save(Folder(Path(folder), overwrite), timeout)
+
+    def _save(self, root: Folder, timeout: float | None) -> list[Path]:
         root.root.mkdir(parents=True, exist_ok=True)
         paths: dict[int, list[Path]] = {}
         refused: list[RefusedError] = []

@@ -5,7 +5,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from ._api import Api, route
+from ._api import Api, concerning, route
 from ._credentials import Json
 from ._deadline import Deadline
 from ._errors import FailedError, RefusedError, WaitTimeoutError
@@ -49,14 +49,16 @@ class Task:
 
     def wait(self, timeout: float | None = None) -> str:
         """Waits, and returns "succeeded", "failed" or "cancelled"."""
-        return str(self._ended(timeout)["state"])
+        with concerning("task", self.id):
+            return str(self._ended(timeout)["state"])
 
     def result(self, timeout: float | None = None) -> bytes:
         """Waits, and returns the result, which is a program's standard output.
 
         Raises FailedError, with the end of the log, unless the task has succeeded.
         """
-        return self._outputs(timeout, partial=False).result()
+        with concerning("task", self.id):
+            return self._outputs(timeout, partial=False).result()
 
     def download(
         self,
@@ -73,14 +75,15 @@ class Task:
         task has succeeded; with `partial`, it fetches whatever such a task has left instead.
         """
         Path(folder).mkdir(parents=True, exist_ok=True)
-        return self._outputs(timeout, partial=partial).save(Folder(Path(folder), overwrite))
+        with concerning("task", self.id):
+            return self._outputs(timeout, partial=partial).save(Folder(Path(folder), overwrite))
 
     def logs(
         self, *, follow: bool = False, tail: int | None = None, attempt: int | None = None
     ) -> Iterator[str]:
         """The lines that the latest attempt has logged so far, or only the last `tail` of them.
 
-        With `follow`, the lines of all attempts as they come, until the task ends.
+        With `follow`, also further lines and attempts as they come, until the task ends.
         """
         return (follow_log if follow else read_log)(self._api, self.id, attempt, tail)
 
