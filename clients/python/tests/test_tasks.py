@@ -35,8 +35,10 @@ class TaskTest(FleetTest):
     def test_id_names_one_task(self):
         first = self.fleet.submit("probe", "echo", {"a": 1, "b": 2}, id="once")
         first.wait(LIMIT)
-        again = self.fleet.submit("probe", "echo", {"b": 2, "a": 1}, id="once")
+        with self.assertLogs("mycelium") as log:
+            again = self.fleet.submit("probe", "echo", {"b": 2, "a": 1}, id="once")
 
+        self.assertIn("once has already ended", log.output[0])
         self.assertEqual((again.facts()["state"], again.facts()["attempt"]), ("succeeded", 1))
         with self.raises(RefusedError, "conflict", "once"):
             self.fleet.submit("probe", "echo", {"a": 3}, id="once")

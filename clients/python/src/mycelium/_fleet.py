@@ -6,14 +6,14 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 from ._access import choose
-from ._api import Api, concerning, route
+from ._api import LOG, Api, concerning, route
 from ._bodies import Args, Option, checked_id, encode_input, encode_options, pages, value_items
 from ._credentials import Json, Token
 from ._errors import RefusedError, UndecidedError
 from ._inputs import Paths, StrPath, job_inputs, task_inputs
 from ._job import Job
 from ._progress import Meter, Progress, is_interactive
-from ._task import Task
+from ._task import ENDED, Task
 from ._text import read_text
 from ._uploads import Upload
 
@@ -230,13 +230,16 @@ class Fleet:
 
     def _start(self, kind: str, id: str, body: Json) -> Json:
         try:
-            return self._api.post(route(kind), body)
+            answer = self._api.post(route(kind), body)
         except UndecidedError as e:
             raise UndecidedError(
                 f"{id} may have been submitted: {e.message}. Repeat the call with id={id!r},"
                 " which starts nothing twice",
                 e.code,
             ) from None
+        if answer["name"] == id and answer["facts"]["state"] in ENDED:
+            LOG.warning("%s has already ended; for a new run, give another id", id)
+        return answer
 
 
 def _job_id(given: str | None) -> str:
