@@ -41,7 +41,7 @@ class JobTest(FleetTest):
         shared = self.write("shared", "all")
 
         job = self.fleet.map_files("probe", "copy", "~/books/**/*.txt", files=shared)
-        paths = job.download(self.work / "out", timeout=LIMIT)
+        paths = job.download("~/out", timeout=LIMIT)
 
         expected = {
             f"{item}/{name}": content

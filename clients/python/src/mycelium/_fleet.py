@@ -10,7 +10,7 @@ from ._api import LOG, Api, concerning, route
 from ._bodies import Args, Option, checked_id, encode_input, encode_options, pages, value_items
 from ._credentials import Json, Token
 from ._errors import RefusedError, UndecidedError
-from ._inputs import Paths, StrPath, job_inputs, task_inputs
+from ._inputs import Paths, StrPath, job_inputs, local_path, task_inputs
 from ._job import Job
 from ._progress import Meter, Progress, is_interactive
 from ._task import ENDED, Task
@@ -165,7 +165,7 @@ class Fleet:
         task's result says in JSON which would run, and why.
         """
         try:
-            text = read_text(Path(file))
+            text = read_text(local_path(file))
         except UnicodeDecodeError as e:
             raise RefusedError(f"{file} is not valid {e.encoding}; save it as UTF-8") from None
         operation = "plan" if dry_run else "run"

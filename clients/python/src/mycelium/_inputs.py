@@ -17,6 +17,12 @@ Paths = StrPath | Iterable[StrPath]
 _MAX_FILE_BYTES = 10 << 30
 
 
+def local_path(given: StrPath) -> Path:
+    """No shell has replaced a leading '~/'. A name such as '~$draft.docx' stays."""
+    path = Path(given)
+    return path.expanduser() if path.parts[:1] == ("~",) else path
+
+
 def task_inputs(paths: Paths) -> dict[str, Path]:
     """A file keeps its last name, and the files of a folder their paths from its name on."""
     files: dict[str, Path] = {}
@@ -51,7 +57,7 @@ def job_inputs(each: Paths) -> dict[str, Path]:
 
 
 def _absolute(given: StrPath) -> Path:
-    path = Path(given).absolute()
+    path = local_path(given).absolute()
     # A link keeps its own name, but '..' after a link leads to the parent of its target.
     return path.resolve() if path.name == ".." else path.parent.resolve() / path.name
 
@@ -59,7 +65,8 @@ def _absolute(given: StrPath) -> Path:
 def _matching(pattern: str) -> dict[str, Path]:
     fixed = re.split(r"[*?\[]", pattern, maxsplit=1)[0]
     cut = max(fixed.rfind("/"), fixed.rfind(os.sep)) + 1
-    base = Path(pattern[:cut]).expanduser()
+    base = local_path(pattern[:cut])
+    _check_folders(base, pattern[cut:])
     found = glob.iglob(pattern[cut:], root_dir=base, recursive=True)  # noqa: PTH207
     # Unlike Path.glob, this leaves out hidden files, as a shell does.
     names = islice((Path(n).as_posix() for n in found if not (base / n).is_dir()), MAX_FILES + 1)
@@ -72,11 +79,27 @@ def _matching(pattern: str) -> dict[str, Path]:
     return files
 
 
+def _check_folders(base: Path, pattern: str) -> None:
+    """Python's glob skips a folder that it can't read, and repeats the files in a loop of links."""
+    parts = Path(pattern).parts
+    for depth in range(1, len(parts) + pattern.endswith("**")):
+        entered = "/".join(parts[:depth]) + "/"
+        for name in glob.iglob(entered, root_dir=base, recursive=True):  # noqa: PTH207
+            folder = base / name
+            os.scandir(folder).close()
+            if any(folder.samefile(base / above) for above in Path(name).parents):
+                raise _loop(folder)
+
+
+def _loop(link: Path) -> RefusedError:
+    return RefusedError(f"the link {link} leads to a folder that holds it; remove the link")
+
+
 def _walk(path: Path, above: frozenset[Path]) -> Iterator[Path]:
     if not path.is_dir():
         yield path
     elif (real := path.resolve()) in above:
-        raise RefusedError(f"the link {path} leads to a folder that holds it; remove the link")
+        raise _loop(path)
     else:
         for child in path.iterdir():
             yield from _walk(child, above | {real})

@@ -11,7 +11,7 @@ from ._credentials import Json
 from ._deadline import Deadline
 from ._errors import FailedError, RefusedError, WaitTimeoutError
 from ._folder import Folder
-from ._inputs import StrPath
+from ._inputs import StrPath, local_path
 from ._logs import log_end
 from ._outputs import Outputs
 from ._progress import Listener, Meter
@@ -81,7 +81,7 @@ class Job:
         `Task.download`. One that fails or is refused raises only after all others are there.
         """
         with concerning("job", self.id):
-            return self._save(Folder(Path(folder), overwrite), timeout)
+            return self._save(Folder(local_path(folder), overwrite), timeout)
 
     def _save(self, root: Folder, timeout: float | None) -> list[Path]:
         root.root.mkdir(parents=True, exist_ok=True)

@@ -10,7 +10,7 @@ from ._credentials import Json
 from ._deadline import Deadline
 from ._errors import FailedError, RefusedError, WaitTimeoutError
 from ._folder import Folder
-from ._inputs import StrPath
+from ._inputs import StrPath, local_path
 from ._logs import follow_log, log_end, read_log
 from ._outputs import Outputs
 from ._progress import Listener, Meter
@@ -74,9 +74,10 @@ class Task:
         the way, or without `overwrite` a file with other content. Raises FailedError unless the
         task has succeeded; with `partial`, it fetches whatever such a task has left instead.
         """
-        Path(folder).mkdir(parents=True, exist_ok=True)
+        folder = local_path(folder)
+        folder.mkdir(parents=True, exist_ok=True)
         with concerning("task", self.id):
-            return self._outputs(timeout, partial=partial).save(Folder(Path(folder), overwrite))
+            return self._outputs(timeout, partial=partial).save(Folder(folder, overwrite))
 
     def logs(
         self, *, follow: bool = False, tail: int | None = None, attempt: int | None = None
