@@ -118,7 +118,9 @@ class _Relay(BaseHTTPRequestHandler):
             node.request(self.command, self.path, body, dict(self.headers))
             response = node.getresponse()
             exchange = Exchange(self.path, response.status, response.read())
-        altered = self.server.alter(exchange) or exchange
+        # A client probes whenever an answer takes a second, which no test can foresee.
+        is_probe = self.path == "/health/live"
+        altered = exchange if is_probe else self.server.alter(exchange) or exchange
         length = None
         if isinstance(altered, Cut):
             self.close_connection = True
