@@ -2,6 +2,7 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.audit.proof.ArchivedJournal;
 import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.proof.Verdict;
 import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cli.task.Unfinished;
@@ -9,6 +10,9 @@ import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.backup.SharedRestore;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.persistence.JournalUnavailableException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,6 +128,25 @@ final class BackupCheck {
               .filter(seal -> log.sealed().find(seal).isEmpty())
               .map(seal -> log.archives().resolve(seal.name()));
       return Stream.concat(all.missing().stream(), sealed).toList();
+    }
+  }
+
+  /** A clause on the sealed files that a restored directory lacks; it never fails the restore. */
+  static String sealedElsewhere(Path root) {
+    Path archives = FleetDirectory.open(root).orElseThrow().archives();
+    try (FleetStore store = FleetStore.open(root)) {
+      long absent =
+          new SealLog(store.reader())
+              .current().seals().stream()
+                  .filter(seal -> Files.notExists(archives.resolve(seal.name())))
+                  .count();
+      return absent == 0
+          ? ""
+          : "; %d sealed files are not in the backup, so restore journal.sealed-folder too, or put them into %s"
+              .formatted(absent, archives);
+    } catch (WardenException | JournalUnavailableException e) {
+      return "; its sealed files can't be listed (%s), so run 'mycelium audit verify'"
+          .formatted(e.getMessage());
     }
   }
 }

@@ -103,11 +103,12 @@ public final class RestoreCommand extends FleetCommand {
         journal == null ? "" : JournalLocation.quoted(JournalSetup.settings(data, journal));
     String restored =
         FleetRestore.into(
-                file.toAbsolutePath().normalize(),
-                data,
-                allowMissing ? SharedRestore.AVAILABLE : SharedRestore.ALL,
-                status)
-            .in(data);
+                    file.toAbsolutePath().normalize(),
+                    data,
+                    allowMissing ? SharedRestore.AVAILABLE : SharedRestore.ALL,
+                    status)
+                .in(data)
+            + BackupCheck.sealedElsewhere(data);
     if (journal == null) {
       return restored + consequences(data);
     }
