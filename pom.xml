@@ -102,8 +102,12 @@
     <!-- The flags of the shipped node, so that tests run what users run. -->
     <test.jvm.flags>-Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -XX:MarkSweepDeadRatio=0 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01 -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching</test.jvm.flags>
     <!-- The C2 compiler would take half of a short run's processor time. With 20 times its usual thresholds it still
-         compiles hashing and other hot code, which C1 alone runs far slower. Maven's JVM has the same flags. -->
+         compiles hashing and other hot code, which C1 alone runs far slower. -->
     <test.jvm.compiler>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000</test.jvm.compiler>
+    <!-- C1 alone saves a quarter of the processor time where little is hashed. Maven's JVM uses it too. -->
+    <test.jvm.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.c1>
+    <!-- Which of the two the unit tests of a module use. -->
+    <test.jvm.unit-compiler>${test.jvm.compiler}</test.jvm.unit-compiler>
     <test.jvm.modules/>
     <!-- Whether the test classes of a module run in one JVM, one after the other. -->
     <test.jvm.shared>true</test.jvm.shared>
@@ -389,7 +393,7 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
-            <argLine>${test.jvm.flags} ${test.jvm.compiler} ${test.jvm.modules}</argLine>
+            <argLine>${test.jvm.flags} ${test.jvm.unit-compiler} ${test.jvm.modules}</argLine>
             <systemPropertyVariables>
               <!-- The default of 3 s is too short for an expected message on a busy machine. -->
               <pekko.actor.testkit.typed.single-expect-default>30s</pekko.actor.testkit.typed.single-expect-default>
@@ -409,6 +413,7 @@
               <configuration>
                 <test>${test.end-to-end}</test>
                 <forkCount>1</forkCount>
+                <argLine>${test.jvm.flags} ${test.jvm.compiler} ${test.jvm.modules}</argLine>
                 <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                 <systemPropertyVariables>
                   <mycelium.home>${maven.multiModuleProjectDirectory}</mycelium.home>

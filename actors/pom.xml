@@ -15,6 +15,7 @@
   <description>Nodes, instances, tasks and releases as actors, and the decisions they take.</description>
 
   <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
     <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>
 

@@ -14,6 +14,10 @@
   <name>Mycelium :: audit</name>
   <description>Replay, causes, checkpoints and exports of the event log.</description>
 
+  <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>fleet-api</artifactId></dependency>

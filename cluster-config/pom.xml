@@ -14,6 +14,10 @@
   <name>Mycelium :: cluster-config</name>
   <description>How JVMs become one fleet: profiles, TLS, downing, shard allocation.</description>
 
+  <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_2.13</artifactId></dependency>

@@ -17,6 +17,7 @@
   <description>For component authors: a Maven plugin that lints, bundles and signs a component, and a JUnit extension that runs it.</description>
 
   <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
     <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>

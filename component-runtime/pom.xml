@@ -15,6 +15,7 @@
   <description>Module layers, tracked resources, sweep, proof of unload.</description>
 
   <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
     <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>

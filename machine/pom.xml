@@ -14,6 +14,10 @@
   <name>Mycelium :: machine</name>
   <description>One machine of a fleet: directory, identity, settings, warden, backup and joining.</description>
 
+  <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>audit</artifactId></dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>

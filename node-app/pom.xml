@@ -15,6 +15,7 @@
   <description>The program: the main class, the wiring of a node, its HTTP server and dashboard.</description>
 
   <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
     <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>

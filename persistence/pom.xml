@@ -14,6 +14,10 @@
   <name>Mycelium :: persistence</name>
   <description>Journals, event envelope and serialization, audit chain, replay.</description>
 
+  <properties>
+    <test.jvm.unit-compiler>${test.jvm.c1}</test.jvm.unit-compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>actors</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_2.13</artifactId></dependency>
