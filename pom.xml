@@ -119,7 +119,7 @@
     <test.jvm.count>2</test.jvm.count>
     <!-- MYCELIUM_STARTUP_CACHE of the programs that tests start; with "wait" they share one cache in build/cache. -->
     <test.startup.cache>off</test.startup.cache>
-    <!-- Whether those programs get the thresholds of test.jvm.compiler too. -->
+    <!-- Whether those programs get the thresholds of test.jvm.compiler too; with "c1", they and Cassandra use C1 alone. -->
     <test.short-lived>true</test.short-lived>
   </properties>
 
