@@ -2,9 +2,10 @@ package io.mycelium.audit.proof;
 
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.distribution.Digest;
-import io.mycelium.persistence.StoredRow;
+import io.mycelium.distribution.MerkleRange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * it with the node's earlier checkpoints; later rounds read only new events. If the feed does not
  * extend what the node has signed, it raises an alarm and signs nothing more.
  *
+ * <p>Given a {@link TreeSource}, a later round reads only the last new event, and extends the tree
+ * by the source's digests of the others. It reads them after all if those don't fit.
+ *
  * <p>Only one thread at a time may call {@link #sign}.
  */
 public final class CheckpointSigner {
@@ -29,6 +33,7 @@ public final class CheckpointSigner {
   private final Path node;
   private final NodeKey key;
   private final InstantSource clock;
+  private final RecentSteps steps = new RecentSteps();
   private volatile CheckpointFile file = CheckpointFile.EMPTY;
   private volatile String alarm = "";
   private volatile boolean doubted;
@@ -47,6 +52,9 @@ public final class CheckpointSigner {
     private @Nullable Leaf last;
     private long namesAfter;
 
+    /** The leaves since the last complete round; null if they were not all read. */
+    private @Nullable MerkleRange added;
+
     /** Whether the next event to read is up to this index, or the last one may be removed. */
     boolean isBefore(long index) {
       return index > 0 && (last == null || last.index() <= index);
@@ -54,22 +62,65 @@ public final class CheckpointSigner {
 
     /** Whether the last event read is still in its place: false after a cut or a fork. */
     boolean isAnchored() {
-      if (last == null) {
-        return true;
-      }
-      List<StoredRow> rows = journal.eventsAfter(last.index() - 1, 1);
-      return !rows.isEmpty()
-          && Arrays.equals(Leaf.of(rows.getFirst(), Digest.sha256()).bytes(), last.bytes());
+      return last == null || stored(last.index(), last.digest()).isPresent();
     }
 
-    void readOn() throws IOException {
-      for (Leaf leaf = feed.next(); leaf != null && !roots.isRefuted(); leaf = feed.next()) {
+    private Optional<Leaf> stored(long index, byte[] digest) {
+      return journal.eventsAfter(index - 1, 1).stream()
+          .map(row -> Leaf.of(row, Digest.sha256()))
+          .filter(leaf -> leaf.index() == index && Arrays.equals(leaf.digest(), digest))
+          .findFirst();
+    }
+
+    /** Reads until the tree has this size, or the feed ends. */
+    void readUpTo(long size) throws IOException {
+      while (roots.size() < size && !roots.isRefuted()) {
+        Leaf leaf = feed.next();
+        if (leaf == null) {
+          return;
+        }
         roots.add(leaf);
         last = leaf;
+        if (added != null) {
+          added.addLeaf(leaf.bytes());
+        }
         if (roots.size() > file.size()) {
           names.add(leaf);
         }
       }
+      feed.skipTo(last == null ? after : last.index());
+    }
+
+    /** Brings the tree as far as that of the source; false if the node must read on itself. */
+    boolean follow(TreeSource source) throws IOException {
+      // INVARIANT: only the feed itself can confirm the node's earlier checkpoints.
+      readUpTo(file.size());
+      Optional<List<TreeStep>> offered =
+          roots.unmet().isPresent() ? Optional.empty() : source.stepsFrom(roots.size());
+      for (TreeStep step : offered.orElse(List.of())) {
+        if (step.continues(roots.subtrees())) {
+          stored(step.lastIndex(), step.lastDigest()).ifPresent(end -> skip(step, end));
+        }
+        readUpTo(step.size());
+        if (!step.endsAt(roots.size(), roots.root())) {
+          return false;
+        }
+      }
+      return offered.isPresent();
+    }
+
+    private void skip(TreeStep step, Leaf end) {
+      step.subtrees().forEach(roots::add);
+      last = end;
+      added = null;
+      feed.skipTo(end.index());
+    }
+
+    /** Ends a round that has read to this leaf. */
+    TreeStep step(Leaf end) {
+      List<MerkleRange.Subtree> subtrees = added == null ? List.of() : added.subtrees();
+      added = new MerkleRange(roots.size());
+      return new TreeStep(subtrees, roots.size(), roots.root().bytes(), end.index(), end.digest());
     }
   }
 
@@ -94,19 +145,28 @@ public final class CheckpointSigner {
 
   /** One round: signs a checkpoint if the feed has grown, and otherwise writes nothing. */
   public void sign() throws IOException {
+    sign(TreeSource.NONE);
+  }
+
+  /** One round that goes only as far as the source has read, if that has an answer. */
+  public void sign(TreeSource source) throws IOException {
     if (!alarm.isEmpty()) {
       return;
     }
+    Optional<TreeStep> step = Optional.empty();
     try (journal) {
-      signOn(journal.seals());
+      step = signOn(journal.seals(), source);
+    } finally {
+      step.ifPresentOrElse(whole -> steps.complete(whole, clock.instant()), steps::withdraw);
     }
   }
 
-  private void signOn(SealLog.State seals) throws IOException {
+  /** Returns the round's step if it has read the feed to its end, and all of that is signed. */
+  private Optional<TreeStep> signOn(SealLog.State seals, TreeSource source) throws IOException {
     if (!seals.seals().isEmpty() && seals.sealedIndex() != checkedSeal) {
       if (!seals.seals().getLast().signedIn(trust.get())) {
         raise("no node of this fleet has signed the seal of " + seals.seals().getLast().name());
-        return;
+        return Optional.empty();
       }
       checkedSeal = seals.sealedIndex();
     }
@@ -119,7 +179,10 @@ public final class CheckpointSigner {
       current.names.dropThrough(seals.sealedIndex());
       current.namesAfter = seals.sealedIndex();
     }
-    current.readOn();
+    boolean reads = !current.follow(source);
+    if (reads) {
+      current.readUpTo(Long.MAX_VALUE);
+    }
     Optional<Checkpoint> unmet = current.roots.unmet();
     if (unmet.isPresent()) {
       Fault fault =
@@ -134,6 +197,9 @@ public final class CheckpointSigner {
         keep(current, current.last);
       }
     }
+    return Optional.ofNullable(current.last)
+        .filter(_ -> reads && alarm.isEmpty() && current.roots.size() == file.size())
+        .map(current::step);
   }
 
   private void keep(Scan current, Leaf last) throws IOException {
@@ -161,6 +227,11 @@ public final class CheckpointSigner {
   /** Makes the next round compare the whole feed again. */
   public void doubt() {
     doubted = true;
+  }
+
+  /** This node as a source for others, while its last round is not older than this. */
+  public TreeSource asSource(Duration maxAge) {
+    return leaves -> steps.from(leaves, clock.instant(), maxAge);
   }
 
   /** The node's checkpoints and its alarm. */

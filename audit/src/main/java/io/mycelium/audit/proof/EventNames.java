@@ -60,6 +60,9 @@ final class EventNames {
 
   /** Writes what was added, and returns the new valid length. */
   long flush() throws IOException {
+    if (pending.size() == 0) {
+      return length;
+    }
     try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
       channel.truncate(length).position(channel.size());
       try (OutputStream member = new GZIPOutputStream(Channels.newOutputStream(channel))) {

@@ -54,6 +54,13 @@ final class FeedCursor {
     return leaf;
   }
 
+  /** Goes on after an index that is not before the last leaf, with the feed as it is then. */
+  void skipTo(long index) {
+    position = index;
+    rows.clear();
+    lastPage = false;
+  }
+
   private boolean readPage() {
     List<StoredRow> page = journal.eventsAfter(position, PAGE);
     if (page.isEmpty()) {

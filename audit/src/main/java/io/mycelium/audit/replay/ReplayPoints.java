@@ -1,5 +1,7 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.audit.saved.Borrowing;
+import io.mycelium.audit.saved.Lender;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.SavedView;
 import io.mycelium.audit.saved.Thinning;
@@ -31,6 +33,7 @@ public final class ReplayPoints implements SavedView {
   private final JournalReader journal;
   private final Supplier<String> basis;
   private final int spacing;
+  private volatile Borrowing borrowing = Borrowing.NONE;
 
   /** The name of a file, by which a point is chosen without reading it. */
   record Name(long index, long latestMs) {
@@ -54,7 +57,42 @@ public final class ReplayPoints implements SavedView {
 
   /** The newest usable point whose name passes a test; without one, the start of the log. */
   ReplayPoint newest(Predicate<Name> test) {
+    borrow(test);
     return saved(test).map(SavedFile.Saved::content).orElseGet(() -> new ReplayPoint(journal));
+  }
+
+  /** Lets queries fetch the points of another member. */
+  public void borrowFrom(Borrowing others) {
+    borrowing = others;
+  }
+
+  private synchronized void borrow(Predicate<Name> test) {
+    long reached =
+        names().reversed().stream()
+            .filter(test)
+            .mapToLong(name -> file(name).index())
+            .filter(index -> index > 0)
+            .findFirst()
+            .orElse(0);
+    for (Lender lender : borrowing.lendersAfter(reached)) {
+      Optional<Name> newer =
+          parsed(lender.names(folder).stream()).reversed().stream()
+              .filter(test)
+              .findFirst()
+              .filter(name -> name.index() >= reached + borrowing.minGain());
+      if (newer.isPresent()) {
+        // First, so that the new point is not the one that goes.
+        dropOutdated();
+        thinOut();
+        if (file(newer.get()).borrow(lender, newer.get().index())) {
+          return;
+        }
+      }
+    }
+  }
+
+  private void dropOutdated() {
+    names().stream().map(this::file).filter(file -> file.index() == 0).forEach(SavedFile::delete);
   }
 
   private Optional<SavedFile.Saved<ReplayPoint>> saved(Predicate<Name> test) {
@@ -82,7 +120,7 @@ public final class ReplayPoints implements SavedView {
 
   @Override
   public void save() {
-    names().stream().map(this::file).filter(file -> file.index() == 0).forEach(SavedFile::delete);
+    dropOutdated();
     ViewReader<ReplayPoint> reader =
         new ViewReader<>(journal, saved(_ -> true).orElseGet(this::start));
     reader.readToEnd(
@@ -109,15 +147,19 @@ public final class ReplayPoints implements SavedView {
   /** The oldest first. */
   private List<Name> names() {
     try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .map(file -> NAME.matcher(file.getFileName().toString()))
-          .filter(Matcher::matches)
-          .map(name -> new Name(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
-          .sorted(Comparator.comparingLong(Name::index))
-          .toList();
+      return parsed(files.map(file -> file.getFileName().toString()));
     } catch (IOException | UncheckedIOException e) {
       return List.of();
     }
+  }
+
+  private static List<Name> parsed(Stream<String> files) {
+    return files
+        .map(NAME::matcher)
+        .filter(Matcher::matches)
+        .map(name -> new Name(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
+        .sorted(Comparator.comparingLong(Name::index))
+        .toList();
   }
 
   private SavedFile file(Name name) {

@@ -15,6 +15,9 @@ public abstract class MemoryView<V extends Fold> implements SavedView {
   /** A save reads for this long, and then lets waiting queries in. */
   protected static final Duration TURN = Duration.ofSeconds(1);
 
+  /** At most this often, a query checks for a changed basis and for a newer copy. */
+  private static final Duration REFRESH_EVERY = Duration.ofSeconds(30);
+
   private final SavedFile file;
   private final InstantSource clock;
   private final Duration idle;
@@ -26,6 +29,8 @@ public abstract class MemoryView<V extends Fold> implements SavedView {
   private @Nullable ViewReader<V> reader;
 
   private @Nullable Instant askedAt;
+  private @Nullable Instant refreshedAt;
+  private volatile Borrowing borrowing = Borrowing.NONE;
 
   /** A view of the file's journal, which may be dropped after {@code idle} without a query. */
   protected MemoryView(SavedFile file, InstantSource clock, Duration idle) {
@@ -44,10 +49,36 @@ public abstract class MemoryView<V extends Fold> implements SavedView {
   protected final <T> T query(Function<ViewReader<V>, T> query) {
     lock.lock();
     try {
-      askedAt = clock.instant();
+      Instant now = clock.instant();
+      askedAt = now;
+      if (refreshedAt == null
+          || Duration.between(refreshedAt, now).abs().compareTo(REFRESH_EVERY) >= 0) {
+        refresh();
+        refreshedAt = now;
+      }
       return query.apply(open());
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** Lets queries fetch the copy of another member. */
+  public final void borrowFrom(Borrowing others) {
+    borrowing = others;
+  }
+
+  private void refresh() {
+    dropIfOutdated();
+    long reached = reader == null ? file.index() : reader.position().index();
+    long wanted = reached + borrowing.minGain();
+    if (borrowing.lendersAfter(reached).stream().anyMatch(other -> file.borrow(other, wanted))) {
+      reader = null;
+    }
+  }
+
+  private void dropIfOutdated() {
+    if (reader != null && !file.isCurrent(reader.position())) {
+      reader = null;
     }
   }
 
@@ -92,9 +123,7 @@ public abstract class MemoryView<V extends Fold> implements SavedView {
   private boolean saveAtEnd() {
     lock.lock();
     try {
-      if (reader != null && !file.isCurrent(reader.position())) {
-        reader = null;
-      }
+      dropIfOutdated();
       ViewReader<V> open = open();
       boolean atEnd = open.readFor(TURN, clock);
       if (atEnd) {

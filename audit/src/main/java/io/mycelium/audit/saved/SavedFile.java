@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,9 @@ public record SavedFile(Path path, JournalReader journal, Supplier<String> basis
   private static final int FORMAT = 2;
 
   private static final int MAX_POSITION_BYTES = 128;
+
+  /** The part of a file that one message between members holds. */
+  private static final int PART_BYTES = 512 << 10;
 
   /**
    * How far a view has folded the log.
@@ -80,13 +84,38 @@ public record SavedFile(Path path, JournalReader journal, Supplier<String> basis
 
   /** The index of the file's position if that is current, or else 0. Reads no content. */
   public long index() {
-    Position position;
+    byte[] start;
     try (InputStream in = Files.newInputStream(path)) {
-      position = Position.read(new SavedInput(ByteBuffer.wrap(in.readNBytes(MAX_POSITION_BYTES))));
-    } catch (IOException | RuntimeException e) {
+      start = in.readNBytes(MAX_POSITION_BYTES);
+    } catch (IOException e) {
+      return 0;
+    }
+    return indexIn(start);
+  }
+
+  private long indexIn(byte[] start) {
+    Position position;
+    try {
+      position = Position.read(new SavedInput(ByteBuffer.wrap(start)));
+    } catch (RuntimeException e) {
       return 0;
     }
     return position.index() > 0 && isCurrent(position) ? position.index() : 0;
+  }
+
+  /** Replaces the file by a lender's, if that is whole, current and at least at this index. */
+  public boolean borrow(Lender lender, long minIndex) {
+    return indexIn(lender.read(path, 0, MAX_POSITION_BYTES)) >= Math.max(1, minIndex)
+        && replace(
+            draft -> {
+              byte[] part;
+              do {
+                part = lender.read(path, Files.size(draft), PART_BYTES);
+                Files.write(draft, part, StandardOpenOption.APPEND);
+              } while (part.length == PART_BYTES);
+              // The lender may have stopped, or replaced its file meanwhile.
+              var _ = checked(Files.readAllBytes(draft));
+            });
   }
 
   /** The content, if it is whole and current. Deletes a damaged file. The reader does no I/O. */
@@ -109,6 +138,9 @@ public record SavedFile(Path path, JournalReader journal, Supplier<String> basis
 
   private static ByteBuffer checked(byte[] bytes) throws IOException {
     int length = bytes.length - Integer.BYTES;
+    if (length < 0) {
+      throw new IOException("it is cut off");
+    }
     CRC32C checksum = new CRC32C();
     checksum.update(bytes, 0, length);
     if (ByteBuffer.wrap(bytes).getInt(length) != (int) checksum.getValue()) {
@@ -119,29 +151,35 @@ public record SavedFile(Path path, JournalReader journal, Supplier<String> basis
 
   /** Replaces the file. A failure is only logged. */
   public void write(Position position, Consumer<SavedOutput> writer) {
+    var _ =
+        replace(
+            draft -> {
+              CRC32C checksum = new CRC32C();
+              try (OutputStream file = Files.newOutputStream(draft)) {
+                OutputStream checked =
+                    new BufferedOutputStream(new CheckedOutputStream(file, checksum), 1 << 16);
+                writer.accept(
+                    new SavedOutput(checked)
+                        .bytes(position.basis().bytes())
+                        .number(position.index())
+                        .bytes(position.event().bytes()));
+                checked.flush();
+                file.write(
+                    ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
+              }
+            });
+  }
+
+  private boolean replace(AtomicFile.Content content) {
     try {
       Files.createDirectories(path.resolveSibling(""));
       AtomicFile.replace(
-          path,
-          draft -> {
-            CRC32C checksum = new CRC32C();
-            try (OutputStream file =
-                Files.newOutputStream(Files.createFile(draft, DurableFile.OWNER_ONLY))) {
-              OutputStream checked =
-                  new BufferedOutputStream(new CheckedOutputStream(file, checksum), 1 << 16);
-              writer.accept(
-                  new SavedOutput(checked)
-                      .bytes(position.basis().bytes())
-                      .number(position.index())
-                      .bytes(position.event().bytes()));
-              checked.flush();
-              file.write(
-                  ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
-            }
-          });
+          path, draft -> content.writeTo(Files.createFile(draft, DurableFile.OWNER_ONLY)));
+      return true;
     } catch (IOException | UncheckedIOException e) {
       LOG.warn("{} was not saved, so queries read more of the log: {}", path, e.toString());
       delete(Path.of(path + AtomicFile.DRAFT_SUFFIX));
+      return false;
     }
   }
 

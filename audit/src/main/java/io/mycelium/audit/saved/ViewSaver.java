@@ -1,7 +1,6 @@
 package io.mycelium.audit.saved;
 
 import io.mycelium.persistence.JournalUnavailableException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +13,6 @@ import org.slf4j.LoggerFactory;
  * load, so that it takes no processor time from a burst. One thread at a time may run it.
  */
 public final class ViewSaver implements Runnable {
-  /** The time between two rounds. */
-  public static final Duration INTERVAL = Duration.ofSeconds(30);
-
-  /** A view is saved once it lacks this many events. */
-  public static final int MIN_UNSAVED = 10_000;
-
   /** A view that lacks this many events is saved under any load. */
   static final int MAX_UNSAVED = 1_000_000;
 
@@ -33,6 +26,7 @@ public final class ViewSaver implements Runnable {
 
   private final LongSupplier lastIndex;
   private final LongSupplier freeHeapBytes;
+  private final int minUnsaved;
   private final List<SavedView> views;
 
   /**
@@ -44,8 +38,14 @@ public final class ViewSaver implements Runnable {
   private long previous = -1;
   private int roundsToWait;
 
-  /** A saver of these views, which follow a log whose end {@code lastIndex} gives. */
-  public ViewSaver(LongSupplier lastIndex, LongSupplier freeHeapBytes, List<SavedView> views) {
+  /**
+   * A saver of these views, which follow a log whose end {@code lastIndex} gives.
+   *
+   * @param minUnsaved a view is saved once it lacks this many events
+   */
+  public ViewSaver(
+      LongSupplier lastIndex, LongSupplier freeHeapBytes, int minUnsaved, List<SavedView> views) {
+    this.minUnsaved = minUnsaved;
     this.lastIndex = lastIndex;
     this.freeHeapBytes = freeHeapBytes;
     this.views = List.copyOf(views);
@@ -60,7 +60,7 @@ public final class ViewSaver implements Runnable {
       return;
     }
     roundsToWait = last - before > BUSY_EVENTS ? PAUSE_ROUNDS : Math.max(0, roundsToWait - 1);
-    long due = roundsToWait > 0 ? MAX_UNSAVED : MIN_UNSAVED;
+    long due = roundsToWait > 0 ? MAX_UNSAVED : minUnsaved;
     for (SavedView view : views) {
       if (last - failedAt.getOrDefault(view, 0L) >= due
           && last - view.savedIndex() >= due
@@ -78,7 +78,7 @@ public final class ViewSaver implements Runnable {
     } catch (RuntimeException e) {
       LOG.warn("{} was not saved: {}", view.getClass().getSimpleName(), e.toString());
     }
-    if (last - view.savedIndex() >= MIN_UNSAVED) {
+    if (last - view.savedIndex() >= minUnsaved) {
       failedAt.put(view, last);
     }
   }

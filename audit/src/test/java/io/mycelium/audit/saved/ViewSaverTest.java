@@ -6,10 +6,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ViewSaverTest {
+  private static final int MIN_UNSAVED = 10_000;
+
   private long last = 50_000;
   private long freeHeapBytes = 1_000;
   private final View view = new View();
-  private final ViewSaver saver = new ViewSaver(() -> last, () -> freeHeapBytes, List.of(view));
+  private final ViewSaver saver =
+      new ViewSaver(() -> last, () -> freeHeapBytes, MIN_UNSAVED, List.of(view));
 
   private final class View implements SavedView {
     private long index;
@@ -39,7 +42,7 @@ final class ViewSaverTest {
   @Test
   void run_withoutLoad_savesWhenEnoughIsUnsaved_orTheCopyIsGone() {
     assertThat(attemptsAfter(0, 0)).isOne();
-    assertThat(attemptsAfter(ViewSaver.MIN_UNSAVED - 1)).isOne();
+    assertThat(attemptsAfter(MIN_UNSAVED - 1)).isOne();
     assertThat(attemptsAfter(1)).isEqualTo(2);
     view.index = 0;
     assertThat(attemptsAfter(0)).isEqualTo(3);
@@ -58,7 +61,7 @@ final class ViewSaverTest {
     view.broken = true;
 
     assertThat(attemptsAfter(0, 0, 0, 1)).isOne();
-    assertThat(attemptsAfter(ViewSaver.MIN_UNSAVED)).isEqualTo(2);
+    assertThat(attemptsAfter(MIN_UNSAVED)).isEqualTo(2);
   }
 
   @Test

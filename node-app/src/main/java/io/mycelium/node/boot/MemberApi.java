@@ -34,6 +34,7 @@ import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.dashboard.DashboardWiring;
 import io.mycelium.node.dashboard.LoginRoutes;
 import io.mycelium.node.dashboard.Logins;
+import io.mycelium.node.dashboard.SharedViews;
 import io.mycelium.node.erasure.ErasureWiring;
 import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.gateway.KnownRoster;
@@ -44,6 +45,7 @@ import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.notify.NotifyWiring;
 import io.mycelium.node.proof.FleetSboms;
 import io.mycelium.node.proof.ProofWiring;
+import io.mycelium.node.proof.SharedTree;
 import io.mycelium.node.rotation.KeyWiring;
 import io.mycelium.node.rotation.NodeAuthority;
 import io.mycelium.node.secret.FleetSecrets;
@@ -229,6 +231,10 @@ final class MemberApi implements AutoCloseable {
         features.logs::serve,
         FleetSboms.ROUTE,
         sboms::serve,
+        SharedTree.ROUTE,
+        proof.tree()::serve,
+        SharedViews.ROUTE,
+        dashboard.shared()::serve,
         MemberChecks.ROUTE,
         _ -> checks.serve(),
         LocalErasure.ROUTE,

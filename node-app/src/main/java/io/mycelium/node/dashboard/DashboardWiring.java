@@ -1,8 +1,12 @@
 package io.mycelium.node.dashboard;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.saved.Borrowing;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.ViewSaver;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.machine.settings.SavedViewSettings;
 import io.mycelium.machine.settings.ViewSettings;
 import io.mycelium.node.api.actors.ActivityViews;
 import io.mycelium.node.api.actors.DeclaredTables;
@@ -15,7 +19,9 @@ import io.mycelium.node.api.http.ViewRoutes;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
+import io.mycelium.node.wiring.Sclerotia;
 import io.mycelium.persistence.JournalReader;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -27,15 +33,24 @@ public final class DashboardWiring {
   private final NodeContext context;
   private final ProofWiring proof;
   private final TaskBoard tasks;
+  private final SharedViews shared;
 
   /** Reads no view yet. */
   public DashboardWiring(NodeContext context, ProofWiring proof) {
     this.context = context;
     this.proof = proof;
+    ViewSettings settings = ViewSettings.from(context.config());
+    this.shared =
+        new SharedViews(
+            context.folders(),
+            () -> {
+              String all = "%s %s %s".formatted(ProgramVersion.CURRENT, settings, proof.basis());
+              return Digest.of(all.getBytes(StandardCharsets.UTF_8)).hex();
+            });
     this.tasks =
         new TaskBoard(
             context.journal(),
-            ViewSettings.from(context.config()),
+            settings,
             context.folders().taskList(),
             proof::basisOfTasks,
             InstantSource.system());
@@ -46,20 +61,18 @@ public final class DashboardWiring {
     return tasks;
   }
 
+  /** The views that members lend each other. */
+  public SharedViews shared() {
+    return shared;
+  }
+
   /** Starts to save the views of the journal, and returns the routes. */
   public List<Route> start(LoginRoutes login, RelayRoutes.Carrier carrier) {
     JournalReader journal = context.journal();
     SavedFile copy = new SavedFile(context.folders().timeline(), proof.journal(), proof::basis);
     Timeline timeline =
         new Timeline(proof.audit(), InstantSource.system(), Timeline.CAPACITY, copy);
-    Runtime jvm = Runtime.getRuntime();
-    context.repeatBlocking(
-        "saving the views of the log",
-        ViewSaver.INTERVAL,
-        new ViewSaver(
-            journal::lastIndex,
-            () -> jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory(),
-            List.of(tasks, proof.points(), timeline)));
+    keepCurrent(timeline);
     context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), timeline::dropIfIdle);
     Supplier<List<String>> up =
         () -> context.reach().get().reachable().stream().map(NodeId::value).toList();
@@ -77,5 +90,40 @@ public final class DashboardWiring {
             ActivityViews.over(journal, tasks, InstantSource.system()))
         .flatMap(List::stream)
         .toList();
+  }
+
+  /** The sclerotia save the views, and any member borrows from them when it is asked. */
+  private void keepCurrent(Timeline timeline) {
+    SavedViewSettings saving = SavedViewSettings.from(context.config());
+    Sclerotia sclerotia = new Sclerotia(context);
+    Supplier<List<SharedViews.Member>> others =
+        () ->
+            sclerotia.others().stream()
+                .<SharedViews.Member>map(
+                    node -> (query, limit) -> sclerotia.ask(node, SharedViews.ROUTE, query, limit))
+                .toList();
+    Borrowing borrowing =
+        new Borrowing(
+            () -> others.get().stream().map(shared::of).toList(),
+            context.journal()::lastIndex,
+            saving.afterEvents());
+    tasks.borrowFrom(borrowing);
+    timeline.borrowFrom(borrowing);
+    proof.points().borrowFrom(borrowing);
+    Runtime jvm = Runtime.getRuntime();
+    ViewSaver saver =
+        new ViewSaver(
+            context.journal()::lastIndex,
+            () -> jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory(),
+            saving.afterEvents(),
+            List.of(tasks, proof.points(), timeline));
+    context.repeatBlocking(
+        "saving the views of the log",
+        saving.every(),
+        () -> {
+          if (sclerotia.includeSelf() || shared.lacksLender(others.get())) {
+            saver.run();
+          }
+        });
   }
 }

@@ -16,7 +16,6 @@ import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.audit.replay.ReplayPoints;
 import io.mycelium.audit.replay.Sboms;
-import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.audit.sealing.TieredAudit;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
@@ -29,11 +28,13 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.settings.RetentionSettings;
+import io.mycelium.machine.settings.SavedViewSettings;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.wiring.LocalNode;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.node.wiring.Sclerotia;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
@@ -66,6 +67,9 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
+  /** Other members read the feed themselves once a round of this one is so much overdue. */
+  private static final Duration MAX_ROUND = Duration.ofSeconds(20);
+
   private final NodeContext context;
   private final Sboms sboms;
   private final Function<StoredFile, byte[]> files;
@@ -73,6 +77,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   private final LastVerification remembered;
   private final ArchivedJournal archived;
   private final CheckpointSigner signer;
+  private final SharedTree tree;
   private final ReplayPoints points;
   private final SealingWiring sealing;
   private final ScheduledExecutorService rounds =
@@ -99,7 +104,10 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
     this.archived = new ArchivedJournal(journal, archives);
     this.points =
         new ReplayPoints(
-            context.folders().replayPoints(), archived, this::basis, ViewSaver.MIN_UNSAVED);
+            context.folders().replayPoints(),
+            archived,
+            this::basis,
+            SavedViewSettings.from(context.config()).afterEvents());
     this.proof =
         new JournalProof(
             journal,
@@ -114,6 +122,8 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
     this.signer =
         new CheckpointSigner(
             proof.withSealed(Instant.MAX), proof::trust, context.folders().root(), key, clock);
+    Duration maxAge = context.settings().checkpointInterval().plus(MAX_ROUND);
+    this.tree = new SharedTree(new Sclerotia(context), signer.asSource(maxAge));
     this.sealing = new SealingWiring(context, proof, sealed);
     Path verification = self.directory().root().resolve(LastVerification.FILE);
     this.remembered = new LastVerification(proof, verification, clock);
@@ -134,6 +144,11 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   /** The problems of sealing that this member has found. */
   public List<Problem> sealingProblems() {
     return sealing.findings().stream().map(Finding::problem).toList();
+  }
+
+  /** The steps of the tree that members give each other. */
+  public SharedTree tree() {
+    return tree;
   }
 
   /** The log with its seals. */
@@ -288,7 +303,7 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
 
   private void round() {
     try {
-      signer.sign();
+      signer.sign(tree);
     } catch (JournalUnavailableException e) {
       LOG.debug("no checkpoint while the journal is unreachable", e);
     } catch (AuditException e) {

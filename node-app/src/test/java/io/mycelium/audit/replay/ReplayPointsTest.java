@@ -11,9 +11,13 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.saved.Borrowing;
+import io.mycelium.audit.saved.Lender;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -72,6 +76,38 @@ final class ReplayPointsTest {
     for (int second = 2; second <= 34; second++) {
       assertSameAnswers(log, points, second);
     }
+  }
+
+  @Test
+  void answers_fromBorrowedPoints_equalThoseWithoutPoints(@TempDir Path own) {
+    WrittenLog log = history(16, "broken");
+    ReplayPoints lent = saved(log, 5);
+    Lender lender =
+        new Lender() {
+          @Override
+          public byte[] read(Path file, long offset, int length) {
+            try (InputStream in = Files.newInputStream(folder.resolve(file.getFileName()))) {
+              in.skipNBytes(offset);
+              return in.readNBytes(length);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+
+          @Override
+          public List<String> names(Path ignored) {
+            return List.of(Objects.requireNonNull(folder.toFile().list()));
+          }
+        };
+    ReplayPoints points = new ReplayPoints(own, log, () -> basis, 5);
+    points.borrowFrom(new Borrowing(() -> List.of(lender), lent::savedIndex, 5));
+
+    assertThat(points.newest(_ -> true).index()).isEqualTo(lent.savedIndex());
+    assertThat(own.toFile().list()).hasSize(1);
+    for (int second : List.of(2, 20, 11, 34)) {
+      assertSameAnswers(log, points, second);
+    }
+    assertThat(own.toFile().list()).hasSizeGreaterThan(2);
   }
 
   @Test

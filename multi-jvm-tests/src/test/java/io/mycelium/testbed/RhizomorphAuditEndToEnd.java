@@ -1,0 +1,113 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The fourth member does not read the feed, and still signs it and answers from its views. */
+@Tag("healing")
+final class RhizomorphAuditEndToEnd {
+  private static final int TASKS = 50;
+  private static final List<String> VIEWS = List.of("tasks.cache", "timeline.cache", "audit.cache");
+
+  @RegisterExtension
+  static final FleetExtension FLEET =
+      FleetExtension.of(
+          FleetPlan.aFleet()
+              .withNodes(4)
+              .withSetting("mycelium.audit.checkpoint-every", "1s")
+              .withSetting("mycelium.views.save-every", "1s")
+              .withSetting("mycelium.views.save-after-events", "100")
+              .withSetting("mycelium.promotion.min-uptime", "2s")
+              .publishing("network-services", "10m"));
+
+  private final Fleet fleet = FLEET.fleet();
+
+  @Test
+  void rhizomorph_signsAndAnswersWithoutReadingTheFeed_andReadsOnceItIsPromoted() {
+    FleetNode member = fleet.node("node-4");
+    FleetNode sclerotium = fleet.node("node-1");
+    runAndAwaitSigned(member, 1);
+    long names = namesOf(member);
+    long ofSclerotium = namesOf(sclerotium);
+
+    runAndAwaitSigned(member, TASKS);
+    awaitViews(sclerotium);
+
+    // It reads one round's events whenever a busy sclerotium answers late.
+    assertThat(namesOf(member) - names).isLessThan((namesOf(sclerotium) - ofSclerotium) / 2);
+    assertThat(views(member)).noneMatch(Files::exists);
+    assertThat(answers(member)).isEqualTo(answers(sclerotium));
+    assertThat(views(member)).allMatch(Files::exists);
+    assertThat(fleet.verbs().done("audit", "verify", "--node", member.name())).contains("intact");
+
+    names = namesOf(member);
+    fleet.verbs().done("node", "promote", member.name(), "--replace", sclerotium.name());
+    runAndAwaitSigned(sclerotium, TASKS);
+    runAndAwaitSigned(member, 1);
+    assertThat(namesOf(member)).isGreaterThan(names);
+    assertThat(fleet.verbs().done("audit", "verify")).contains("intact").doesNotContain("alarm");
+  }
+
+  private void runAndAwaitSigned(FleetNode signer, int count) {
+    Stream.generate(() -> fleet.tasks().submit(TaskOrder.coordination("monitor.sample")))
+        .limit(count)
+        .toList()
+        .forEach(fleet.tasks()::awaitSuccess);
+    long reached = signer.api().get("/v1/clock").body().path("index").asLong();
+    assertThat(reached).isPositive();
+    Waiting.awaitTrue(
+        "a checkpoint of " + signer,
+        Waiting.LIMIT,
+        () ->
+            Json.items(signer.api().get("/v1/audit/checkpoints").body().path("items")).stream()
+                .filter(node -> node.path("name").asText().equals(signer.id()))
+                .anyMatch(node -> node.at("/facts/index").asLong() >= reached));
+  }
+
+  private static void awaitViews(FleetNode node) {
+    Waiting.awaitTrue(
+        "the views of " + node, Waiting.LIMIT, () -> views(node).allMatch(Files::exists));
+  }
+
+  private static Stream<Path> views(FleetNode node) {
+    return VIEWS.stream().map(node.directory()::resolve);
+  }
+
+  /** The bytes with which a node names the events that it has read. */
+  private static long namesOf(FleetNode node) {
+    return node.directory().resolve("checkpoints.events").toFile().length();
+  }
+
+  private List<List<String>> answers(FleetNode node) {
+    return Stream.of(
+            node.api().get("/v1/tasks").body().path("items"),
+            node.api()
+                .get("/v1/audit/timeline?time=" + InstantSource.system().instant())
+                .body()
+                .at("/tasks/items"),
+            Json.parse(
+                fleet
+                    .verbs()
+                    .done("audit", "at", "now", "tasks", "--node", node.name(), "-o", "json")))
+        .map(RhizomorphAuditEndToEnd::tasks)
+        .toList();
+  }
+
+  private static List<String> tasks(JsonNode list) {
+    List<String> tasks =
+        Json.items(list).stream()
+            .map(task -> task.path("name") + " " + task.at("/facts/state"))
+            .toList();
+    assertThat(tasks).as("%s", list).hasSize(TASKS + 1);
+    return tasks;
+  }
+}

@@ -1,0 +1,117 @@
+package io.mycelium.node.dashboard;
+
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.audit.saved.Lender;
+import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.node.wiring.Sclerotia;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lends this member's saved views to the others, and reaches theirs.
+ *
+ * @param basis equal on two members if each can use the other's files
+ */
+public record SharedViews(NodeFolders folders, Supplier<String> basis) {
+  /** The route between nodes; a member of version 0.2.0 refuses it. */
+  public static final String ROUTE = "GET saved-views";
+
+  private static final int FOUND = 200;
+  private static final int MISSING = 404;
+  private static final int MAX_PART_BYTES = 512 << 10;
+  private static final int SHORT_BYTES = 1 << 10;
+  private static final Duration PART_LIMIT = Duration.ofSeconds(15);
+
+  /** Sends a query to {@link #ROUTE} of one member; empty without an answer in time. */
+  @FunctionalInterface
+  interface Member {
+    Optional<RelayEndpoint.Answer> ask(Map<String, String> query, Duration limit);
+  }
+
+  /** Answers another member: with a part of a file, the names of the points, or the basis. */
+  public RelayEndpoint.Answer serve(RelayEndpoint.Request request) {
+    Map<String, String> query = request.query();
+    try {
+      return new RelayEndpoint.Answer(
+          FOUND,
+          switch (query.getOrDefault("ask", "")) {
+            case "part" -> part(query);
+            case "points" -> points();
+            default -> basis.get();
+          });
+    } catch (IOException e) {
+      return new RelayEndpoint.Answer(MISSING, "");
+    }
+  }
+
+  private String part(Map<String, String> query) throws IOException {
+    Path file = folders.root().resolve(query.getOrDefault("file", "")).normalize();
+    if (!List.of(folders.taskList().normalize(), folders.timeline().normalize()).contains(file)
+        && !folders.replayPoints().normalize().equals(file.getParent())) {
+      throw new IOException(file + " is no saved view");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(Long.parseLong(query.getOrDefault("offset", "0")));
+      int length = Math.min(MAX_PART_BYTES, Integer.parseInt(query.getOrDefault("length", "0")));
+      return Base64.getEncoder().encodeToString(in.readNBytes(length));
+    }
+  }
+
+  private String points() throws IOException {
+    try (Stream<Path> files = Files.list(folders.replayPoints())) {
+      return files.map(file -> file.getFileName().toString()).collect(Collectors.joining("\n"));
+    }
+  }
+
+  /**
+   * Whether this member must save its views itself, since each sclerotium has said that its own are
+   * of no use here. Silence says nothing: busy sclerotia must not make all members read the log.
+   */
+  boolean lacksLender(List<Member> sclerotia) {
+    RelayEndpoint.Answer same = new RelayEndpoint.Answer(FOUND, basis.get());
+    return !sclerotia.isEmpty()
+        && sclerotia.stream()
+            .allMatch(
+                other ->
+                    other
+                        .ask(Map.of("ask", "basis"), Sclerotia.PROMPTLY)
+                        .filter(answer -> !answer.equals(same))
+                        .isPresent());
+  }
+
+  /** The files of another member. */
+  Lender of(Member other) {
+    return new Lender() {
+      @Override
+      public byte[] read(Path file, long offset, int length) {
+        Map<String, String> query =
+            Map.of(
+                "ask", "part",
+                "file", folders.root().relativize(file).toString(),
+                "offset", Long.toString(offset),
+                "length", Integer.toString(length));
+        Duration limit = length <= SHORT_BYTES ? Sclerotia.PROMPTLY : PART_LIMIT;
+        return Base64.getDecoder().decode(text(other.ask(query, limit)));
+      }
+
+      @Override
+      public List<String> names(Path folder) {
+        return text(other.ask(Map.of("ask", "points"), Sclerotia.PROMPTLY)).lines().toList();
+      }
+    };
+  }
+
+  private static String text(Optional<RelayEndpoint.Answer> answer) {
+    return answer.filter(it -> it.status() == FOUND).map(RelayEndpoint.Answer::json).orElse("");
+  }
+}

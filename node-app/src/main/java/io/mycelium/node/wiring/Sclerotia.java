@@ -1,0 +1,51 @@
+package io.mycelium.node.wiring;
+
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The reachable sclerotia, which do the work on the feed that need not be done by each member. */
+public record Sclerotia(NodeContext context) {
+  /** The limit for a short answer. */
+  public static final Duration PROMPTLY = Duration.ofSeconds(2);
+
+  /** All of them, in the same order on every member. */
+  public List<NodeId> all() {
+    return context.reachableCards().stream()
+        .filter(card -> card.facts().kind().isSclerotium())
+        .map(NodeCard::node)
+        .sorted()
+        .toList();
+  }
+
+  /** Whether this member is one. */
+  public boolean includeSelf() {
+    return all().contains(context.node());
+  }
+
+  /** The others, in an order that lasts and that spreads the members over them. */
+  public List<NodeId> others() {
+    List<NodeId> others = new ArrayList<>(all());
+    others.remove(context.node());
+    Collections.rotate(others, context.node().value().hashCode());
+    return others;
+  }
+
+  /** The answer to a route between nodes; empty if none came within the limit. Blocks. */
+  public Optional<RelayEndpoint.Answer> ask(
+      NodeId node, String route, Map<String, String> query, Duration limit) {
+    return CompletableFuture.supplyAsync(
+            () -> NodeRelay.of(context).call(node, route, query), Thread::startVirtualThread)
+        .completeOnTimeout(Optional.empty(), limit.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(_ -> Optional.empty())
+        .join();
+  }
+}
