@@ -29,8 +29,11 @@ public final class TaskWaker {
   /** How often a round begins when nothing has happened, in ticks. */
   static final int ROUND_EVERY_TICKS = 10;
 
-  /** Once in this many rounds, a node wakes all tasks instead of only its share. */
-  static final int EVERYONES_ROUND = 4;
+  /** Once in this many rounds, a node also wakes the shares of its neighbours. */
+  static final int WIDE_ROUND = 4;
+
+  /** The shares of such a round, and so the most nodes that wake one task. */
+  static final int WIDE_SHARES = 3;
 
   /** The longest wait after a failure, in ticks. */
   private static final int MAX_BACKOFF = 30;
@@ -158,19 +161,19 @@ public final class TaskWaker {
             .distinct()
             .sorted()
             .toList();
+    int own = members.indexOf(self);
     for (TaskId task : page) {
-      if (isMine(task, members)) {
+      if (own < 0 || isOf(own, members.size(), rounds, task)) {
         entities.tell(TaskActor.KEY, task.value(), new TaskCommand.Wake());
       }
     }
     rounds += after.isEmpty() ? 1 : 0;
   }
 
-  /** Some rounds cover all tasks, since another member may be frozen or have no waker yet. */
-  private boolean isMine(TaskId task, List<NodeId> members) {
-    return rounds % EVERYONES_ROUND == EVERYONES_ROUND - 1
-        || members.isEmpty()
-        || members.get(Math.floorMod(task.value().hashCode(), members.size())).equals(self);
+  /** Some rounds cover more shares, since another member may be frozen or have no waker yet. */
+  static boolean isOf(int member, int members, long round, TaskId task) {
+    int shares = round % WIDE_ROUND == WIDE_ROUND - 1 ? WIDE_SHARES : 1;
+    return Math.floorMod((long) task.value().hashCode() - member, members) < shares;
   }
 
   private void leave(Throwable why) {

@@ -145,12 +145,23 @@ final class TaskWakerTest {
     members = Set.of(new Membership.ClusterMember(HERE, 1), new Membership.ClusterMember(THERE, 2));
     open = IntStream.range(0, 40).mapToObj(i -> new TaskId("t" + i)).toList();
     RecordingEntities here = wakerOf(HERE);
-    for (int round = 1; round <= TaskWaker.EVERYONES_ROUND; round++) {
+    for (int round = 1; round <= TaskWaker.WIDE_ROUND; round++) {
       int before = woken(here).size();
       time.timePasses(EVERY);
       Awaitility.await().until(() -> woken(here).size() > before);
     }
     Awaitility.await().until(() -> new HashSet<>(woken(here)).size() == open.size());
+  }
+
+  @Test
+  void task_inALargeFleet_isWokenByOneNode_andNowAndThenByThree() {
+    TaskId task = new TaskId("long");
+
+    assertThat(IntStream.range(0, TaskWaker.WIDE_ROUND))
+        .map(
+            round ->
+                IntStream.range(0, 100).filter(n -> TaskWaker.isOf(n, 100, round, task)).count())
+        .containsExactly(1L, 1L, 1L, 3L);
   }
 
   @Test
