@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** One Cassandra node in a process of its own, run by {@code scripts/cassandra}. */
@@ -29,16 +30,29 @@ final class BareCassandra implements BareStore {
   }
 
   static BareCassandra start(Path home, Path folder) throws IOException, InterruptedException {
+    return start(home, folder, Map.of());
+  }
+
+  /** A server that starts and warms up sooner, for a run that measures no time. */
+  static BareCassandra startQuickly(Path home, Path folder)
+      throws IOException, InterruptedException {
+    return start(
+        home,
+        folder,
+        Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1", "CASSANDRA_FLUSH_SCHEMA", "false"));
+  }
+
+  private static BareCassandra start(Path home, Path folder, Map<String, String> environment)
+      throws IOException, InterruptedException {
     Path log = folder.resolve("log");
-    Process server =
+    ProcessBuilder builder =
         new ProcessBuilder(
-                home.resolve("scripts/cassandra").toString(),
-                folder.toString(),
-                HOST,
-                Integer.toString(PORT))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+            home.resolve("scripts/cassandra").toString(),
+            folder.toString(),
+            HOST,
+            Integer.toString(PORT));
+    builder.environment().putAll(environment);
+    Process server = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(server::destroyForcibly));
     long end = System.nanoTime() + START_LIMIT.toNanos();
     boolean listening;
@@ -64,6 +78,11 @@ final class BareCassandra implements BareStore {
     store.cql.rows(
         "CREATE TABLE IF NOT EXISTS mycelium.bare (id text, sequence_nr bigint, encoded blob, PRIMARY KEY (id, sequence_nr))");
     return store;
+  }
+
+  /** The number of pages in the feed. */
+  long pages() {
+    return cql.rows("SELECT COUNT(*) FROM mycelium.feed").getFirst().getLong(0);
   }
 
   long pid() {

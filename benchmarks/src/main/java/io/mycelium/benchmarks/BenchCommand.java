@@ -40,6 +40,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new ProgramBench(program))
         .addSubcommand(new ImageBench(program))
         .addSubcommand(new ThroughputBench(program))
+        .addSubcommand(new ScaleBench(program))
         .addSubcommand(new JobsBench(program))
         .addSubcommand(new FilesBench())
         .addSubcommand(new PipelineBench())

@@ -4,6 +4,7 @@ import io.mycelium.distribution.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -16,7 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** A TCP relay on loopback that delays all bytes, and does not limit the bandwidth. */
 final class DelayedLink implements AutoCloseable {
-  private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+  private final ServerSocket server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Duration oneWay;
 
@@ -24,6 +25,12 @@ final class DelayedLink implements AutoCloseable {
   private record Segment(byte[] bytes, long dueNanos) {}
 
   DelayedLink(URI target, Duration roundTrip) throws IOException {
+    this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target, roundTrip);
+  }
+
+  /** A link that listens on this address of loopback. */
+  DelayedLink(InetSocketAddress own, URI target, Duration roundTrip) throws IOException {
+    this.server = new ServerSocket(own.getPort(), 0, own.getAddress());
     this.oneWay = roundTrip.dividedBy(2);
     var _ =
         threads.submit(
@@ -37,7 +44,11 @@ final class DelayedLink implements AutoCloseable {
   }
 
   String url() {
-    return "http://localhost:" + server.getLocalPort();
+    return "http://localhost:" + port();
+  }
+
+  int port() {
+    return server.getLocalPort();
   }
 
   private boolean relay(Socket client, URI target) throws IOException, InterruptedException {

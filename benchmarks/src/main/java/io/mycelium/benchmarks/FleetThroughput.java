@@ -116,9 +116,15 @@ record FleetThroughput(
 
   /** Submits an empty task, and waits for its success. */
   static void task(HttpConnection connection, String login, String id) {
+    task(connection, login, id, Map.of());
+  }
+
+  /** The same with further fields of the request. */
+  static void task(HttpConnection connection, String login, String id, Map<String, String> more) {
     long begun = System.nanoTime();
-    Map<String, String> task =
-        Map.of("id", id, "component", EmptyBundle.COMPONENT, "operation", EmptyBundle.OPERATION);
+    Map<String, String> task = new HashMap<>(more);
+    task.putAll(
+        Map.of("id", id, "component", EmptyBundle.COMPONENT, "operation", EmptyBundle.OPERATION));
     byte[] answer = connection.request("/v1/tasks" + WAIT, Json.write(task), login);
     for (String state = state(answer); !state.equals("succeeded"); state = state(answer)) {
       if (Set.of("failed", "cancelled").contains(state)

@@ -31,8 +31,12 @@ final class BenchRun {
           + "|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*"
           + "|member: heap for each.*|leases ended by the restart|.*, beyond that start";
 
-  /** Linux reports processor time in steps of 10 ms, and an idle warden may use less than one. */
-  private static final String MAY_BE_ZERO = ".*processor time of a warden|.*, part of the warden";
+  /**
+   * Linux reports processor time in steps of 10 ms, and an idle warden may use less than one. No
+   * Paxos round need be lost.
+   */
+  private static final String MAY_BE_ZERO =
+      ".*processor time of a warden|.*, part of the warden|.*lost Paxos rounds.*";
 
   private final Path temp;
   private final Map<String, String> environment = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.mycelium.benchmarks.cli;
 
 import io.mycelium.benchmarks.BenchCommand;
+import io.mycelium.benchmarks.BenchMembersCommand;
 import io.mycelium.benchmarks.BenchNodeCommand;
 import io.mycelium.benchmarks.RestateCommand;
 import io.mycelium.benchmarks.swarm.BenchPeerCommand;
@@ -17,6 +18,7 @@ public final class BenchCommands implements CommandProvider {
     return List.of(
         BenchCommand.commandLine(program).addSubcommand(new SwarmBench()),
         new CommandLine(new BenchNodeCommand()),
+        new CommandLine(new BenchMembersCommand()),
         new CommandLine(new BenchPeerCommand()),
         new CommandLine(new RestateCommand()));
   }
