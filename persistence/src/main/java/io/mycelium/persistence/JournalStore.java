@@ -10,6 +10,11 @@ public interface JournalStore extends AutoCloseable {
   /** Writes events. */
   EventStore events();
 
+  /** Present if writers reserve their indexes first, and compete for that. */
+  default Optional<FeedReservations> reservations() {
+    return Optional.empty();
+  }
+
   /** Removes sealed events. */
   EventRemoval removal();
 

@@ -148,6 +148,7 @@ final class NodeFeatures implements AutoCloseable {
     security.start();
     address.start();
     RoleWiring.start(context, agent::memory);
+    new ReserverWiring(context).start();
     context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
     return started.agent();
   }

@@ -4,8 +4,10 @@ import static io.mycelium.distribution.Deadline.pause;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.feed.FeedReserver.Claim;
 import io.mycelium.persistence.Deadline;
 import io.mycelium.persistence.Done;
+import io.mycelium.persistence.FeedReservations;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
@@ -16,25 +18,49 @@ import io.mycelium.persistence.cassandra.FeedPage.Reservation;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /**
  * Appends events. One thread reserves indexes for all appends that wait; their events are then
  * written concurrently, while the next appends gather. {@link FeedTurns} spaces the reservations.
+ *
+ * <p>The thread has another client reserve if one is willing, and reserves for those that ask it.
  */
-final class Appender implements AutoCloseable {
+final class Appender implements FeedReservations, AutoCloseable {
   private final JournalSettings settings;
   private final FeedTable feed;
   private final EventTable events;
   private final EntityLists lists;
-  private final BlockingQueue<Write> waiting;
+  private final BlockingQueue<Entry> waiting;
   private final FeedTurns turns = new FeedTurns(new SecureRandom());
   private final Thread thread;
+  private volatile Function<List<Claim>, OptionalLong> other = _ -> OptionalLong.empty();
 
-  private record Write(List<NewEvent> events, Openness change, Deadline<Done> deadline) {
+  /** What waits for indexes. */
+  private sealed interface Entry {
+    List<Claim> claims();
+
+    Deadline<?> deadline();
+
+    default int count() {
+      return claims().stream().mapToInt(Claim::count).sum();
+    }
+  }
+
+  private record OfOther(List<Claim> claims, Deadline<Long> deadline) implements Entry {}
+
+  private record Write(List<NewEvent> events, Openness change, Deadline<Done> deadline)
+      implements Entry {
+    @Override
+    public List<Claim> claims() {
+      return List.of(new Claim(first().persistenceId(), first().sequenceNr(), events.size()));
+    }
+
     StoredRow first() {
       return events.getFirst().row();
     }
@@ -66,7 +92,19 @@ final class Appender implements AutoCloseable {
     return deadline.result();
   }
 
-  private void enqueue(Write write) {
+  @Override
+  public CompletableFuture<Long> reserve(List<Claim> claims) {
+    Deadline<Long> deadline = Deadline.of("reserve indexes for another member", settings);
+    enqueue(new OfOther(List.copyOf(claims), deadline));
+    return deadline.result();
+  }
+
+  @Override
+  public void delegateTo(Function<List<Claim>, OptionalLong> other) {
+    this.other = other;
+  }
+
+  private void enqueue(Entry write) {
     if (!waiting.offer(write)) {
       write
           .deadline()
@@ -79,13 +117,17 @@ final class Appender implements AutoCloseable {
 
   private void writeUntilClosed() {
     connectEarly();
-    List<Write> batch = new ArrayList<>();
+    List<Entry> batch = new ArrayList<>();
     try {
       while (!Thread.currentThread().isInterrupted()) {
         if (batch.isEmpty()) {
           batch.add(waiting.take());
         }
         try {
+          if (delegate(batch)) {
+            batch.clear();
+            continue;
+          }
           long start = System.nanoTime();
           boolean won = write(batch);
           if (won) {
@@ -113,28 +155,17 @@ final class Appender implements AutoCloseable {
   }
 
   /** Tops the batch up and starts its writes; false if it got no indexes and must try again. */
-  private boolean write(List<Write> batch) {
+  private boolean write(List<Entry> batch) {
     long first = feed.head() + 1;
-    int count = batch.stream().mapToInt(write -> write.events().size()).sum();
-    while (batch.size() < settings.maxBatch() && count < EventTable.MAX_APPEND) {
-      Write next = waiting.poll();
-      if (next == null) {
-        break;
-      }
-      batch.add(next);
-      count += next.events().size();
-    }
-    batch.removeIf(write -> write.deadline().isOver());
+    topUp(batch);
     if (batch.isEmpty()) {
       return true;
     }
     List<Reservation> reservations = new ArrayList<>();
     long next = first;
-    for (Write write : batch) {
-      StoredRow row = write.first();
-      reservations.add(
-          new Reservation(next, row.persistenceId(), row.sequenceNr(), write.events().size()));
-      next += write.events().size();
+    for (Claim claim : claims(batch)) {
+      reservations.add(new Reservation(next, claim.id(), claim.sequenceNr(), claim.count()));
+      next += claim.count();
     }
     if (next - 1 > FeedPage.bucketEnd(first)) {
       var _ = feed.add(new FeedPage(first, FeedPage.bucketEnd(first), List.of()));
@@ -143,10 +174,53 @@ final class Appender implements AutoCloseable {
     if (!feed.add(new FeedPage(first, next - 1, reservations))) {
       return false;
     }
-    for (int i = 0; i < batch.size(); i++) {
-      store(batch.get(i), reservations.get(i));
-    }
+    begin(batch, first);
     return true;
+  }
+
+  /** Whether another client has reserved for the batch. Claims of others are never passed on. */
+  private boolean delegate(List<Entry> batch) {
+    topUp(batch);
+    if (batch.isEmpty() || !batch.stream().allMatch(Write.class::isInstance)) {
+      return false;
+    }
+    OptionalLong first = other.apply(claims(batch));
+    first.ifPresent(index -> begin(batch, index));
+    return first.isPresent();
+  }
+
+  private void topUp(List<Entry> batch) {
+    int claims = claims(batch).size();
+    int count = batch.stream().mapToInt(Entry::count).sum();
+    while (claims < settings.maxBatch() && count < EventTable.MAX_APPEND) {
+      Entry next = waiting.poll();
+      if (next == null) {
+        break;
+      }
+      batch.add(next);
+      claims += next.claims().size();
+      count += next.count();
+    }
+    batch.removeIf(entry -> entry.deadline().isOver());
+  }
+
+  private static List<Claim> claims(List<Entry> batch) {
+    return batch.stream().flatMap(entry -> entry.claims().stream()).toList();
+  }
+
+  private void begin(List<Entry> batch, long firstIndex) {
+    long index = firstIndex;
+    for (Entry entry : batch) {
+      switch (entry) {
+        case OfOther asked -> asked.deadline().succeed(index);
+        case Write write -> {
+          StoredRow row = write.first();
+          store(
+              write, new Reservation(index, row.persistenceId(), row.sequenceNr(), write.count()));
+        }
+      }
+      index += entry.count();
+    }
   }
 
   private void store(Write write, Reservation reserved) {
@@ -206,12 +280,12 @@ final class Appender implements AutoCloseable {
   @Override
   public void close() {
     thread.interrupt();
-    for (Write write = waiting.poll(); write != null; write = waiting.poll()) {
+    for (Entry write = waiting.poll(); write != null; write = waiting.poll()) {
       refuseAsClosed(write);
     }
   }
 
-  private static void refuseAsClosed(Write write) {
+  private static void refuseAsClosed(Entry write) {
     write.deadline().fail(new JournalUnavailableException("journal client is closed"));
   }
 }

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Done;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.EventStore;
+import io.mycelium.persistence.FeedReservations;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
@@ -15,6 +16,7 @@ import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -57,6 +59,11 @@ public final class CassandraStore implements RemoteStore, EventStore {
   @Override
   public EventStore events() {
     return this;
+  }
+
+  @Override
+  public Optional<FeedReservations> reservations() {
+    return Optional.of(appender);
   }
 
   @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.feed.FeedReserver.Claim;
+import io.mycelium.persistence.FeedReservations;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.SecondWriterException;
@@ -18,6 +20,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,6 +153,55 @@ class CassandraStoreTest extends StoreContract {
     assertThat(store.reader().eventsAfter(stalled.index() - 1, 10))
         .extracting(StoredRow::persistenceId)
         .containsExactly(prefix, stalled.id());
+  }
+
+  @Test
+  void appends_forWhichAnotherClientReserves_areInTheFeedOnce_alsoIfItsAnswerIsLost() {
+    FeedReservations reserver = store.reservations().orElseThrow();
+    long before = new FeedTable(cql).head();
+    try (JournalStore client = JournalStores.open(connectionFile())) {
+      FeedReservations own = client.reservations().orElseThrow();
+      own.delegateTo(claims -> OptionalLong.of(reserver.reserve(claims).join()));
+      client.events().append(events(prefix, 1, 2, "delegated"), Openness.OPENED).join();
+      own.delegateTo(
+          claims -> reserver.reserve(claims).thenApply(_ -> OptionalLong.empty()).join());
+      client.events().append(events(prefix, 3, 3, "unanswered"), Openness.UNCHANGED).join();
+      // A client that is asked reserves itself, so two that ask each other don't pass claims
+      // around.
+      own.delegateTo(_ -> OptionalLong.of(1));
+      assertThat(own.reserve(List.of(new Claim(prefix, 3, 1))).join()).isEqualTo(before + 5);
+    }
+    append(4, 4, Openness.CLOSED);
+
+    assertThat(store.reader().eventsAfter(before, 10))
+        .isEqualTo(stored(prefix))
+        .extracting(row -> row.ordering() - before)
+        .containsExactly(1L, 2L, 4L, 6L);
+    assertThat(store.reader().openIds(prefix, "", 10)).isEmpty();
+  }
+
+  @Test
+  void appends_ofManyClientsWithOneReserver_keepTheirOwnIndexes() {
+    FeedReservations reserver = store.reservations().orElseThrow();
+    long before = new FeedTable(cql).head();
+    try (JournalStore client = JournalStores.open(connectionFile())) {
+      client
+          .reservations()
+          .orElseThrow()
+          .delegateTo(claims -> OptionalLong.of(reserver.reserve(claims).join()));
+      IntStream.range(0, 60)
+          .mapToObj(
+              n ->
+                  (n % 2 == 0 ? client : store)
+                      .events()
+                      .append(events(prefix + n, 1, 1 + n % 3, "any"), Openness.UNCHANGED))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+
+    assertThat(store.reader().eventsAfter(before, 1_000))
+        .extracting(StoredRow::ordering)
+        .isEqualTo(LongStream.rangeClosed(before + 1, before + 120).boxed().toList());
   }
 
   @Test

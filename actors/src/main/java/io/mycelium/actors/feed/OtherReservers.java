@@ -1,0 +1,61 @@
+package io.mycelium.actors.feed;
+
+import io.mycelium.actors.feed.FeedReserver.Claim;
+import io.mycelium.actors.feed.FeedReserver.Reserve;
+import io.mycelium.actors.feed.FeedReserver.Reserved;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/** Asks the first of some reservers that has not been silent lately. */
+public final class OtherReservers {
+  /** A tenth of the default limit of a write, which then still has time to reserve by itself. */
+  static final Duration ANSWER_LIMIT = Duration.ofMillis(500);
+
+  /** For how long a reserver is passed over after its silence. */
+  static final Duration PASSED_OVER = Duration.ofSeconds(10);
+
+  private final Scheduler scheduler;
+  private final LongSupplier nanos;
+  private final Map<ActorRef<Reserve>, Long> silentAt = new HashMap<>();
+  private volatile List<ActorRef<Reserve>> reservers = List.of();
+
+  /** Knows none yet. */
+  public OtherReservers(Scheduler scheduler, LongSupplier nanos) {
+    this.scheduler = scheduler;
+    this.nanos = nanos;
+  }
+
+  /** Sets the reservers, the preferred one first. */
+  public void use(List<ActorRef<Reserve>> inOrder) {
+    reservers = List.copyOf(inOrder);
+  }
+
+  /** The first index of the claims; none if the caller must reserve. Blocks; one caller. */
+  public OptionalLong reserve(List<Claim> claims) {
+    long now = nanos.getAsLong();
+    silentAt.values().removeIf(then -> now - then >= PASSED_OVER.toNanos());
+    for (ActorRef<Reserve> reserver : reservers) {
+      if (!silentAt.containsKey(reserver)) {
+        OptionalLong first =
+            AskPattern.<Reserve, Reserved>ask(
+                    reserver, to -> new Reserve(claims, to), ANSWER_LIMIT, scheduler)
+                .thenApply(answer -> OptionalLong.of(answer.firstIndex()))
+                .exceptionally(_ -> OptionalLong.empty())
+                .toCompletableFuture()
+                .join();
+        if (first.isEmpty()) {
+          silentAt.put(reserver, now);
+        }
+        return first;
+      }
+    }
+    return OptionalLong.empty();
+  }
+}
