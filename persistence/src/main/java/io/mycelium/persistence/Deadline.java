@@ -38,9 +38,9 @@ public final class Deadline<T> {
     return result;
   }
 
-  /** Whether the caller has stopped waiting. */
+  /** Whether the caller has stopped waiting; it may do so early by completing the result. */
   public boolean isOver() {
-    return work.isDone();
+    return work.isDone() || result.isDone();
   }
 
   public void succeed(T value) {

@@ -2,7 +2,8 @@ package io.mycelium.actors.feed;
 
 import io.mycelium.actors.event.WireMessage;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -18,16 +19,17 @@ public final class FeedReserver {
   /** So many events of an entity, from a sequence number on. */
   public record Claim(String id, long sequenceNr, int count) {}
 
-  /** Asks for consecutive indexes. A failure has no answer. */
-  public record Reserve(List<Claim> claims, ActorRef<Reserved> replyTo) implements WireMessage {}
+  /** Asks for consecutive indexes; {@code request} is random. A failure has no answer. */
+  public record Reserve(long request, List<Claim> claims, ActorRef<Reserved> replyTo)
+      implements WireMessage {}
 
-  /** The claims have the indexes from this one on, in their order. */
-  public record Reserved(long firstIndex) implements WireMessage {}
+  /** The claims of that request have the indexes from this one on, in their order. */
+  public record Reserved(long request, long firstIndex) implements WireMessage {}
 
   private FeedReserver() {}
 
   /** The reserver of this member; {@code store} gives the first index, and must not block. */
-  public static Behavior<Reserve> create(Function<List<Claim>, CompletionStage<Long>> store) {
+  public static Behavior<Reserve> create(Function<List<Claim>, CompletableFuture<Long>> store) {
     return Behaviors.setup(
         context -> {
           context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
@@ -36,7 +38,10 @@ public final class FeedReserver {
                 var _ =
                     store
                         .apply(ask.claims())
-                        .thenAccept(first -> ask.replyTo().tell(new Reserved(first)));
+                        // Withdraws the request once its asker has given up.
+                        .orTimeout(OtherReservers.ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenAccept(
+                            first -> ask.replyTo().tell(new Reserved(ask.request(), first)));
                 return Behaviors.same();
               });
         });

@@ -7,6 +7,7 @@ import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.Sclerotia;
 import io.mycelium.persistence.FeedReservations;
 import io.mycelium.persistence.plugin.SystemStore;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,8 @@ record ReserverWiring(NodeContext context) {
 
   private void start(FeedReservations store) {
     var system = context.system();
-    OtherReservers others = new OtherReservers(system.scheduler(), System::nanoTime);
+    OtherReservers others =
+        new OtherReservers(system.scheduler(), System::nanoTime, new SecureRandom());
     context.spawn("feed-reserver", FeedReserver.create(store::reserve));
     store.delegateTo(others::reserve);
     context.repeat(

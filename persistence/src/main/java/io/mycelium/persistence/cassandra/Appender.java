@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Appends events. One thread reserves indexes for all appends that wait; their events are then
  * written concurrently, while the next appends gather. {@link FeedTurns} spaces the reservations.
  *
- * <p>The thread has another client reserve if one is willing, and reserves for those that ask it.
+ * <p>The thread asks another client once for each batch, and reserves for those that ask it.
  */
 final class Appender implements FeedReservations, AutoCloseable {
   private final JournalSettings settings;
@@ -120,11 +120,12 @@ final class Appender implements FeedReservations, AutoCloseable {
     List<Entry> batch = new ArrayList<>();
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        if (batch.isEmpty()) {
+        boolean isNew = batch.isEmpty();
+        if (isNew) {
           batch.add(waiting.take());
         }
         try {
-          if (delegate(batch)) {
+          if (isNew && delegate(batch)) {
             batch.clear();
             continue;
           }

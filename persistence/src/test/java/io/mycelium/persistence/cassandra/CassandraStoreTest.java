@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -212,8 +213,18 @@ class CassandraStoreTest extends StoreContract {
     assertThat(feed.add(new FeedPage(first, end - 2, List.of()))).isTrue();
 
     append(1, 1, Openness.UNCHANGED);
+    AtomicInteger asked = new AtomicInteger();
+    store
+        .reservations()
+        .orElseThrow()
+        .delegateTo(
+            _ -> {
+              asked.incrementAndGet();
+              return OptionalLong.empty();
+            });
     append(2, 3, Openness.UNCHANGED);
 
+    assertThat(asked).as("requests to others in the two rounds of one batch").hasValue(1);
     assertThat(store.reader().eventsAfter(first - 1, 10))
         .extracting(StoredRow::ordering)
         .containsExactly(end - 1, end + 1, end + 2);
