@@ -21,12 +21,16 @@ import org.slf4j.LoggerFactory;
  * extend what the node has signed, it raises an alarm and signs nothing more.
  *
  * <p>Given a {@link TreeSource}, a later round reads only the last new event, and extends the tree
- * by the source's digests of the others. It reads them after all if those don't fit.
+ * by the source's digests of the others. It reads them after all if those don't fit, or stay behind
+ * the log.
  *
  * <p>Only one thread at a time may call {@link #sign}.
  */
 public final class CheckpointSigner {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointSigner.class);
+
+  /** The rounds in which a source must bring the tree to an earlier end of the log. */
+  static final int MAX_LATE_ROUNDS = 3;
 
   private final SealedJournal journal;
   private final Supplier<FleetTrust> trust;
@@ -51,6 +55,8 @@ public final class CheckpointSigner {
     private final EventNames names = new EventNames(node, file.namesLength());
     private @Nullable Leaf last;
     private long namesAfter;
+    private long awaitedIndex;
+    private int lateRounds;
 
     /** The leaves since the last complete round; null if they were not all read. */
     private @Nullable MerkleRange added;
@@ -107,6 +113,16 @@ public final class CheckpointSigner {
         }
       }
       return offered.isPresent();
+    }
+
+    /** Counts a round of following; true if the source has stalled, or advances too slowly. */
+    boolean staysBehind() {
+      if ((last == null ? after : last.index()) < awaitedIndex) {
+        return ++lateRounds >= MAX_LATE_ROUNDS;
+      }
+      awaitedIndex = journal.lastStoredIndex();
+      lateRounds = 0;
+      return false;
     }
 
     private void skip(TreeStep step, Leaf end) {
@@ -179,7 +195,7 @@ public final class CheckpointSigner {
       current.names.dropThrough(seals.sealedIndex());
       current.namesAfter = seals.sealedIndex();
     }
-    boolean reads = !current.follow(source);
+    boolean reads = !current.follow(source) || current.staysBehind();
     if (reads) {
       current.readUpTo(Long.MAX_VALUE);
     }

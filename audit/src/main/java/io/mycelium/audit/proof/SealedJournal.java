@@ -63,6 +63,11 @@ public final class SealedJournal implements JournalReader, ReusedIds {
     return log.current();
   }
 
+  /** The {@link #lastIndex} of the store alone. */
+  long lastStoredIndex() {
+    return store.lastIndex();
+  }
+
   @Override
   public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
     List<StoredRow> rows = new ArrayList<>();

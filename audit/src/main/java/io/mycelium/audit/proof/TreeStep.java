@@ -7,6 +7,8 @@ import io.mycelium.fleet.api.Records;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -34,10 +36,20 @@ public record TreeStep(
     return Json.write(new Steps(steps));
   }
 
-  /** Reads the form of {@link #encode}. */
-  public static List<TreeStep> decode(String json) {
+  /** Reads the form of {@link #encode}; no value for any other text. */
+  public static Optional<List<TreeStep>> decode(String json) {
     byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-    return Records.read(Json.readObject(bytes, "the steps of the tree"), Steps.class).steps();
+    try {
+      Steps read = Records.read(Json.readObject(bytes, "the steps of the tree"), Steps.class);
+      return Optional.of(read.steps()).filter(all -> all.stream().allMatch(TreeStep::isWhole));
+    } catch (RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean isWhole() {
+    return lastIndex > 0
+        && subtrees.stream().map(MerkleRange.Subtree::digest).allMatch(Objects::nonNull);
   }
 
   /** Whether the step adds leaves to the tree that these subtrees make up. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -33,6 +34,7 @@ public final class ReplayPoints implements SavedView {
   private final JournalReader journal;
   private final Supplier<String> basis;
   private final int spacing;
+  private final ReentrantLock transfer = new ReentrantLock();
   private volatile Borrowing borrowing = Borrowing.NONE;
 
   /** The name of a file, by which a point is chosen without reading it. */
@@ -57,7 +59,14 @@ public final class ReplayPoints implements SavedView {
 
   /** The newest usable point whose name passes a test; without one, the start of the log. */
   ReplayPoint newest(Predicate<Name> test) {
-    borrow(test);
+    // A query does not wait for the transfer of another, which may have stalled.
+    if (transfer.tryLock()) {
+      try {
+        borrow(test);
+      } finally {
+        transfer.unlock();
+      }
+    }
     return saved(test).map(SavedFile.Saved::content).orElseGet(() -> new ReplayPoint(journal));
   }
 
@@ -66,7 +75,7 @@ public final class ReplayPoints implements SavedView {
     borrowing = others;
   }
 
-  private synchronized void borrow(Predicate<Name> test) {
+  private void borrow(Predicate<Name> test) {
     long reached =
         names().reversed().stream()
             .filter(test)

@@ -22,6 +22,9 @@ public final class ViewSaver implements Runnable {
   /** The rounds without a high load that make a pause. */
   static final int PAUSE_ROUNDS = 4;
 
+  /** The rounds in a row for which a view may stay due before the saver counts as failing. */
+  static final int MAX_LATE_ROUNDS = 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(ViewSaver.class);
 
   private final LongSupplier lastIndex;
@@ -37,6 +40,7 @@ public final class ViewSaver implements Runnable {
 
   private long previous = -1;
   private int roundsToWait;
+  private long lateRounds;
 
   /**
    * A saver of these views, which follow a log whose end {@code lastIndex} gives.
@@ -61,16 +65,25 @@ public final class ViewSaver implements Runnable {
     }
     roundsToWait = last - before > BUSY_EVENTS ? PAUSE_ROUNDS : Math.max(0, roundsToWait - 1);
     long due = roundsToWait > 0 ? MAX_UNSAVED : minUnsaved;
+    boolean late = false;
     for (SavedView view : views) {
-      if (last - failedAt.getOrDefault(view, 0L) >= due
-          && last - view.savedIndex() >= due
-          && freeHeapBytes.getAsLong() >= 2 * view.heapBytes()) {
-        save(view, last);
+      if (last - view.savedIndex() >= due) {
+        boolean saved =
+            last - failedAt.getOrDefault(view, 0L) >= due
+                && freeHeapBytes.getAsLong() >= 2 * view.heapBytes()
+                && save(view, last);
+        late |= !saved;
       }
     }
+    lateRounds = late ? lateRounds + 1 : 0;
   }
 
-  private void save(SavedView view, long last) {
+  /** False while due views stay unsaved, as for lack of heap or disk. A high load is no failure. */
+  public boolean keepsUp() {
+    return lateRounds < MAX_LATE_ROUNDS;
+  }
+
+  private boolean save(SavedView view, long last) {
     try {
       view.save();
     } catch (JournalUnavailableException e) {
@@ -80,6 +93,8 @@ public final class ViewSaver implements Runnable {
     }
     if (last - view.savedIndex() >= minUnsaved) {
       failedAt.put(view, last);
+      return false;
     }
+    return true;
   }
 }

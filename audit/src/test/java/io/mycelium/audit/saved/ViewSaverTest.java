@@ -71,6 +71,25 @@ final class ViewSaverTest {
     assertThat(attemptsAfter(0, 0)).isZero();
   }
 
+  @Test
+  void keepsUp_notWhileADueViewStaysUnsaved() {
+    int[] rounds = new int[ViewSaver.MAX_LATE_ROUNDS];
+    freeHeapBytes = 199;
+    assertThat(attemptsAfter(rounds)).isZero();
+    assertThat(saver.keepsUp()).isTrue();
+    assertThat(attemptsAfter(0)).isZero();
+    assertThat(saver.keepsUp()).isFalse();
+
+    freeHeapBytes = 1_000;
+    view.broken = true;
+    assertThat(attemptsAfter(rounds)).isOne();
+    assertThat(saver.keepsUp()).isFalse();
+
+    view.broken = false;
+    assertThat(attemptsAfter(MIN_UNSAVED)).isEqualTo(2);
+    assertThat(saver.keepsUp()).isTrue();
+  }
+
   /** Runs one round after each number of new events. */
   private int attemptsAfter(int... events) {
     for (int added : events) {

@@ -2,6 +2,7 @@ package io.mycelium.node.dashboard;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.saved.Borrowing;
+import io.mycelium.audit.saved.Lender;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.distribution.Digest;
@@ -25,6 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,6 +38,7 @@ public final class DashboardWiring {
   private final ProofWiring proof;
   private final TaskBoard tasks;
   private final SharedViews shared;
+  private volatile boolean saves = true;
 
   /** Reads no view yet. */
   public DashboardWiring(NodeContext context, ProofWiring proof) {
@@ -46,7 +51,8 @@ public final class DashboardWiring {
             () -> {
               String all = "%s %s %s".formatted(ProgramVersion.CURRENT, settings, proof.basis());
               return Digest.of(all.getBytes(StandardCharsets.UTF_8)).hex();
-            });
+            },
+            () -> saves);
     this.tasks =
         new TaskBoard(
             context.journal(),
@@ -92,19 +98,20 @@ public final class DashboardWiring {
         .toList();
   }
 
-  /** The sclerotia save the views, and any member borrows from them when it is asked. */
+  /** The sclerotia save the views, and the other members borrow them when they are asked. */
   private void keepCurrent(Timeline timeline) {
     SavedViewSettings saving = SavedViewSettings.from(context.config());
     Sclerotia sclerotia = new Sclerotia(context);
-    Supplier<List<SharedViews.Member>> others =
-        () ->
-            sclerotia.others().stream()
-                .<SharedViews.Member>map(
-                    node -> (query, limit) -> sclerotia.ask(node, SharedViews.ROUTE, query, limit))
-                .toList();
+    Function<NodeId, SharedViews.Member> member =
+        node -> (query, limit) -> sclerotia.ask(node, SharedViews.ROUTE, query, limit);
+    Map<NodeId, Lender> lenders = new ConcurrentHashMap<>();
+    Function<NodeId, Lender> lender =
+        node ->
+            lenders.computeIfAbsent(
+                node, _ -> shared.of(member.apply(node), InstantSource.system()));
     Borrowing borrowing =
         new Borrowing(
-            () -> others.get().stream().map(shared::of).toList(),
+            () -> sclerotia.sources().stream().map(lender).toList(),
             context.journal()::lastIndex,
             saving.afterEvents());
     tasks.borrowFrom(borrowing);
@@ -121,8 +128,10 @@ public final class DashboardWiring {
         "saving the views of the log",
         saving.every(),
         () -> {
-          if (sclerotia.includeSelf() || shared.lacksLender(others.get())) {
+          if (sclerotia.includeSelf()
+              || shared.lacksLender(sclerotia.sources().stream().map(member).toList())) {
             saver.run();
+            saves = saver.keepsUp();
           }
         });
   }

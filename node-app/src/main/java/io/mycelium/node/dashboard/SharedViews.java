@@ -9,10 +9,13 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,8 +24,9 @@ import java.util.stream.Stream;
  * Lends this member's saved views to the others, and reaches theirs.
  *
  * @param basis equal on two members if each can use the other's files
+ * @param saves false while this member fails to save its views
  */
-public record SharedViews(NodeFolders folders, Supplier<String> basis) {
+public record SharedViews(NodeFolders folders, Supplier<String> basis, BooleanSupplier saves) {
   /** The route between nodes; a member of version 0.2.0 refuses it. */
   public static final String ROUTE = "GET saved-views";
 
@@ -31,6 +35,7 @@ public record SharedViews(NodeFolders folders, Supplier<String> basis) {
   private static final int MAX_PART_BYTES = 512 << 10;
   private static final int SHORT_BYTES = 1 << 10;
   private static final Duration PART_LIMIT = Duration.ofSeconds(15);
+  private static final Duration PASSED_OVER = Duration.ofSeconds(30);
 
   /** Sends a query to {@link #ROUTE} of one member; empty without an answer in time. */
   @FunctionalInterface
@@ -47,7 +52,7 @@ public record SharedViews(NodeFolders folders, Supplier<String> basis) {
           switch (query.getOrDefault("ask", "")) {
             case "part" -> part(query);
             case "points" -> points();
-            default -> basis.get();
+            default -> saves.getAsBoolean() ? basis.get() : "";
           });
     } catch (IOException e) {
       return new RelayEndpoint.Answer(MISSING, "");
@@ -75,7 +80,8 @@ public record SharedViews(NodeFolders folders, Supplier<String> basis) {
 
   /**
    * Whether this member must save its views itself, since each sclerotium has said that its own are
-   * of no use here. Silence says nothing: busy sclerotia must not make all members read the log.
+   * of no use here, or not saved. Silence says nothing: busy sclerotia must not make all members
+   * read the log.
    */
   boolean lacksLender(List<Member> sclerotia) {
     RelayEndpoint.Answer same = new RelayEndpoint.Answer(FOUND, basis.get());
@@ -89,9 +95,11 @@ public record SharedViews(NodeFolders folders, Supplier<String> basis) {
                         .isPresent());
   }
 
-  /** The files of another member. */
-  Lender of(Member other) {
+  /** The files of another member, which is not asked for a while after it was silent. */
+  Lender of(Member other, InstantSource clock) {
     return new Lender() {
+      private volatile Instant silentAt = Instant.MIN;
+
       @Override
       public byte[] read(Path file, long offset, int length) {
         Map<String, String> query =
@@ -101,17 +109,24 @@ public record SharedViews(NodeFolders folders, Supplier<String> basis) {
                 "offset", Long.toString(offset),
                 "length", Integer.toString(length));
         Duration limit = length <= SHORT_BYTES ? Sclerotia.PROMPTLY : PART_LIMIT;
-        return Base64.getDecoder().decode(text(other.ask(query, limit)));
+        return Base64.getDecoder().decode(text(query, limit));
       }
 
       @Override
       public List<String> names(Path folder) {
-        return text(other.ask(Map.of("ask", "points"), Sclerotia.PROMPTLY)).lines().toList();
+        return text(Map.of("ask", "points"), Sclerotia.PROMPTLY).lines().toList();
+      }
+
+      private String text(Map<String, String> query, Duration limit) {
+        if (Duration.between(silentAt, clock.instant()).abs().compareTo(PASSED_OVER) < 0) {
+          return "";
+        }
+        Optional<RelayEndpoint.Answer> answer = other.ask(query, limit);
+        if (answer.isEmpty()) {
+          silentAt = clock.instant();
+        }
+        return answer.filter(it -> it.status() == FOUND).map(RelayEndpoint.Answer::json).orElse("");
       }
     };
-  }
-
-  private static String text(Optional<RelayEndpoint.Answer> answer) {
-    return answer.filter(it -> it.status() == FOUND).map(RelayEndpoint.Answer::json).orElse("");
   }
 }

@@ -25,11 +25,14 @@ public record SharedTree(Sclerotia sclerotia, TreeSource own) implements TreeSou
   @Override
   public Optional<List<TreeStep>> stepsFrom(long leaves) {
     Map<String, String> query = Map.of(LEAVES, Long.toString(leaves));
-    for (NodeId node : sclerotia.includeSelf() ? List.<NodeId>of() : sclerotia.others()) {
-      Optional<RelayEndpoint.Answer> answer =
-          sclerotia.ask(node, ROUTE, query, Sclerotia.PROMPTLY).filter(it -> it.status() == FOUND);
-      if (answer.isPresent()) {
-        return Optional.of(TreeStep.decode(answer.get().json()));
+    for (NodeId node : sclerotia.sources()) {
+      Optional<List<TreeStep>> steps =
+          sclerotia
+              .ask(node, ROUTE, query, Sclerotia.PROMPTLY)
+              .filter(it -> it.status() == FOUND)
+              .flatMap(it -> TreeStep.decode(it.json()));
+      if (steps.isPresent()) {
+        return steps;
       }
     }
     return Optional.empty();

@@ -31,12 +31,16 @@ public record Sclerotia(NodeContext context) {
     return all().contains(context.node());
   }
 
-  /** The others, in an order that lasts and that spreads the members over them. */
-  public List<NodeId> others() {
-    List<NodeId> others = new ArrayList<>(all());
-    others.remove(context.node());
-    Collections.rotate(others, context.node().value().hashCode());
-    return others;
+  /** Those whose work this member uses, in an order that lasts and that spreads the members. */
+  public List<NodeId> sources() {
+    return sources(all(), context.node());
+  }
+
+  /** A sclerotium has none, so that it does not pass on what another has falsified. */
+  static List<NodeId> sources(List<NodeId> all, NodeId self) {
+    List<NodeId> sources = new ArrayList<>(all.contains(self) ? List.of() : all);
+    Collections.rotate(sources, self.value().hashCode());
+    return sources;
   }
 
   /** The answer to a route between nodes; empty if none came within the limit. Blocks. */

@@ -72,7 +72,7 @@ final class FollowingSignerTest {
 
   private static TreeSource overTheWire(CheckpointSigner source) {
     return leaves ->
-        source.asSource(MAX_AGE).stepsFrom(leaves).map(TreeStep::encode).map(TreeStep::decode);
+        source.asSource(MAX_AGE).stepsFrom(leaves).map(TreeStep::encode).flatMap(TreeStep::decode);
   }
 
   private void round() throws IOException {
@@ -160,6 +160,29 @@ final class FollowingSignerTest {
     follower.sign(_ -> Optional.of(List.of(forked)));
 
     assertSignedAll();
+  }
+
+  @Test
+  void rounds_withASourceThatStallsOrTrickles_soonReadTheFeed() throws IOException {
+    TreeSource real = overTheWire(log.signer());
+    for (int stepsOffered : List.of(0, 1, 2)) {
+      for (int task = 0; task < 8; task++) {
+        log.run("t" + stepsOffered + task);
+        log.signer().sign();
+      }
+      for (int round = 0; round <= CheckpointSigner.MAX_LATE_ROUNDS; round++) {
+        follower.sign(
+            leaves -> real.stepsFrom(leaves).map(all -> all.stream().limit(stepsOffered).toList()));
+      }
+      assertSignedAll();
+    }
+  }
+
+  @Test
+  void decode_ofDamagedSteps_isNoAnswer() {
+    assertThat(TreeStep.decode("<html>")).isEmpty();
+    assertThat(TreeStep.decode("{\"steps\":[{\"lastIndex\":1,\"root\":7}]}")).isEmpty();
+    assertThat(TreeStep.decode("{\"steps\":[{\"lastIndex\":1,\"subtrees\":[{}]}]}")).isEmpty();
   }
 
   @Test

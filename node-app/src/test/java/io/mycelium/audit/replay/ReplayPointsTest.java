@@ -20,10 +20,13 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +111,23 @@ final class ReplayPointsTest {
       assertSameAnswers(log, points, second);
     }
     assertThat(own.toFile().list()).hasSizeGreaterThan(2);
+  }
+
+  @Test
+  void newest_whileAnotherQueryBorrows_doesNotWait() {
+    ReplayPoints points = saved(history(16, "broken"), 5);
+    CompletableFuture<ReplayPoint> second = new CompletableFuture<>();
+    Supplier<List<Lender>> stalled =
+        () -> {
+          assertThat(
+                  second.completeAsync(() -> points.newest(_ -> true), Thread::startVirtualThread))
+              .succeedsWithin(Duration.ofSeconds(30));
+          return List.of();
+        };
+    points.borrowFrom(new Borrowing(stalled, points::savedIndex, 5));
+
+    assertThat(points.newest(_ -> true).index()).isEqualTo(points.savedIndex());
+    assertThat(second).isCompleted();
   }
 
   @Test

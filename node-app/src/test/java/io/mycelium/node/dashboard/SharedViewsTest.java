@@ -44,6 +44,7 @@ final class SharedViewsTest {
   @TempDir private Path member;
   private final AtomicInteger folded = new AtomicInteger();
   private Instant now = Instant.EPOCH;
+  private boolean saves = true;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
@@ -114,8 +115,8 @@ final class SharedViewsTest {
     }
   }
 
-  private static SharedViews views(Path node, String basis) {
-    return new SharedViews(new NodeFolders(node), () -> basis);
+  private SharedViews views(Path node, String basis) {
+    return new SharedViews(new NodeFolders(node), () -> basis, () -> saves);
   }
 
   private SharedViews.Member answering(String basis) {
@@ -126,7 +127,8 @@ final class SharedViewsTest {
   }
 
   private Borrowing from(SharedViews.Member... others) {
-    List<Lender> lenders = Stream.of(others).map(views(member, "")::of).toList();
+    List<Lender> lenders =
+        Stream.of(others).map(other -> views(member, "").of(other, () -> now)).toList();
     return new Borrowing(() -> lenders, store.reader()::lastIndex, MIN_GAIN);
   }
 
@@ -173,7 +175,7 @@ final class SharedViewsTest {
   void lender_listsThePoints_andGivesNoOtherFile() throws IOException {
     Files.writeString(sclerotium.resolve("secrets.keys"), "secret");
     Files.writeString(Files.createDirectory(sclerotium.resolve("audit.cache")).resolve("1-2"), "x");
-    Lender lender = views(member, "").of(answering(""));
+    Lender lender = views(member, "").of(answering(""), () -> now);
 
     assertThat(lender.names(member.resolve("audit.cache"))).containsExactly("1-2");
     assertThat(lender.read(member.resolve("audit.cache/1-2"), 0, 9)).asString().isEqualTo("x");
@@ -190,5 +192,31 @@ final class SharedViewsTest {
     assertThat(own.lacksLender(List.of(older, answering("same")))).isFalse();
     assertThat(own.lacksLender(List.of(older, (_, _) -> Optional.empty()))).isFalse();
     assertThat(own.lacksLender(List.of())).isFalse();
+  }
+
+  @Test
+  void lacksLender_ifNoSclerotiumSaves() {
+    saves = false;
+
+    assertThat(views(member, "same").lacksLender(List.of(answering("same")))).isTrue();
+  }
+
+  @Test
+  void lender_thatWasSilent_isNotAskedForAWhile() {
+    AtomicInteger asked = new AtomicInteger();
+    SharedViews.Member frozen =
+        (_, _) -> {
+          asked.incrementAndGet();
+          return Optional.empty();
+        };
+    Lender lender = views(member, "").of(frozen, () -> now);
+
+    assertThat(lender.names(member)).isEmpty();
+    now = now.plusSeconds(29);
+    assertThat(lender.read(member.resolve("tasks.cache"), 0, 9)).isEmpty();
+    assertThat(asked).hasValue(1);
+    now = now.plusSeconds(1);
+    assertThat(lender.names(member)).isEmpty();
+    assertThat(asked).hasValue(2);
   }
 }
