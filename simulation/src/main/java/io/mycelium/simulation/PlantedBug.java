@@ -34,7 +34,9 @@ enum PlantedBug {
       "timerStarts.forEach(Runnable::run);",
       "timerStarts.forEach(Runnable::run); timerStarts.clear();"),
   OPEN_TASKS_ARE_NOT_WOKEN(
-      "task/TaskWaker", "if (isMine(task, members))", "if (members.isEmpty())");
+      "task/TaskWaker",
+      "if (own < 0 || isOf(own, members.size(), rounds, task))",
+      "if (members.isEmpty())");
 
   private final String source;
   private final String right;
