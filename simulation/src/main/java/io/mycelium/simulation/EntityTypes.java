@@ -151,7 +151,7 @@ final class EntityTypes {
             process::nanos,
             FleetPorts.Pace.DEFAULTS,
             new FleetPorts.RolePorts(
-                PROMOTION, () -> SimulatedReleases.LOG, () -> SimulatedReleases.LOG),
+                PROMOTION, () -> SimulatedReleases.LOG, () -> SimulatedReleases.LOG, () -> true),
             process.gateway::present);
     add(FleetSupervisor.KEY, new FleetCommand.Stop(), (_, _) -> FleetSupervisor.create(fleet));
   }

@@ -6,6 +6,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -48,9 +49,13 @@ public record FleetPorts(
    *
    * @param used the release log as far as this node uses it
    * @param verified the release log as far as this node has verified it, witnessed or not
+   * @param wasRead whether this node uses as much of that log as before its start
    */
   public record RolePorts(
-      PromotionSettings settings, Supplier<ReleaseLog> used, Supplier<ReleaseLog> verified) {}
+      PromotionSettings settings,
+      Supplier<ReleaseLog> used,
+      Supplier<ReleaseLog> verified,
+      BooleanSupplier wasRead) {}
 
   /**
    * The intervals and limits of the supervisor's periodic work.

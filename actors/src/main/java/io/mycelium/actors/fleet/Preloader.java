@@ -86,6 +86,10 @@ final class Preloader {
   boolean isDone() {
     boolean isPatient =
         !isRequested || ports.nanos().getAsLong() - requestedNanos < PATIENCE.toNanos();
+    // The supervisor may have moved to a node that has just started, and knows no release yet.
+    if (isPatient && !ports.roles().wasRead().getAsBoolean()) {
+      return false;
+    }
     return missing().stream().noneMatch(component -> isPatient || isFirstParty(component));
   }
 

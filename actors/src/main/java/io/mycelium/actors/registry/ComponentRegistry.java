@@ -46,6 +46,7 @@ public final class ComponentRegistry implements Releases {
   private volatile Known known;
   private volatile ReleaseLog verified;
   private volatile String waitsFor = "";
+  private volatile boolean wasRead;
 
   private volatile ReleaseLog witnessed;
   private volatile ReleaseLog resumed;
@@ -327,6 +328,15 @@ public final class ComponentRegistry implements Releases {
   /** Records why newer entries of the log are not in effect yet. */
   void await(String why) {
     waitsFor = why;
+  }
+
+  /** Whether this node has read the log since its start, and uses as much as in its last run. */
+  public boolean wasRead() {
+    return wasRead;
+  }
+
+  void markRead() {
+    wasRead = true;
   }
 
   /** Why newer entries are not in effect, as a stable code and a text; empty if none wait. */

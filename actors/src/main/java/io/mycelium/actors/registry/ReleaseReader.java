@@ -206,6 +206,7 @@ public final class ReleaseReader {
         if (verified.longest().isEmpty()) {
           ports.registry().await("");
         }
+        noteResumed();
         ports.caughtUp().run();
         TreeHead head = log.head();
         // INVARIANT: a head is saved before it is signed, so this node never signs a forked log.
@@ -277,6 +278,7 @@ public final class ReleaseReader {
           used = log;
           ports.registry().witnessed(log);
           ports.registry().accept(log.withdrawnAs(known()));
+          noteResumed();
         }
         admit();
       }
@@ -290,6 +292,12 @@ public final class ReleaseReader {
         }
         ports.registry().await(why.toString());
       }
+    }
+  }
+
+  private void noteResumed() {
+    if (used.lastIndex() >= ports.seen().floor().used().lastIndex()) {
+      ports.registry().markRead();
     }
   }
 

@@ -56,7 +56,8 @@ class FleetSupervisorTest {
                   InstantSource.fixed(Instant.ofEpochMilli(1_000)),
                   nanos::get,
                   FleetPorts.Pace.DEFAULTS,
-                  new FleetPorts.RolePorts(RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG))));
+                  new FleetPorts.RolePorts(
+                      RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG, () -> true))));
 
   private record Nobody() implements Membership {
     @Override

@@ -289,7 +289,8 @@ final class FleetEntities implements Regions {
             new FleetPorts.RolePorts(
                 PromotionSettings.from(system.settings().config()),
                 ports.registry()::log,
-                ports.registry()::verified),
+                ports.registry()::verified,
+                ports.registry()::wasRead),
             ports.presentWorkers());
     spread(FleetSupervisor.KEY, new FleetCommand.Stop(), (_, _) -> FleetSupervisor.create(fleet));
   }
