@@ -38,7 +38,7 @@ final class AuditVerifyCommand extends FleetCommand {
 
   @Option(
       names = "--skip-archives",
-      description = "Checks archived events by their digests, without the archive files.")
+      description = "Checks archived and sealed events by their digests, without their files.")
   private boolean skipArchives;
 
   @Override

@@ -3,6 +3,7 @@ package io.mycelium.cli.fleet;
 import io.mycelium.api.NodeId;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.LocalNodes;
+import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
@@ -46,6 +47,7 @@ public final class LeaveCommand extends FleetCommand {
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
+      converter = SecondsConverter.class,
       defaultValue = "5m",
       description = "How long its tasks get to move or end (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;

@@ -164,7 +164,8 @@ public final class KeysCommand extends KeyStatementsCommand {
       name = "renew",
       description =
           "Gives a node on this machine a new key: the node stops, and a new node with the"
-              + " same name replaces it. The data of its components moves to the folder"
+              + " same name replaces it. With the root key at hand, the old key is revoked."
+              + " The data of its components moves to the folder"
               + " 'retired'; the other nodes keep running.")
   int renew(
       @Mixin FleetCommand verb,

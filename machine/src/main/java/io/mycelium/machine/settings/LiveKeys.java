@@ -19,7 +19,10 @@ public final class LiveKeys {
   private static final String LABELS = "labels.";
   private static final String CAPABILITIES = "capabilities";
 
-  /** The keys below {@code mycelium}. None makes the fleet lose data, or trust anything more. */
+  /**
+   * The keys below {@code mycelium}. None makes the fleet trust anything more, and only ignoring a
+   * lost sealed file makes it delete data.
+   */
   private static final List<String> OF_NODES =
       List.of(
           CAPABILITIES,
