@@ -31,8 +31,8 @@ final class SteadyLoad implements AutoCloseable {
     String id = "load-" + acknowledged.size();
     String submission =
         """
-        POST /v1/tasks {"id":"%s","component":"network-services","operation":"monitor.watch",\
-        "input-json":{"intervalMs":2000,"samples":2}}\
+        POST /v1/tasks {"id":"%s","component":"load","operation":"report",\
+        "input-json":{"line":"2"}}\
         """
             .formatted(id);
     Surface machine = machines.get(turn++ % machines.size());

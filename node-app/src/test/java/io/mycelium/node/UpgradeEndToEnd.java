@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.cassandra.CassandraServer;
@@ -13,9 +14,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +32,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members and two workers of the last release are upgraded under load, with the commands of
- * {@code docs/operating/upgrade.md}.
+ * Three members and two workers of the last release are upgraded with the commands of {@code
+ * docs/operating/upgrade.md}, under tasks and the release's job, schedule and service.
  */
 @Tag("upgrade")
 final class UpgradeEndToEnd {
@@ -41,6 +49,12 @@ final class UpgradeEndToEnd {
   /** A resident is updated on one node after the other. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
+  private static final int ITEMS = 200;
+  private static final DateTimeFormatter RUN =
+      DateTimeFormatter.ofPattern("'minutely.'uuuuMMdd'T'HHmm'Z'").withZone(ZoneOffset.UTC);
+
+  private final AttemptServer attempts = new AttemptServer();
+  private final int servicePort = SparePorts.next();
   private final Path temp;
   private final Machine founder;
   private final List<Machine> members;
@@ -64,15 +78,16 @@ final class UpgradeEndToEnd {
       this.surface = new Surface(temp.resolve(node));
     }
 
-    String done(String line) throws IOException, InterruptedException {
+    String done(String line, String... words) throws IOException, InterruptedException {
       List<String> command = new ArrayList<>(List.of(installed.resolve("mycelium").toString()));
       command.addAll(List.of(line.split(" +", -1)));
+      command.addAll(List.of(words));
       command.addAll(List.of("--data", directory.data().toString()));
       return execute(command);
     }
   }
 
-  UpgradeEndToEnd(@TempDir Path temp) {
+  UpgradeEndToEnd(@TempDir Path temp) throws IOException {
     this.temp = temp;
     this.founder = new Machine("node-1", "127.0.0.2");
     // The founder is second, so that each command line meets nodes of the other version.
@@ -89,13 +104,16 @@ final class UpgradeEndToEnd {
     for (Machine machine : machines) {
       machine.directory.run("down");
     }
+    attempts.close();
     founder.directory.assertNoOrphan();
   }
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void fleet_ofTheLastRelease_isUpgradedUnderLoadAndLosesNoTask() throws Exception {
+  void fleet_ofTheLastRelease_isUpgradedUnderLoad_andLosesAndRepeatsNothing() throws Exception {
     startRelease();
+    addWork();
+    Instant scheduled = InstantSource.system().instant();
     founder.done("backup " + temp.resolve("before.backup"));
     founder.done("task submit --id endless --component network-services --operation monitor.watch");
     String token = founder.done("token create load --role operator -o json");
@@ -104,9 +122,13 @@ final class UpgradeEndToEnd {
         new SteadyLoad(
             members.stream().map(machine -> machine.surface).toList(),
             Json.MAPPER.readTree(token).at("/facts/token").asText());
-    try (load) {
+    List<String> addresses = members.stream().map(machine -> machine.address).toList();
+    ServiceLoad requests = new ServiceLoad(addresses, servicePort);
+    try (load;
+        requests) {
       for (Machine machine : machines) {
         assertThat(fact("node " + machine.node, "version")).isEqualTo(RELEASE_VERSION);
+        attempts.expectStopOf(fact("node " + machine.node, "node"));
         upgrade(machine, load);
         assertThat(fact("node " + machine.node, "version"))
             .isEqualTo(ProgramVersion.CURRENT.toString());
@@ -115,8 +137,12 @@ final class UpgradeEndToEnd {
       }
     }
 
-    eventually(
-        () -> assertThat(names("get tasks --state succeeded")).containsAll(load.acknowledged()));
+    List<String> runs = runsSince(scheduled);
+    assertThat(requests.unanswered()).isEmpty();
+    awaitService();
+    assertThat(addresses).allMatch(requests::answers);
+    assertJobEnds();
+    assertRanOnce(Stream.concat(load.acknowledged().stream(), runs.stream()).toList());
     eventually(() -> assertThat(fact("task endless", "state")).isEqualTo("running"));
     assertThat(Integer.parseInt(fact("task endless", "attempt"))).isGreaterThan(1);
     founder.done("task cancel endless");
@@ -172,6 +198,76 @@ final class UpgradeEndToEnd {
             command: [sh, -c, 'cp "$MYCELIUM_INPUTS"/* "$MYCELIUM_OUTPUTS" && echo copied >&2']
         """);
     founder.done("publish " + folder);
+  }
+
+  private void addWork() throws IOException, InterruptedException {
+    Path folder = Files.createDirectory(temp.resolve("load"));
+    Files.writeString(folder.resolve("report.pl"), attempts.program());
+    Files.writeString(folder.resolve("serve.pl"), ServiceLoad.PROGRAM);
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        """
+        component: load
+        memory: 64 MiB
+        network: true
+        operations:
+          report: {command: [perl, report.pl]}
+          keep: {command: [sh, -c, 'perl report.pl >"$MYCELIUM_OUTPUTS/attempt"']}
+          serve: {command: [perl, serve.pl], health: {http: /}}
+        """);
+    founder.done("publish " + folder);
+    founder.done(
+        "service add web --component load --operation serve --replicas 3 --port " + servicePort);
+    awaitService();
+    // The last item keeps the job open, however long the upgrade takes.
+    Path seconds = Files.writeString(temp.resolve("seconds"), "5\n".repeat(ITEMS - 1) + "3600\n");
+    founder.done("run load keep --job work --parallel 2 --detach --each-line " + seconds);
+    founder.done(
+        "schedule add minutely line=2 --component load --operation report --overlap allow --cron",
+        "* * * * *");
+  }
+
+  private void awaitService() throws IOException, InterruptedException {
+    founder.done("wait service web --for state=running --timeout " + LIMIT.toSeconds());
+  }
+
+  /** The runs of the schedule that were due after a time, and the next one. */
+  private static List<String> runsSince(Instant time) {
+    Instant end = InstantSource.system().instant().plusSeconds(60);
+    return Stream.iterate(
+            time.plusSeconds(60),
+            due -> due.getEpochSecond() / 60 <= end.getEpochSecond() / 60,
+            due -> due.plusSeconds(60))
+        .map(RUN::format)
+        .toList();
+  }
+
+  private void assertJobEnds() throws IOException, InterruptedException {
+    assertThat(Integer.parseInt(fact("job work", "succeeded"))).isBetween(1, ITEMS - 1);
+    attempts.hurry();
+    Path outputs = temp.resolve("items");
+    founder.done("job output work --wait --output-dir " + outputs);
+    Map<String, Integer> last = attempts.lastAttempts();
+    assertThat(last.keySet()).filteredOn(task -> task.startsWith("job.")).hasSize(ITEMS);
+    for (int item = 1; item <= ITEMS; item++) {
+      String task = "job.work." + item;
+      assertThat(outputs.resolve("line-" + item + "/attempt"))
+          .hasContent(task + " " + last.get(task));
+    }
+  }
+
+  /** These tasks have run, and each that has run has succeeded with its last attempt. */
+  private void assertRanOnce(List<String> tasks) throws IOException, InterruptedException {
+    eventually(() -> assertThat(attempts.lastAttempts().keySet()).containsAll(tasks));
+    founder.done("schedule pause minutely");
+    eventually(
+        () -> {
+          Map<String, Integer> succeeded = new HashMap<>();
+          for (JsonNode task : founder.surface.command("get tasks --state succeeded").getFirst()) {
+            succeeded.put(task.path("name").asText(), task.at("/facts/attempt").asInt());
+          }
+          assertThat(succeeded).containsAllEntriesOf(attempts.lastAttempts());
+        });
   }
 
   /** The input, the output and the log of a program cross the link of each worker. */
@@ -247,11 +343,6 @@ final class UpgradeEndToEnd {
 
   private String fact(String resource, String name) throws IOException {
     return founder.surface.command("describe " + resource).getFirst().at("/facts/" + name).asText();
-  }
-
-  private List<String> names(String line) throws IOException {
-    JsonNode items = founder.surface.command(line).getFirst();
-    return items.valueStream().map(item -> item.path("name").asText()).toList();
   }
 
   private static void eventually(ThrowingRunnable assertion) {
