@@ -293,12 +293,22 @@ final class UpgradeEndToEnd {
         int before = load.acknowledged().size();
         eventually(() -> assertThat(load.acknowledged()).hasSizeGreaterThan(before + 5));
         machine.installed = Program.HOME;
+        if (machine.equals(founder)) {
+          assertJournalStays();
+        }
       } else if (line.contains("# healthy")) {
         eventually(() -> founder.done(command));
       } else {
         (line.contains("# on the machine") ? machine : founder).done(command);
       }
     }
+  }
+
+  /** Of the other members, one is upgraded, and one would not notice a move. */
+  private void assertJournalStays() throws IOException, InterruptedException {
+    String target = CassandraServer.shared().newJournal();
+    assertThat(founder.directory.refused("journal", "migrate", "--to", target))
+        .contains("but node-3 last ran an older one");
   }
 
   private void updateComponents() throws IOException, InterruptedException {

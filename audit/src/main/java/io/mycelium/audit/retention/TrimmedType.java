@@ -29,7 +29,12 @@ public record TrimmedType<E, S extends Folding<E, S>>(
     return after(start(journal, persistenceId), journal, sequenceNr);
   }
 
-  /** The same from a known state on. */
+  /** The present state of the entity with this name. Blocks. */
+  public S latest(JournalReader journal, String name) {
+    return upTo(journal, key.name() + "|" + name, Long.MAX_VALUE).state();
+  }
+
+  /** As {@link #upTo}, from a known state on. */
   public Audited<S> after(Audited<S> known, JournalReader journal, long sequenceNr) {
     return new Replay<>(events, empty, Folding::after).from(known, journal, sequenceNr);
   }

@@ -90,6 +90,7 @@ public final class JournalMigration {
           return "this machine now uses the journal at " + target;
         }
         requireFree(space, target);
+        new OlderMembers(fleet, source).requireNone();
         String copied =
             left.leave(
                 target.toString(),
