@@ -62,6 +62,11 @@ final class CassandraCluster implements StoreHosts {
   }
 
   @Override
+  public int port() {
+    return CassandraHost.PORT;
+  }
+
+  @Override
   public void awaitReady() {
     members.forEach(CassandraHost::awaitReady);
   }

@@ -33,14 +33,18 @@ public enum FaultKind {
   PACKET_LOSS,
   /** The disk of a host is full. */
   FULL_DISK,
-  /** No node reaches Cassandra. */
+  /** No node reaches the store. */
   STORE_AWAY,
-  /** SIGSTOP for one Cassandra node of a {@linkplain HostFleet#lasting lasting} fleet. */
+  /** SIGSTOP for one server of the store of a {@linkplain HostFleet#lasting lasting} fleet. */
   STORE_SILENT,
   /** The wall clock of a host of a lasting fleet steps forwards, and back at the end. */
   CLOCK_AHEAD,
   /** The wall clock of a host of a lasting fleet steps backwards, and forwards at the end. */
-  CLOCK_BEHIND;
+  CLOCK_BEHIND,
+  /** A host of the store loses power. */
+  STORE_POWER_OFF,
+  /** The disk of a host of the store is full. */
+  STORE_FULL_DISK;
 
   /** One step is within the minute by which the clocks of a fleet may differ. */
   private static final List<Duration> STEPS =
@@ -65,7 +69,7 @@ public enum FaultKind {
   /**
    * Injects the fault at the first node of the list, which holds all nodes in any order.
    *
-   * @param variant chooses the step of a clock and the Cassandra node; not negative
+   * @param variant chooses the step of a clock and the host of the store; not negative
    */
   Injected inject(HostFleet fleet, List<HostNode> nodes, int variant) {
     Duration step = STEPS.get(variant % STEPS.size());
@@ -105,9 +109,13 @@ public enum FaultKind {
                       .anyMatch(_ -> !connects(fleet.client(), host, HostNode.API_PORT)));
       case FULL_DISK -> new Injected(host.fillDisk());
       case STORE_AWAY -> cutOffStores(fleet);
-      case STORE_SILENT -> new Injected(store.freeze(), () -> FaultProbes.isSilent(store));
+      case STORE_SILENT ->
+          new Injected(store.freeze(), () -> FaultProbes.isSilent(store, fleet.storePort()));
       case CLOCK_AHEAD -> stepClock(node, step);
       case CLOCK_BEHIND -> stepClock(node, step.negated());
+      case STORE_POWER_OFF ->
+          new Injected(store.powerOff(), () -> !connects(fleet.client(), store, fleet.storePort()));
+      case STORE_FULL_DISK -> new Injected(store.fillDisk());
     };
   }
 
@@ -120,8 +128,7 @@ public enum FaultKind {
     List<Host> others = fleet.network().hosts().stream().filter(not(stores::contains)).toList();
     return new Injected(
         fleet.network().partition(stores, others),
-        () ->
-            stores.stream().noneMatch(each -> connects(fleet.client(), each, CassandraHost.PORT)));
+        () -> stores.stream().noneMatch(each -> connects(fleet.client(), each, fleet.storePort())));
   }
 
   /** The name used in reports, for example {@code power-off}. */

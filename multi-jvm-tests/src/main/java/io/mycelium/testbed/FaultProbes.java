@@ -17,7 +17,7 @@ final class FaultProbes {
   private static final int SILENCE_MS = 1_000;
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(5);
 
-  /** The request {@code OPTIONS} of Cassandra's protocol. */
+  /** The request {@code OPTIONS} of Cassandra's protocol, at which PostgreSQL disconnects. */
   private static final String OPTIONS = "040000000500000000";
 
   private FaultProbes() {}
@@ -41,10 +41,10 @@ final class FaultProbes {
     }
   }
 
-  /** Whether Cassandra's port takes a connection from its own host, and then does not answer. */
-  static boolean isSilent(Host store) {
+  /** Whether a store's port takes a connection from its own host, and then does not answer. */
+  static boolean isSilent(Host store, int port) {
     try (Socket socket = store.socket()) {
-      socket.connect(new InetSocketAddress(store.address(), CassandraHost.PORT), SLOW_CONNECT_MS);
+      socket.connect(new InetSocketAddress(store.address(), port), SLOW_CONNECT_MS);
       socket.setSoTimeout(SILENCE_MS);
       socket.getOutputStream().write(HexFormat.of().parseHex(OPTIONS));
       var _ = socket.getInputStream().read();

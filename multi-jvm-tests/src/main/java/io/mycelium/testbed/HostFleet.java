@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 public final class HostFleet implements AutoCloseable {
   private static final int LASTING_STORES = 3;
 
+  /** The host to which a lasting fleet moves its journal. */
+  private static final String POSTGRES = "postgres";
+
   private final Path home;
   private final Network network;
   private final List<Host> planned;
@@ -54,12 +57,19 @@ public final class HostFleet implements AutoCloseable {
 
   /**
    * A fleet for every {@link FaultKind}: it has three Cassandra nodes, and each node's host has its
-   * own clock. If the folder holds such a fleet that was closed, that one boots from its disks.
+   * own clock. If the folder holds such a fleet that was closed, that one boots from its disks,
+   * with the store that it had last.
    */
   public static HostFleet lasting(FleetPlan plan, Path folder) {
     FleetPlan replicated =
         plan.withSetting("mycelium.journal.cassandra.replication", "" + LASTING_STORES);
-    return bare(Network.create(folder, true), plan.nodes(), LASTING_STORES)
+    Network network = Network.create(folder, true);
+    Supplier<StoreHosts> stores =
+        () ->
+            Files.exists(folder.resolve(POSTGRES))
+                ? new PostgresHost(network, Fleet.home(), POSTGRES)
+                : new CassandraCluster(network, Fleet.home(), LASTING_STORES);
+    return bare(network, plan.nodes(), stores)
         .after(fleet -> fleet.planned.forEach(Host::withOwnClock))
         .after(
             fleet -> {
@@ -72,6 +82,21 @@ public final class HostFleet implements AutoCloseable {
                 fleet.form(replicated);
               }
             });
+  }
+
+  /** Moves the journal of a lasting fleet as the manual says. Close the fleet afterwards. */
+  void moveToPostgres() {
+    try (PostgresHost target = new PostgresHost(network, home, POSTGRES)) {
+      target.awaitReady();
+      nodes.forEach(node -> node.verbs().done("down"));
+      nodes.forEach(node -> node.verbs().done("journal", "migrate", "--to", target.journal()));
+      nodes.forEach(HostNode::start);
+      awaitAllUp();
+    }
+  }
+
+  boolean isOnPostgres() {
+    return store instanceof PostgresHost;
   }
 
   /** Closes the fleet if the step fails. */
@@ -97,17 +122,14 @@ public final class HostFleet implements AutoCloseable {
 
   /** The hosts and a running Cassandra, but no fleet yet. */
   static HostFleet bare(int hosts) {
-    return bare(Network.create(FleetPlan.newFolder("hosts-")), hosts, 1);
+    Network network = Network.create(FleetPlan.newFolder("hosts-"));
+    return bare(network, hosts, () -> new CassandraCluster(network, Fleet.home(), 1));
   }
 
   /** The same with PostgreSQL. */
   static HostFleet bareOnPostgres(int hosts) {
     Network network = Network.create(FleetPlan.newFolder("hosts-"));
-    return bare(network, hosts, () -> new PostgresHost(network, Fleet.home()));
-  }
-
-  private static HostFleet bare(Network network, int hosts, int stores) {
-    return bare(network, hosts, () -> new CassandraCluster(network, Fleet.home(), stores));
+    return bare(network, hosts, () -> new PostgresHost(network, Fleet.home(), "store"));
   }
 
   private static HostFleet bare(Network network, int hosts, Supplier<StoreHosts> stores) {
@@ -207,12 +229,12 @@ public final class HostFleet implements AutoCloseable {
     return network;
   }
 
-  /** The first host of Cassandra. If it is the only one, its faults make the store unavailable. */
+  /** The first host of the store. If it is the only one, its faults make the store unavailable. */
   public Host store() {
     return stores().getFirst();
   }
 
-  /** All hosts of Cassandra. */
+  /** All hosts of the store. */
   public List<Host> stores() {
     return store.hosts();
   }
@@ -220,6 +242,10 @@ public final class HostFleet implements AutoCloseable {
   /** The address of the journal. */
   String journal() {
     return store.journal();
+  }
+
+  int storePort() {
+    return store.port();
   }
 
   /** Waits until the store takes clients. */

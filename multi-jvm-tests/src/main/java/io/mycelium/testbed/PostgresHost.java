@@ -14,8 +14,8 @@ final class PostgresHost implements StoreHosts {
   private final Tunnel tunnel;
   private volatile Process process;
 
-  PostgresHost(Network network, Path home) {
-    this.host = network.add("store");
+  PostgresHost(Network network, Path home, String name) {
+    this.host = network.add(name);
     this.script = home.resolve("scripts/postgres");
     this.process = start();
     host.onRestart(() -> process = start());
@@ -33,7 +33,16 @@ final class PostgresHost implements StoreHosts {
 
   @Override
   public String journal() {
-    return "postgresql://fleet:fleet@store/fleet";
+    return at(host.name());
+  }
+
+  private static String at(String server) {
+    return "postgresql://fleet:fleet@%s/fleet".formatted(server);
+  }
+
+  @Override
+  public int port() {
+    return PORT;
   }
 
   /** Like a service manager, it starts a server again that a full disk has ended. */
@@ -53,9 +62,7 @@ final class PostgresHost implements StoreHosts {
   @Override
   public EventLog openLog() {
     Path connection = host.output().resolveSibling("journal.connection");
-    PostgresUrl.parse(
-            journal().replace("store", "127.0.0.1:" + tunnel.address().getPort()), Map.of())
-        .write(connection);
+    PostgresUrl.parse(at("127.0.0.1:" + tunnel.address().getPort()), Map.of()).write(connection);
     return EventLog.open(connection);
   }
 

@@ -50,6 +50,10 @@ public final class RandomFaults {
           BLOCK_PORT,
           PACKET_LOSS);
 
+  /** The kinds that only {@link #strikingTheStore} uses. */
+  private static final List<FaultKind> OF_THE_STORE =
+      List.of(FaultKind.STORE_POWER_OFF, FaultKind.STORE_FULL_DISK);
+
   /**
    * Faults that are in force together.
    *
@@ -91,14 +95,17 @@ public final class RandomFaults {
   }
 
   /**
-   * Draws rounds of four faults of all kinds, for a lasting fleet. No fault strikes the spared
-   * node. Only the last of a round can remove its node, so the spared one keeps a majority.
+   * Draws rounds of four faults, for a lasting fleet. No fault strikes the spared node. Only the
+   * last of a round can remove its node, so the spared one keeps a majority.
    */
   public static List<Round> planSparing(long seed, int count, int nodes, int spared) {
     Network.requireRange("the number of nodes", nodes, 3, Integer.MAX_VALUE);
     Network.requireRange("the position of the spared node", spared, 0, nodes - 1L);
     SplittableRandom random = new SplittableRandom(seed);
-    List<FaultKind> others = List.copyOf(EnumSet.complementOf(REMOVING));
+    List<FaultKind> others =
+        EnumSet.complementOf(REMOVING).stream()
+            .filter(kind -> !OF_THE_STORE.contains(kind))
+            .toList();
     List<Integer> victims = IntStream.range(0, nodes).filter(i -> i != spared).boxed().toList();
     List<Round> rounds = new ArrayList<>();
     for (FaultKind last : drawn(List.copyOf(REMOVING), count, random).subList(0, count)) {
@@ -111,6 +118,24 @@ public final class RandomFaults {
       rounds.add(
           new Round(
               kinds, order, Duration.ofSeconds(random.nextInt(MIN_SECONDS, MAX_SECONDS + 1))));
+    }
+    return rounds;
+  }
+
+  /**
+   * Changes a plan of {@link #planSparing}. Of each three rounds, the first cuts the power of the
+   * store and the second fills its disk, in place of the third fault.
+   */
+  static List<Round> strikingTheStore(List<Round> plan) {
+    List<Round> rounds = new ArrayList<>();
+    for (Round round : plan) {
+      List<FaultKind> kinds = new ArrayList<>(round.kinds());
+      int turn = rounds.size() % (OF_THE_STORE.size() + 1);
+      if (turn < OF_THE_STORE.size()) {
+        // After the other faults of the store, which need its power.
+        kinds.set(2, OF_THE_STORE.get(turn));
+      }
+      rounds.add(new Round(kinds, round.order(), round.time()));
     }
     return rounds;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,20 @@ final class CheckerTest {
     assertThat(plan).allMatch(round -> round.order().indexOf(1) == 2);
     assertThat(plan.stream().flatMap(round -> round.kinds().stream()))
         .hasSize(40)
-        .contains(FaultKind.values());
+        .hasSameElementsAs(EnumSet.range(FaultKind.KILL_NODE, FaultKind.CLOCK_BEHIND));
+  }
+
+  @Test
+  void strikingTheStore_addsTheOtherKinds_inPlaceOfTheThirdFault() {
+    List<RandomFaults.Round> plan = RandomFaults.planSparing(7, 4, 3, 1);
+
+    assertThat(RandomFaults.strikingTheStore(plan))
+        .allMatch(round -> round.kinds().size() == 4)
+        .extracting(round -> round.kinds().get(2))
+        .containsExactly(
+            FaultKind.STORE_POWER_OFF,
+            FaultKind.STORE_FULL_DISK,
+            plan.get(2).kinds().get(2),
+            FaultKind.STORE_POWER_OFF);
   }
 }

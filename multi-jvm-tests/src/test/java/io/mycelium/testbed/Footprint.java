@@ -28,6 +28,8 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
           1_024L,
           "logs KiB",
           4_096L,
+          "outputs KiB",
+          1_024L,
           "Raft KiB",
           8_192L,
           "journal KiB",
@@ -46,11 +48,14 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
       echo "descriptors=$(grep -c ' -> ' "$3.descriptors")"
       """;
 
-  /** Logs, Raft's files and Cassandra's grow with the work, so they are counted apart. */
+  /**
+   * Logs, outputs, and the files of Raft and of the store grow with the work, so they are counted
+   * apart.
+   */
   private static final String OF_A_DISK =
       """
       find "$1/" -type f -printf '%k %P\\n' >"$2" 2>/dev/null || true
-      awk '{ kind = /cassandra\\/data\\// ? "journal" : /cassandra\\// ? "commit log" : /\\/raft\\// ? "Raft" : /\\.log|\\/logs\\// ? "logs" : "files"
+      awk '{ kind = /cassandra\\/data\\// ? "journal" : /cassandra\\/|\\/pg_wal\\// ? "commit log" : /postgres\\/data\\// ? "journal" : /\\/raft\\// ? "Raft" : /\\.log|\\/logs\\// ? "logs" : /\\/nodes\\/[^\\/]*\\/files\\// ? "outputs" : "files"
         sum[kind] += $1 } END { for (kind in sum) print kind " KiB=" sum[kind] }' "$2"
       """;
 

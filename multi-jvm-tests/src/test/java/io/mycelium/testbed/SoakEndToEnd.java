@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Random faults of every kind in parts, on one fleet whose disks last. Each invocation goes on
- * after the last part that has passed; the one after a complete run begins anew.
+ * after the last part that has passed; the one after a complete run begins anew. The part that
+ * completes half of the faults ends by moving the journal from Cassandra to PostgreSQL.
  */
 @Tag("soak")
 final class SoakEndToEnd {
@@ -46,6 +47,10 @@ final class SoakEndToEnd {
         progress =
             new SoakPart(fleet, progress)
                 .run(Math.min(perPart, total - progress.faults()), lastRound);
+        if (2 * progress.faults() >= total && !fleet.isOnPostgres()) {
+          System.out.println("the journal moves to PostgreSQL");
+          fleet.moveToPostgres();
+        }
       }
       folder.keep(progress);
       System.out.printf("%d of %d faults have passed%n", progress.faults(), total);
@@ -56,6 +61,7 @@ final class SoakEndToEnd {
     try (HostFleet fleet = HostFleet.lasting(PLAN, folder.clear())) {
       var _ = Ticks.publish(fleet);
       RaftCounters.install(fleet);
+      ImagePipeline.install(fleet);
       WebService.install(fleet);
       new WebService(fleet).awaitWhole();
     }

@@ -1,5 +1,6 @@
 package io.mycelium.testbed;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,6 +25,8 @@ final class SoakPart {
   /** Longer than idle threads, connections and slots are kept. */
   private static final Duration SETTLING = Duration.ofSeconds(150);
 
+  private static final String PIPELINE_ITEMS = "pipeline items";
+
   private final HostFleet fleet;
   private final SoakProgress earlier;
   private final int number;
@@ -46,6 +49,10 @@ final class SoakPart {
     FaultRun tasks = new FaultRun(fleet, ticks, "part-%d-".formatted(number));
     RaftCounters raft = new RaftCounters(fleet, earlier.counters());
     WebService web = new WebService(fleet);
+    ImagePipeline pipeline =
+        pipeline(number, (int) JOB_PER_ROUND.multipliedBy(rounds).dividedBy(ImagePipeline.ITEM));
+    // Also brings the image to every node, before the disks are measured.
+    pipeline.awaitEachNode();
     tasks.begin();
     TickJob job =
         TickJob.submit(
@@ -53,6 +60,7 @@ final class SoakPart {
     var _ = raft.awaitWrites();
     web.awaitWhole();
     Footprint before = measure("before");
+    tasks.acknowledged().put(pipeline.submit(), "submitted");
 
     List<RandomFaults.Done> done;
     try (NodeClients _ = new NodeClients(fleet, raft::raise);
@@ -65,6 +73,7 @@ final class SoakPart {
     web.awaitWhole();
     report("has a whole service and Raft group");
     var _ = job.awaitEnd();
+    judge(pipeline);
     // Before the checkers, which wake every task's entity.
     Footprint after = awaitFootprint(before);
     Footprint first = earlier.parts().isEmpty() ? before : earlier.parts().getFirst().before();
@@ -79,11 +88,17 @@ final class SoakPart {
       load =
           Map.of(
               "seconds",
-                  Duration.between(done.getFirst().from(), done.getLast().until()).toSeconds(),
-              "items", job.items(),
-              "items succeeded", job.judge(log),
-              "requests", web.sent(),
-              "requests answered", web.answered());
+              Duration.between(done.getFirst().from(), done.getLast().until()).toSeconds(),
+              "items",
+              job.items(),
+              "items succeeded",
+              job.judge(log),
+              PIPELINE_ITEMS,
+              pipeline.items(),
+              "requests",
+              web.sent(),
+              "requests answered",
+              web.answered());
     }
     List<SoakProgress.Part> parts = new ArrayList<>(earlier.parts());
     parts.add(new SoakProgress.Part(RandomFaults.fired(done), load, before, after));
@@ -91,10 +106,26 @@ final class SoakPart {
     return new SoakProgress(earlier.seed(), parts, counters, tasks.acknowledged());
   }
 
+  private ImagePipeline pipeline(int part, int items) {
+    return new ImagePipeline(fleet, "part-%d-pipeline".formatted(part), items);
+  }
+
+  private void judge(ImagePipeline pipeline) {
+    pipeline.awaitSuccess();
+    pipeline.awaitEachNode();
+    pipeline.assertKept(folder);
+    for (int part = 1; part < number; part++) {
+      Number items = requireNonNull(earlier.parts().get(part - 1).load().get(PIPELINE_ITEMS));
+      pipeline(part, items.intValue()).assertKept(folder);
+    }
+    report("has the results of all pipelines");
+  }
+
   private List<RandomFaults.Done> inject(int rounds, Instant lastRound) {
     List<RandomFaults.Done> done = new ArrayList<>();
     long seed = earlier.seed() + number;
-    for (var round : RandomFaults.planSparing(seed, rounds, fleet.nodes().size(), spared)) {
+    var plan = RandomFaults.planSparing(seed, rounds, fleet.nodes().size(), spared);
+    for (var round : fleet.isOnPostgres() ? RandomFaults.strikingTheStore(plan) : plan) {
       if (done.isEmpty() || done.getLast().until().isBefore(lastRound)) {
         done.addAll(RandomFaults.run(fleet, List.of(round), _ -> report("runs " + round)));
       }
