@@ -174,6 +174,17 @@ final class WorkerHostsEndToEnd {
           "a promotion that the NAT prevents",
           Waiting.LIMIT,
           () -> log().contains("it stays a worker"));
+      Waiting.awaitTrue(
+          "the problem of that promotion",
+          Waiting.LIMIT,
+          () ->
+              fleet
+                  .anyReady()
+                  .api()
+                  .get("/v1/problems")
+                  .body()
+                  .toString()
+                  .contains("promotion-failed"));
       assertThat(tasks.awaitProgress("lasting").path("attempt").asLong()).isEqualTo(attempt);
     }
 

@@ -31,7 +31,7 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
     }
     if (state.isWorker(node)) {
       return Optional.of(
-          "it is a worker; the fleet makes one a member by itself if it lacks a sclerotium and the join token was --promotable");
+          "it is a worker; the fleet makes one a member by itself if it lacks a sclerotium and the join token was --promotable, and 'mycelium get problems' says if that fails");
     }
     if (!seen.hears(node)) {
       return Optional.of("the fleet supervisor has no recent report from it; try again");

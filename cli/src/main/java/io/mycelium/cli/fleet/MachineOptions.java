@@ -20,11 +20,15 @@ final class MachineOptions {
           "The IP address to listen on, 0.0.0.0 or :: for all (default: as before, or the advertised address).")
   @Nullable String bind;
 
+  boolean isGiven() {
+    return advertise != null || bind != null;
+  }
+
   /** Refuses both options. */
   void refuseForWorker() {
-    if (advertise != null || bind != null) {
+    if (isGiven()) {
       throw new RefusedException(
-          "a worker listens on no address; leave --advertise and --bind out");
+          "a worker listens on no address; leave --advertise and --bind out. For its promotion, give them later to 'mycelium up'");
     }
   }
 }

@@ -133,11 +133,14 @@ public final class UpCommand extends BaseCommand {
 
   private void startWorker(WardenProgram.Settings settings, Machine machine)
       throws InterruptedException {
-    address.refuseForWorker();
     if (journal != null || httpPort != 0) {
       throw new RefusedException(
           "%s belongs to a worker, which has no journal and no API; leave --journal and --http-port out"
               .formatted(settings.root()));
+    }
+    if (address.isGiven()) {
+      MachineStart.requireFree(machine, settings.root());
+      note("note: a worker listens on that address only once the fleet has made it a member");
     }
     foundUnderRoot(settings.root());
     machine.write(settings.root());

@@ -27,7 +27,7 @@ final class AttemptCommand {
 
   /** The variables that the node sets, for the folders as the program sees them. */
   static Map<String, String> variables(TaskInvocation attempt, NodeId node, ProgramFolders seen) {
-    Map<String, String> variables = new TreeMap<>(named(INPUT, fields(attempt.input())));
+    Map<String, String> variables = new TreeMap<>(named(INPUT, InputFields.of(attempt.input())));
     variables.put("MYCELIUM_INPUTS", seen.inputs().toString());
     variables.put("MYCELIUM_OUTPUTS", seen.outputs().toString());
     variables.put("MYCELIUM_STATE", seen.state().toString());
@@ -94,13 +94,5 @@ final class AttemptCommand {
       }
     }
     return variables;
-  }
-
-  private static Map<String, @Nullable Object> fields(byte[] input) {
-    try {
-      return input.length == 0 ? Map.of() : Json.object(input);
-    } catch (IllegalArgumentException notAnObject) {
-      return Map.of();
-    }
   }
 }

@@ -17,6 +17,8 @@ public enum ProblemCode {
   NODE_DOWN,
   /** A node runs, but takes no tasks. */
   NODE_NOT_READY,
+  /** The fleet lacks a sclerotium, and a promotable worker can't become a member. */
+  PROMOTION_FAILED,
   /** A service lacks healthy replicas. */
   SERVICE_FAILING,
   /** An update or a restart of a service has failed, and the old replicas go on. */

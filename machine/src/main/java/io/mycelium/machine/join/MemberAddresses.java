@@ -125,7 +125,11 @@ public final class MemberAddresses {
         FleetMember.readCopy(node).stream().filter(member -> !member.id().equals(id.value()));
     FleetMember.writeCopy(node, Stream.concat(Stream.of(moved), others).toList());
     Machine before = Machine.of(fleet.root()).orElseThrow();
-    new Machine("", "", before.zone(), JoinClient.resolve(url).orElse(before.peer()))
+    new Machine(
+            before.advertise(),
+            before.bind(),
+            before.zone(),
+            JoinClient.resolve(url).orElse(before.peer()))
         .write(fleet.root());
     return Optional.of(moved);
   }

@@ -6,6 +6,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.persistence.JournalLogin;
+import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,11 @@ public record JournalPassword(Path folder, JournalLogin login) {
     }
     settle();
     if (wanted == null || !login.accepts(wanted)) {
-      login.requireChangeable();
+      try {
+        login.requireChangeable();
+      } catch (JournalUnavailableException unchanged) {
+        throw new WardenException(String.valueOf(unchanged.getMessage()), unchanged);
+      }
     }
     // An earlier attempt's password may have been copied, but the store may still get it.
     String next = wanted != null ? wanted : random();

@@ -95,7 +95,9 @@ final class ProblemWiring {
                         queue.get().maxWaiting(),
                         features.taskMetrics.waitingInputBytes(),
                         queue.get().maxInputBytes()),
-                    proof.sealingProblems()),
+                    Stream.concat(
+                            proof.sealingProblems().stream(), features.gateway.problems().stream())
+                        .toList()),
             clock);
     this.board =
         new ProblemBoard(

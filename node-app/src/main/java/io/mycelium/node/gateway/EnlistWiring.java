@@ -9,12 +9,15 @@ import io.mycelium.actors.role.RoleNeeds;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.join.JoinToken;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +53,23 @@ public final class EnlistWiring {
   /** The supervisor runs on this member now, and knows present workers. */
   void supervisorIsHere() {
     hostsSupervisor = Deadline.after(ANSWER_LIMIT);
+  }
+
+  /** The workers that the fleet needs as members, and that can't become one. */
+  List<Problem> problems() {
+    Map<String, String> names = context.names().get().nameOfId();
+    return rules.refusals().entrySet().stream()
+        .map(
+            refusal ->
+                ProblemCode.PROMOTION_FAILED.of(
+                    "node/"
+                        + names.getOrDefault(
+                            refusal.getKey().value(), refusal.getKey().shortForm()),
+                    Instant.EPOCH,
+                    "the fleet lacks a sclerotium, and this worker can't become a member: "
+                        + refusal.getValue(),
+                    "mend that, and the fleet tries again within minutes; 'mycelium down' and 'mycelium up --advertise HOST' give the worker another address. Or join another member"))
+        .toList();
   }
 
   private void review() {
@@ -102,6 +122,7 @@ public final class EnlistWiring {
           "the fleet lacks a sclerotium, but worker {} can't become a member: {}",
           worker.shortForm(),
           answer.get().json());
+      rules.refused(worker, answer.get().json());
     } else {
       // A worker that has not answered may be joining too.
       LOG.info(

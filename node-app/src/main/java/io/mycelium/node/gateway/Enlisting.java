@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -26,6 +27,7 @@ public final class Enlisting {
 
   private final PromotionSettings settings;
   private final Map<NodeId, Long> askedAtNanos = new HashMap<>();
+  private final Map<NodeId, String> refusals = new ConcurrentHashMap<>();
   private OptionalLong lackingSinceNanos = OptionalLong.empty();
 
   /**
@@ -48,6 +50,7 @@ public final class Enlisting {
 
   /** The worker to make a member now. One that stays a worker is not chosen again for a while. */
   public Optional<NodeId> next(Situation fleet, long nowNanos) {
+    refusals.keySet().retainAll(fleet.promotable().stream().map(NodeCard::node).toList());
     if (!lacksASclerotium(fleet)) {
       reset();
       return Optional.empty();
@@ -76,6 +79,17 @@ public final class Enlisting {
   /** Starts the wait anew: a worker is on its way, or the fleet was not watched for a time. */
   public void reset() {
     lackingSinceNanos = OptionalLong.empty();
+    refusals.clear();
+  }
+
+  /** Notes why a chosen worker could not become a member. */
+  public void refused(NodeId worker, String why) {
+    refusals.put(worker, why);
+  }
+
+  /** The reasons of the workers that have refused, while the fleet needs them. Thread-safe. */
+  public Map<NodeId, String> refusals() {
+    return Map.copyOf(refusals);
   }
 
   private static boolean lacksASclerotium(Situation fleet) {

@@ -19,6 +19,7 @@ import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.peer.Wire;
+import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.lease.LeaseKeeper;
@@ -173,6 +174,11 @@ public final class GatewayWiring implements MemberChannels.Workers {
   public void present(Map<NodeId, Long> incarnations) {
     exchange.tell(new GatewayExchange.Present(incarnations));
     enlisting.ifPresent(EnlistWiring::supervisorIsHere);
+  }
+
+  /** The problems of making workers members that this member has found. */
+  public List<Problem> problems() {
+    return enlisting.map(EnlistWiring::problems).orElse(List.of());
   }
 
   private void dropRemoved() {

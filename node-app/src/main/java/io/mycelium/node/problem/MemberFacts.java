@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param releasesWait whether it does not use the newest statements of the release log
  * @param alarm whether the event log does not extend what it has signed
  * @param singleCopies the files of tasks that it has, and that no second node takes
- * @param sealing the problems of sealing that it has found
+ * @param problems the problems of sealing and of promoting workers that it has found
  */
 public record MemberFacts(
     Instant time,
@@ -29,7 +29,7 @@ public record MemberFacts(
     boolean alarm,
     long singleCopies,
     Queue queue,
-    List<Problem> sealing)
+    List<Problem> problems)
     implements ApiRecord {
   /** The tasks that wait in a member's queue, and their input, each with its cap. */
   public record Queue(long tasks, long maxTasks, long inputBytes, long maxInputBytes)

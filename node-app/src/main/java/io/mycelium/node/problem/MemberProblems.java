@@ -27,7 +27,7 @@ public final class MemberProblems {
               "the event log does not extend what %s has signed".formatted(name),
               "'mycelium audit verify' shows where they differ"));
     }
-    member.sealing().forEach(problem -> found.add(new Finding(problem, false, Duration.ZERO)));
+    member.problems().forEach(problem -> found.add(new Finding(problem, false, Duration.ZERO)));
     if (member.releasesWait()) {
       found.add(
           Finding.of(

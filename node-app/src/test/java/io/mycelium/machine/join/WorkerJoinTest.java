@@ -316,7 +316,7 @@ final class WorkerJoinTest {
             new NodeFolders(worker.node(worker.nodeNames().getFirst())).seenReleases(), "");
     assertThat(run(worker, "journal", "accept-restore")).contains("accepts the release log");
     assertThat(seen).doesNotExist();
-    assertThat(run(worker, "up", "--advertise", "127.0.0.3")).contains("listens on no address");
+    assertThat(run(worker, "up", "--advertise", "192.0.2.1")).contains("can't listen on 192.0.2.1");
     assertThat(run(worker, "up", "--http-port", "8000"))
         .contains("leave --journal and --http-port out");
     assertThat(run(worker, "join", url, "--bind", "127.0.0.3")).contains("listens on no address");

@@ -108,6 +108,21 @@ class EnlistingTest {
   }
 
   @Test
+  void refusal_isKept_whileTheFleetNeedsThatWorker() {
+    NodeId gone = addWorker("south", 900);
+    NodeId staying = addWorker("north", 900);
+    rules.refused(gone, "no port");
+    rules.refused(staying, "no driver");
+    workers.removeFirst();
+
+    assertThat(at(0)).isEmpty();
+    assertThat(rules.refusals()).isEqualTo(Map.of(staying, "no driver"));
+    addMember(NodeKind.RHIZOMORPH, "");
+    assertThat(at(2)).isEmpty();
+    assertThat(rules.refusals()).isEmpty();
+  }
+
+  @Test
   void next_whileAMemberIsReadyForTheRole_choosesNobody() {
     var _ = addWorker("south", 900);
     assertThat(at(0)).isEmpty();

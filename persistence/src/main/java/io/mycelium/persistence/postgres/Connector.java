@@ -23,6 +23,7 @@ final class Connector {
   static final String REFUSED = "28000";
 
   private static final String UNREACHABLE = "08001";
+  private static final String POOLER_REFUSED = "08P01";
   private static final int CONNECT_SECONDS = 3;
 
   /** More than the time for which a write waits for its turn. */
@@ -105,7 +106,7 @@ final class Connector {
   /** PgBouncer refuses a login with the state of a protocol violation. */
   private static boolean isRefusedLogin(SQLException failure) {
     String state = String.valueOf(failure.getSQLState());
-    return state.startsWith("28") || state.equals("08P01");
+    return state.startsWith("28") || state.equals(POOLER_REFUSED);
   }
 
   private String explain(SQLException failure) {
@@ -124,6 +125,10 @@ final class Connector {
     if (failure.getCause() instanceof IOException cause) {
       return "does not answer (%s); check the address, and that PostgreSQL listens there"
           .formatted(cause instanceof UnknownHostException ? "unknown host" : cause.getMessage());
+    }
+    if (failure.getSQLState().equals(POOLER_REFUSED)) {
+      return "refused the connection (%s); check that PostgreSQL runs behind this pooler, and then the database's name, the user and the password"
+          .formatted(said);
     }
     return isRefusedLogin(failure) || failure.getSQLState().equals("08004")
         ? "refused user '%s' (%s); check the user, sslmode, and the password in %s or in ~/.pgpass with mode 0600"

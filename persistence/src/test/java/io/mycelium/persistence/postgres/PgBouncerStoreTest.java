@@ -27,5 +27,10 @@ final class PgBouncerStoreTest extends PostgresStoreTest {
     assertThatThrownBy(login::requireChangeable)
         .hasMessageContaining("is a pooler")
         .hasMessageContaining("--password-file");
+    assertThatThrownBy(
+            () ->
+                new Connector(PostgresSettings.read(connectionFile()).orElseThrow().address())
+                    .connect("wrong"))
+        .hasMessageContaining("PostgreSQL runs behind this pooler");
   }
 }
