@@ -5,7 +5,6 @@ import io.mycelium.persistence.BaseSnapshots;
 import io.mycelium.persistence.EventRemoval;
 import io.mycelium.persistence.SnapshotStore;
 import java.sql.PreparedStatement;
-import java.util.Arrays;
 import java.util.List;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
@@ -48,10 +47,11 @@ record SqlRemoval(JournalSessions administrator, SnapshotStore snapshots) implem
   @Override
   public void trim(StoredSnapshot base, long from) {
     // Saving deletes first, and an earlier run may have removed the events that the base replaces.
+    // Another process may encode the same state as other bytes.
     boolean isStored =
         snapshots
             .latest(BaseSnapshots.idOf(base.persistenceId()), SnapshotSelectionCriteria.latest())
-            .filter(stored -> Arrays.equals(stored.bytes(), base.encoded()))
+            .filter(stored -> stored.metadata().sequenceNr() >= base.sequenceNr())
             .isPresent();
     if (!isStored) {
       BaseSnapshots.save(snapshots, base);
