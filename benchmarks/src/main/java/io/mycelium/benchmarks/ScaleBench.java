@@ -6,7 +6,7 @@ import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.JournalStart;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -166,7 +166,7 @@ final class ScaleBench implements Callable<Integer> {
     progress.accept("starting the store");
     try (CountedStore store = start(kind, Files.createDirectory(folder.resolve("store")));
         DelayedLink link = new DelayedLink(store.server(), roundTrip)) {
-      JournalSetup.beforeStart(folder.resolve("fleet"), store.address(link.port()), () -> {});
+      JournalStart.prepare(folder.resolve("fleet"), store.address(link.port()), () -> {});
       FleetDirectory fleet = FleetDirectory.open(folder.resolve("fleet")).orElseThrow();
       List<Row> rows;
       try (HostedMembers members = new HostedMembers(fleet, Collections.max(sizes), roundTrip)) {

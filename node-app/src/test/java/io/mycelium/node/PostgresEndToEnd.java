@@ -9,6 +9,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.JournalStart;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.RemoteStore;
@@ -75,10 +76,10 @@ final class PostgresEndToEnd {
         .doesNotContain(":fleet@");
     assertThat(JournalContent.of(fleet)).isEqualTo(content);
     interruptedMigration(cassandra);
-    assertThatThrownBy(() -> JournalSetup.beforeStart(fleet.data(), null, () -> {}))
+    assertThatThrownBy(() -> JournalStart.prepare(fleet.data(), null, () -> {}))
         .hasMessageContaining("is moving the journal");
     assertThat(migrate(first)).contains("already");
-    JournalSetup.beforeStart(fleet.data(), null, () -> {});
+    JournalStart.prepare(fleet.data(), null, () -> {});
 
     for (String next :
         List.of(cassandra, postgres.newAddress(), "embedded", postgres.newAddress())) {
@@ -106,8 +107,8 @@ final class PostgresEndToEnd {
     assertThatThrownBy(() -> migrate(postgres.newAddress())).hasMessageContaining("was moved");
     assertThat(JournalMigration.run(fleet.data(), last, _ -> {})).contains("now uses");
 
-    assertThat(AcceptRestoreCommand.accept(fleet.data(), first)).contains("accepts");
-    JournalSetup.beforeStart(fleet.data(), null, () -> {});
+    assertThat(AcceptRestoreCommand.accept(fleet.data(), first, true)).contains("accepts");
+    JournalStart.prepare(fleet.data(), null, () -> {});
     assertThat(JournalSetup.current(fleet.data())).contains(left);
   }
 

@@ -1,5 +1,7 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.cli.journal.AcceptRestoreCommand;
+import io.mycelium.cli.journal.StoppedNodes;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
@@ -8,6 +10,7 @@ import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.PortProbe;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.NodeAddress;
@@ -79,8 +82,19 @@ final class MachineStart {
     return true;
   }
 
-  /** Whether an address is a new one, and has this fleet's journal from a restore. */
-  static boolean movesToRestored(Path data, String journal) {
+  /** Switches to an address to which the journal was migrated or restored, and says so. */
+  static Optional<String> follow(Path data, String journal) {
+    if (!movesToRestored(data, journal)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        JournalMigration.hasLeft(data)
+            ? JournalMigration.run(data, journal, _ -> {})
+            : StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal, false)));
+  }
+
+  /** Whether an address is a new one, and has a copy of this fleet's journal. */
+  private static boolean movesToRestored(Path data, String journal) {
     Optional<JournalLocation> current = JournalSetup.current(data);
     if (current.isEmpty() || Machine.of(data).isEmpty()) {
       return false;

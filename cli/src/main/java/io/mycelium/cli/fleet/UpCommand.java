@@ -3,8 +3,6 @@ package io.mycelium.cli.fleet;
 import io.mycelium.cli.base.BaseCommand;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.PublicKeys;
-import io.mycelium.cli.journal.AcceptRestoreCommand;
-import io.mycelium.cli.journal.StoppedNodes;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.ClockRecord;
@@ -12,8 +10,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.join.WorkerArchive;
-import io.mycelium.machine.journal.JournalMigration;
-import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.JournalStart;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;
 import java.nio.file.Path;
@@ -110,16 +107,13 @@ public final class UpCommand extends BaseCommand {
       MachineStart.requireOwnJournal(data, journal);
       MachineStart.requireFree(machine.get(), data);
     }
-    if (journal != null && MachineStart.movesToRestored(data, journal)) {
-      note(
-          JournalMigration.hasLeft(data)
-              ? JournalMigration.run(data, journal, _ -> {})
-              : StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal)));
+    if (journal != null) {
+      MachineStart.follow(data, journal).ifPresent(this::note);
     }
     if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
       foundUnderRoot(data);
     } else {
-      JournalSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
+      JournalStart.prepare(data, journal, () -> foundUnderRoot(data));
     }
     machine.ifPresent(each -> MachineStart.store(each, data));
     named.ifPresent(

@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.backup.JournalRestore;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.WardenClient;
@@ -34,10 +35,16 @@ public final class AcceptRestoreCommand extends FleetCommand {
       description = "The address of the restored journal (default: that of the last start).")
   private @Nullable String journal;
 
+  @Option(
+      names = "--reopen",
+      description =
+          "Goes back to a journal that a migration has left, without the events of its successor. Stop all members first.")
+  private boolean reopen;
+
   @Override
   public Integer call() {
     Path data = fleet.data();
-    String done = StoppedNodes.during(data, () -> accept(data, journal));
+    String done = StoppedNodes.during(data, () -> accept(data, journal, reopen));
     Resource made = new Resource(data.toString(), Map.of("result", done));
     return done(made, done);
   }
@@ -46,8 +53,9 @@ public final class AcceptRestoreCommand extends FleetCommand {
    * Accepts the journal at an address, while no node runs; returns that in words.
    *
    * @param address null for that of the last start
+   * @param reopen whether it may be a store that a migration has left
    */
-  public static String accept(Path data, @Nullable String address) {
+  public static String accept(Path data, @Nullable String address, boolean reopen) {
     FleetDirectory here = DirectoryAccess.open(data);
     if (here.isWorker() && address == null) {
       return acceptOnWorker(here);
@@ -73,9 +81,7 @@ public final class AcceptRestoreCommand extends FleetCommand {
       throw new RefusedException(
           "the warden serves the embedded journal; run 'mycelium down' first");
     }
-    if (current.filter(last -> !last.isAt(location)).isPresent()) {
-      reopen(data, location);
-    }
+    admitNodes(data, location, reopen);
     try {
       JournalRestore.accept(here, location);
       if (JournalFiles.exist(here.journal())) {
@@ -87,10 +93,18 @@ public final class AcceptRestoreCommand extends FleetCommand {
     return "this machine accepts the restored journal at " + location;
   }
 
-  /** The way back to a store that a migration has left, after its successor was lost. */
-  private static void reopen(Path data, JournalLocation location) {
+  /** Removes the records that keep nodes off the store. */
+  private static void admitNodes(Path data, JournalLocation location, boolean reopen) {
     try (JournalStore store = JournalSetup.open(data, location)) {
-      JournalMove.undo(store.records());
+      Optional<String> moved = JournalMove.refusal(store.records());
+      if (reopen) {
+        JournalMove.undo(store.records());
+      } else if (moved.isPresent()) {
+        throw new RefusedException(
+            "%s. To go back to %s, stop all members and add --reopen"
+                .formatted(moved.get(), location));
+      }
+      JournalLoss.accept(store.records());
     } catch (JournalUnavailableException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

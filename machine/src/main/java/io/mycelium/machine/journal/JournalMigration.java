@@ -17,6 +17,7 @@ import io.mycelium.persistence.h2.server.JournalFiles;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,10 +53,10 @@ public final class JournalMigration {
     return locked(root, progress, migration -> migration.to(target));
   }
 
-  /** Whether the store of this machine answers, and says that a migration has left it. */
+  /** Whether the store of this machine answers, and says that a migration leaves or has left it. */
   public static boolean hasLeft(Path root) {
     try (RemoteStore store = JournalSetup.open(root, JournalSetup.current(root).orElseThrow())) {
-      return JournalMove.outdated(store.records()).isPresent();
+      return JournalMove.refusal(store.records()).isPresent();
     } catch (JournalUnavailableException gone) {
       return false;
     }
@@ -76,13 +77,16 @@ public final class JournalMigration {
     JournalLocation current = JournalSetup.current(fleet.root()).orElse(null);
     try (JournalSpace space = target.space()) {
       if (current == null) {
-        requireFree(space, target);
+        if (!isUnusedCopy(target)) {
+          requireFree(space, target);
+        }
         return fromEmbedded(space, target);
       }
       try (RemoteStore source = JournalSetup.open(fleet.root(), current)) {
         LeftStore left = new LeftStore(fleet, source, progress);
         if (current.isAt(target)) {
           left.stay();
+          retireEmbedded();
           return "the journal is at %s already".formatted(target);
         }
         if (JournalSetup.holdsJournalOf(fleet, target) && left.hasMovedTo(target)) {
@@ -122,21 +126,63 @@ public final class JournalMigration {
         JournalStore source = JournalStores.open(server.connectionFile())) {
       copied = copy(source, JournalFiles.lastIndex(fleet.journal()), space, target);
     }
+    try {
+      DurableFile.replace(lastCopy(), describe(target).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw unchangeable(e);
+    }
     complete(space);
     String done = finish(target, copied, JournalFiles.retired(fleet.journal()));
-    var _ = JournalFiles.retire(fleet.journal());
+    retireEmbedded();
     return done;
+  }
+
+  /** The file that describes a copy of the embedded journal until the fleet is switched to it. */
+  private Path lastCopy() {
+    return fleet.journal().resolve("last-copy");
+  }
+
+  private String describe(JournalLocation target) {
+    try (RemoteStore copy = JournalSetup.open(fleet.root(), target)) {
+      return copy.head() + " " + target;
+    }
+  }
+
+  /** Whether an interrupted run has completed the target, and no node has written to it since. */
+  private boolean isUnusedCopy(JournalLocation target) {
+    try {
+      return Files.exists(lastCopy())
+          && JournalSetup.holdsJournalOf(fleet, target)
+          && Files.readString(lastCopy()).equals(describe(target));
+    } catch (IOException e) {
+      throw unchangeable(e);
+    }
+  }
+
+  private void retireEmbedded() {
+    try {
+      Files.deleteIfExists(lastCopy());
+    } catch (IOException e) {
+      throw unchangeable(e);
+    }
+    if (JournalFiles.exist(fleet.journal())) {
+      var _ = JournalFiles.retire(fleet.journal());
+    }
   }
 
   private String copy(
       JournalStore source, long lastIndex, JournalSpace space, JournalLocation target) {
     progress.accept("creating the tables");
     var _ = space.createTables();
-    space.claim(new JournalSpace.Owner(fleet.fleet(), false));
+    if (!isUnusedCopy(target)) {
+      space.claim(new JournalSpace.Owner(fleet.fleet(), false));
+    }
     try (RemoteStore copy = JournalSetup.open(fleet.root(), target)) {
       copy.importFrom(source, lastIndex, progress);
       progress.accept("copying the workers and join tokens");
       RecordCopies.copy(source.records(), copy.records());
+      // A member that has outlived its database takes an unfinished restore for a loss.
+      JournalLoss.accept(copy.records());
       return CopyCheck.verify(source.reader(), copy.reader(), target.toString(), progress);
     }
   }
@@ -144,6 +190,7 @@ public final class JournalMigration {
   // INVARIANT: before the switch, so that no fleet runs on a copy that counts as unfinished.
   private void complete(JournalSpace space) {
     space.claim(new JournalSpace.Owner(fleet.fleet(), true));
+    progress.accept("switching to the copy");
   }
 
   private String finish(JournalLocation target, String copied, Object before) {
@@ -182,11 +229,15 @@ public final class JournalMigration {
       return "moved %s to the embedded journal and verified them; %s is no longer used"
           .formatted(copied, current);
     } catch (IOException e) {
-      throw new WardenException(
-          "%s can't be changed: %s; correct that, and repeat the command"
-              .formatted(fleet.root(), OperatorWords.reason(e)),
-          e);
+      throw unchangeable(e);
     }
+  }
+
+  private WardenException unchangeable(IOException cause) {
+    return new WardenException(
+        "%s can't be changed: %s; correct that, and repeat the command"
+            .formatted(fleet.root(), OperatorWords.reason(cause)),
+        cause);
   }
 
   private String copyInto(Path folder, RemoteStore source) {

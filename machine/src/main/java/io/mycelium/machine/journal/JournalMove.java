@@ -17,12 +17,16 @@ import java.util.UUID;
  * @param attempt new for each write, since a record must not return to an earlier text
  * @param to the new address; empty if the journal stays
  * @param by the node of the machine that copies
- * @param done whether the copy is complete, so that the fleet runs on it
+ * @param done whether the copy is complete, so that the fleet runs on it; PostgreSQL then refuses
+ *     appends
+ * @param head the store's last index when the copy began
  */
-public record JournalMove(String attempt, String to, String by, boolean done) {
-  private static final String KIND = "journal";
+public record JournalMove(String attempt, String to, String by, boolean done, long head) {
+  /** The kind of the records that keep nodes off a store. They are not copied. */
+  static final String KIND = "journal";
+
   private static final String NAME = "move";
-  private static final JournalMove NONE = new JournalMove("", "", "", false);
+  private static final JournalMove NONE = new JournalMove("", "", "", false, 0);
 
   /** Why no node may run on this store, if its journal is moving or has moved. */
   public static Optional<String> refusal(SharedRecords records) {
@@ -39,11 +43,15 @@ public record JournalMove(String attempt, String to, String by, boolean done) {
   public static void undo(SharedRecords records) {
     JournalMove move = read(records);
     if (!move.to().isEmpty()) {
-      var _ = move.change(records, "", "", false);
+      move.callOff(records);
     }
   }
 
   String refusal() {
+    if (done && to.equals(JournalMigration.EMBEDDED)) {
+      return "the journal was moved from this address to the embedded journal of %s; if that was interrupted, repeat 'mycelium journal migrate' there. Other members can follow once it is in a database again"
+          .formatted(by);
+    }
     return done
         ? "the journal was moved from this address to %s; run 'mycelium journal migrate --to %s' on this machine too"
             .formatted(to, JournalLocation.quoted(to))
@@ -62,12 +70,28 @@ public record JournalMove(String attempt, String to, String by, boolean done) {
         move.path("attempt").asText(),
         move.path("to").asText(),
         move.path("by").asText(),
-        move.path("done").asBoolean());
+        move.path("done").asBoolean(),
+        move.path("head").asLong());
   }
 
-  /** Stores the next state in place of this one, and returns it. */
-  JournalMove change(SharedRecords records, String target, String machine, boolean verified) {
-    JournalMove next = new JournalMove(UUID.randomUUID().toString(), target, machine, verified);
+  /** Stores the start of a migration in place of this state, and returns it. */
+  JournalMove begin(SharedRecords records, String target, String machine, long lastIndex) {
+    return change(records, target, machine, false, lastIndex);
+  }
+
+  /** Closes the store, and returns that state. */
+  JournalMove finish(SharedRecords records) {
+    return change(records, to, by, true, head);
+  }
+
+  void callOff(SharedRecords records) {
+    var _ = change(records, "", "", false, 0);
+  }
+
+  private JournalMove change(
+      SharedRecords records, String target, String machine, boolean verified, long lastIndex) {
+    JournalMove next =
+        new JournalMove(UUID.randomUUID().toString(), target, machine, verified, lastIndex);
     if (!records.swap(KIND, NAME, equals(NONE) ? "" : Json.write(this), Json.write(next))) {
       throw new WardenException(
           "another machine has run 'journal migrate' meanwhile; run it on one machine at a time");

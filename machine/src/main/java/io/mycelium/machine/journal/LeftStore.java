@@ -1,15 +1,15 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Deadline;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.SharedRecords;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,16 +38,36 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
    */
   boolean hasMovedTo(JournalLocation target) {
     JournalMove move = JournalMove.read(store.records());
-    if (!move.done() && move.by().equals(self()) && move.to().equals(target.toString())) {
-      move = move.change(store.records(), move.to(), move.by(), true);
+    if (!move.done() && !move.to().isEmpty() && !move.by().equals(self())) {
+      throw new WardenException(move.refusal());
+    }
+    if (!move.done() && !move.to().equals(target.toString())) {
+      return false;
     }
     try (RemoteStore copy = JournalSetup.open(fleet.root(), target)) {
-      if (move.done() && copy.head() < store.head()) {
+      if (copy.head() < move.head()) {
         throw new WardenException(
             "%s has an older journal of this fleet; %s".formatted(target, move.refusal()));
       }
     }
-    return move.done();
+    if (!move.done()) {
+      close(move);
+    } else if (store.head() != move.head()) {
+      throw new WardenException(
+          "a member has written to the old journal after the migration; go on without those events with 'mycelium journal accept-restore --journal %s', or stop all members and go back with 'mycelium journal accept-restore --reopen'"
+              .formatted(JournalLocation.quoted(target)));
+    }
+    return true;
+  }
+
+  /** Closes the store, unless a member that was cut off has written to it since the copy. */
+  private void close(JournalMove move) {
+    JournalMove closed = move.finish(store.records());
+    if (store.head() != move.head()) {
+      closed.callOff(store.records());
+      throw new WardenException(
+          "a member has written to the journal since it was copied, so the fleet keeps it; run 'mycelium down' on every member, and migrate into another empty keyspace or schema");
+    }
   }
 
   private String self() {
@@ -56,19 +76,16 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
 
   /** Refuses a fleet that has members on other machines. */
   void requireOnlyMember() {
+    RevokedNodes revoked = RevokedNodes.open(fleet.revoked());
     List<String> others =
-        store.records().all(RecordCopies.ROSTER).values().stream()
-            .map(
-                text ->
-                    Json.readObject(
-                        text.getBytes(StandardCharsets.UTF_8), "a record of the roster"))
-            .filter(node -> !node.path("worker").asBoolean() && !node.path("removed").asBoolean())
-            .map(node -> node.path("name").asText())
-            .filter(name -> !fleet.nodeNames().contains(name))
+        RecordCopies.members(store.records()).entrySet().stream()
+            .filter(member -> !fleet.nodeNames().contains(member.getValue()))
+            .filter(member -> !revoked.has(new NodeId(member.getKey())))
+            .map(member -> "%s (%s)".formatted(member.getValue(), member.getKey()))
             .toList();
     if (!others.isEmpty()) {
       throw new WardenException(
-          "the embedded journal serves the members of one machine, but the fleet also has %s; first remove them with 'mycelium node remove'"
+          "the embedded journal serves the members of one machine, but the fleet also has %s; first remove them with 'mycelium node remove ID'"
               .formatted(String.join(", ", others)));
     }
   }
@@ -88,10 +105,10 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
     if (!found.to().isEmpty() && !repeats) {
       throw new WardenException(found.refusal());
     }
-    JournalMove move = found.change(records, target, self(), false);
+    JournalMove move = found.begin(records, target, self(), store.head());
     String copied;
     try {
-      String before = activity();
+      String before = activity(move.head());
       if (Machine.of(fleet.root()).isPresent()) {
         progress.accept("checking that no member runs");
         Deadline.pauseUnlessInterrupted(SILENCE);
@@ -105,24 +122,24 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
     }
     // INVARIANT: in this order, so that a closed store always has a successor.
     complete.run();
-    var _ = move.change(records, target, self(), true);
+    close(move);
     return copied;
   }
 
   private void callOff(JournalMove move, RuntimeException cause) {
     try {
-      var _ = move.change(store.records(), "", "", false);
+      move.callOff(store.records());
     } catch (JournalUnavailableException | WardenException e) {
       cause.addSuppressed(e);
     }
   }
 
-  private String activity() {
-    return store.head() + " " + store.records().all(RecordCopies.CLUSTER);
+  private String activity(long head) {
+    return head + " " + store.records().all(RecordCopies.CLUSTER);
   }
 
   private void requireUnchanged(String before) {
-    if (!activity().equals(before)) {
+    if (!activity(store.head()).equals(before)) {
       throw new WardenException(
           "a member still runs on the journal; run 'mycelium down' on every member, and repeat the command");
     }

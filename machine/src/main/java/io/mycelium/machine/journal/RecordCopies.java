@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
@@ -8,13 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Copies the shared records that move with a journal: the join tokens, the keys of erasable tasks,
  * the roster's workers and the departed ones. Members stay behind, because a member finds out that
- * its journal was restored by missing its own entry.
+ * its journal was restored by missing its own entry. Only their ids and names move, under another
+ * kind.
  */
 public final class RecordCopies {
   /** The kind of the records of join tokens. */
@@ -33,6 +35,9 @@ public final class RecordCopies {
    * The keys of tasks are spread over so many kinds, since each kind is a partition in Cassandra.
    */
   private static final int TASK_KEY_KINDS = 256;
+
+  /** The kind of the names of the members at the time of a copy, by their ids. */
+  private static final String EARLIER_MEMBERS = "earlier-member";
 
   private static final String TASK_KEYS = "task-key-";
 
@@ -60,17 +65,35 @@ public final class RecordCopies {
    * Copies into a store that no fleet uses yet, and replaces the leftovers of an earlier attempt.
    */
   static void copy(SharedRecords source, SharedRecords target) {
-    copy(source, target, JOIN_TOKENS, _ -> true);
-    copy(source, target, ROSTER, RecordCopies::isWorker);
-    copy(source, target, DEPARTED, _ -> true);
-    KEYS.forEach(kind -> copy(source, target, kind, _ -> true));
-    UPLOADS.forEach(kind -> copy(source, target, kind, _ -> true));
+    Map<String, String> workers = new TreeMap<>(source.all(ROSTER));
+    workers.values().removeIf(text -> !entry(text).path("worker").asBoolean());
+    copy(source.all(JOIN_TOKENS), target, JOIN_TOKENS);
+    copy(workers, target, ROSTER);
+    copy(members(source), target, EARLIER_MEMBERS);
+    Stream.of(List.of(DEPARTED), KEYS, UPLOADS)
+        .flatMap(List::stream)
+        .forEach(kind -> copy(source.all(kind), target, kind));
   }
 
-  private static void copy(
-      SharedRecords source, SharedRecords target, String kind, Predicate<String> moves) {
-    Map<String, String> wanted = new TreeMap<>(source.all(kind));
-    wanted.values().removeIf(moves.negate());
+  /**
+   * The names of the members by their ids, also of those that have not started since the journal
+   * was copied. Some of the latter may have been revoked.
+   */
+  static Map<String, String> members(SharedRecords store) {
+    Map<String, String> members = new TreeMap<>(store.all(EARLIER_MEMBERS));
+    for (String text : store.all(ROSTER).values()) {
+      JsonNode node = entry(text);
+      if (node.path("worker").asBoolean() || node.path("removed").asBoolean()) {
+        members.remove(node.path("id").asText());
+      } else {
+        members.put(node.path("id").asText(), node.path("name").asText());
+      }
+    }
+    return members;
+  }
+
+  private static void copy(Map<String, String> records, SharedRecords target, String kind) {
+    Map<String, String> wanted = new TreeMap<>(records);
     Map<String, String> found = target.all(kind);
     found.forEach(
         (name, text) -> {
@@ -90,9 +113,7 @@ public final class RecordCopies {
     target.addAll(kind, wanted);
   }
 
-  private static boolean isWorker(String record) {
-    return Json.readObject(record.getBytes(StandardCharsets.UTF_8), "a record of the roster")
-        .path("worker")
-        .asBoolean();
+  private static JsonNode entry(String record) {
+    return Json.readObject(record.getBytes(StandardCharsets.UTF_8), "a record of the roster");
   }
 }

@@ -14,6 +14,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.NodeFolders;
@@ -179,7 +180,10 @@ public final class BootstrapAgent implements RunningNode {
       BasicNetworking networking, Path node, Consumer<String> lasting) {
     JournalWatch watch =
         new JournalWatch(
-            SystemStore.of(networking.system()), new NodeFolders(node).seenEvent(), lasting);
+            SystemStore.of(networking.system()),
+            new NodeFolders(node).seenEvent(),
+            lasting,
+            LeaseKeeper::halt);
     var _ = watch.check();
     networking.beforeTermination(watch::save);
     return watch;

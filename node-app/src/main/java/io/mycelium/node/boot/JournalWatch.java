@@ -3,8 +3,8 @@ package io.mycelium.node.boot;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMove;
-import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.RollbackGuard;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a member off a store outside of the fleet that the journal has left, or that has lost an
- * event which the member has seen.
+ * event which a member has seen.
  */
 final class JournalWatch {
   private static final Logger LOG = LoggerFactory.getLogger(JournalWatch.class);
@@ -37,6 +37,7 @@ final class JournalWatch {
   private final JournalStore store;
   private final Path file;
   private final Consumer<String> lasting;
+  private final Consumer<String> halt;
   private RollbackGuard.Mark saved;
   private int ticksToMove;
 
@@ -44,8 +45,10 @@ final class JournalWatch {
    * A watch that goes on from the node's last run.
    *
    * @param lasting is called with the reason why the node can't run until an operator acts
+   * @param halt ends the running node at once
    */
-  JournalWatch(JournalStore store, Path file, Consumer<String> lasting) {
+  JournalWatch(JournalStore store, Path file, Consumer<String> lasting, Consumer<String> halt) {
+    this.halt = halt;
     this.store = store;
     this.file = file;
     this.lasting = lasting;
@@ -68,7 +71,11 @@ final class JournalWatch {
   /** Refuses the start if the node must not run on the store; false if that does not answer. */
   boolean check() {
     try {
-      Optional<String> refusal = JournalMove.refusal(store.records()).or(this::loss);
+      // A starting node announces no loss: the fleet may have accepted it long ago.
+      Optional<String> refusal =
+          JournalMove.refusal(store.records())
+              .or(() -> lostIndex().map(JournalWatch::ownLoss))
+              .or(() -> JournalLoss.refusal(store.records()));
       if (refusal.isPresent()) {
         lasting.accept(refusal.get());
         throw new WardenException(refusal.get());
@@ -91,15 +98,16 @@ final class JournalWatch {
             .scheduleWithFixedDelay(this::tick, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void tick() {
+  /** One check of the running node. */
+  void tick() {
     // Also while the store is away, since the node may end before it returns.
     save();
     try {
       // An orderly stop would act on a state that the journal no longer has.
-      loss().ifPresent(LeaseKeeper::halt);
+      lostIndex().ifPresent(this::haltAll);
       // A migration takes a member that is cut off from the store for a stopped one.
       if (--ticksToMove <= 0) {
-        JournalMove.outdated(store.records()).ifPresent(LeaseKeeper::halt);
+        JournalMove.outdated(store.records()).or(this::announcedLoss).ifPresent(halt);
         ticksToMove = TICKS_PER_MOVE;
       }
     } catch (RuntimeException e) {
@@ -108,14 +116,26 @@ final class JournalWatch {
     }
   }
 
-  private Optional<String> loss() {
+  private Optional<Long> lostIndex() {
     Optional<RollbackGuard> failed = store.guard().filter(guard -> !guard.advance());
     save();
-    return failed.map(
-        guard ->
-            ("the journal has lost event %d, which this node has seen: a standby that lacked it was promoted, or the database was restored;"
-                    + " put the server that has it back and start the node, or go on without it after 'mycelium journal accept-restore' on this machine")
-                .formatted(guard.mark().index()));
+    return failed.map(guard -> guard.mark().index());
+  }
+
+  private static String ownLoss(long index) {
+    return JournalLoss.describe(Long.toString(index), "this node");
+  }
+
+  private Optional<String> announcedLoss() {
+    return store.guard().flatMap(_ -> JournalLoss.refusal(store.records()));
+  }
+
+  private void haltAll(long index) {
+    try {
+      JournalLoss.announce(store.records(), index);
+    } finally {
+      halt.accept(ownLoss(index));
+    }
   }
 
   /** Notes the newest event in the node's directory. */

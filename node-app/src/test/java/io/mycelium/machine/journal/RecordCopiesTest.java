@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class RecordCopiesTest {
   private static final String WORKER = "{\"worker\":true}";
+  private static final String MEMBER = "{\"name\":\"node-1\",\"id\":\"a1\"}";
 
   @Test
   void records_inAJournalOfTheFirstRelease_canBeWrittenAndOutlastARestart(@TempDir Path temp) {
@@ -37,7 +38,7 @@ final class RecordCopiesTest {
         JournalStore from = JournalStores.open(one.connectionFile());
         JournalStore to = JournalStores.open(other.connectionFile())) {
       SharedRecords source = from.records();
-      source.swap(RecordCopies.ROSTER, "node-1", "", "{}");
+      source.swap(RecordCopies.ROSTER, "node-1", "", MEMBER);
       source.swap(RecordCopies.ROSTER, "worker-1", "", WORKER);
       source.swap(RecordCopies.JOIN_TOKENS, "revoked", "", "unused");
       source.swap(RecordCopies.JOIN_TOKENS, "kept", "", "unused");
@@ -49,6 +50,8 @@ final class RecordCopiesTest {
 
       assertThat(to.records().all(RecordCopies.ROSTER)).isEqualTo(Map.of("worker-1", WORKER));
       assertThat(to.records().all(RecordCopies.JOIN_TOKENS)).isEqualTo(Map.of("kept", "used"));
+
+      assertThat(RecordCopies.members(to.records())).isEqualTo(Map.of("a1", "node-1"));
 
       // Cassandra would keep a deleted name from the promoted worker for days.
       source.swap(RecordCopies.ROSTER, "worker-1", WORKER, "{}");

@@ -75,6 +75,10 @@ BEGIN
   IF NOT JOURNAL.has(seen, seen_digest) THEN
     RAISE 'it has lost event %, which this node has seen', seen;
   END IF;
+  IF EXISTS (SELECT FROM JOURNAL.records
+      WHERE kind = 'journal' AND (name = 'loss' OR content LIKE '%"done":true%')) THEN
+    RAISE 'a migration has left it, or it has lost an event that another member has seen';
+  END IF;
   FOR e IN SELECT * FROM unnest(chained, ids, numbers, serializers, manifests, predecessors, digests, contents)
       AS u(continues, id, nr, serializer, manifest, previous, digest, content) LOOP
     IF (CASE WHEN e.continues
