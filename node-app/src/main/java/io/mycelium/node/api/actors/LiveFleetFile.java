@@ -58,7 +58,7 @@ public record LiveFleetFile(
   @Override
   public FleetFile export(Principal who) {
     Map<String, Map<String, ?>> file = new HashMap<>();
-    rules(who, Set.of()).forEach((name, section) -> file.put(name, section.stored()));
+    rules(who, Set.of(), Set.of()).forEach((name, section) -> file.put(name, section.stored()));
     file.put(POLICIES, policies(who).stored());
     file.put(SETTINGS, SettingSection.byScope(settings.latest().values()));
     file.put(WEBHOOKS, WebhookSection.entries(webhooks));
@@ -81,7 +81,8 @@ public record LiveFleetFile(
   /** A past webhook would lack its URL, so an undo leaves the webhooks as they are. */
   private FleetFile export(Principal who, PastRules past) {
     Map<String, Map<String, ?>> file = new HashMap<>();
-    rules(who, Set.of()).forEach((name, section) -> file.put(name, entriesAt(past, section)));
+    rules(who, Set.of(), Set.of())
+        .forEach((name, section) -> file.put(name, entriesAt(past, section)));
     file.put(
         POLICIES,
         Section.byName(
@@ -112,7 +113,8 @@ public record LiveFleetFile(
                 SettingSection.entries(file.settings()))
             .with(POLICIES, policies(who), file.updatePolicies())
             .with(WEBHOOKS, new WebhookSection(webhooks, hooks, file.schedules(), who), hooks);
-    rules(who, hooks.keySet()).forEach((name, section) -> compare(plan, name, section, file));
+    rules(who, hooks.keySet(), file.services().keySet())
+        .forEach((name, section) -> compare(plan, name, section, file));
     return plan;
   }
 
@@ -122,9 +124,11 @@ public record LiveFleetFile(
   }
 
   /** The sections of the kinds of resource, by their names. */
-  private Map<String, RuleSection<?, ?, ?>> rules(Principal who, Set<String> addedWebhooks) {
+  private Map<String, RuleSection<?, ?, ?>> rules(
+      Principal who, Set<String> addedWebhooks, Set<String> services) {
     RuleSection.Request request =
-        new RuleSection.Request(who, new EntryFields(ports.context().names().get()), addedWebhooks);
+        new RuleSection.Request(
+            who, new EntryFields(ports.context().names().get()), addedWebhooks, services);
     Map<String, RuleSection<?, ?, ?>> sections = new LinkedHashMap<>();
     for (ResourceType type : ResourceTypes.ALL) {
       type.section(ports, request).ifPresent(section -> sections.put(type.kind().path(), section));

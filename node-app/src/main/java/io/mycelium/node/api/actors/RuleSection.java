@@ -22,8 +22,10 @@ interface RuleSection<E extends ApiRecord, V, S extends Folding<V, S>> extends S
    * One export, diff or apply.
    *
    * @param addedWebhooks the webhooks of the same file, which need not exist yet
+   * @param services the services of the same file, which may lose host names to each other
    */
-  record Request(Principal who, EntryFields fields, Set<String> addedWebhooks) {}
+  record Request(
+      Principal who, EntryFields fields, Set<String> addedWebhooks, Set<String> services) {}
 
   /** The type of the entities. */
   EntityType<?, V, S> type();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -94,10 +95,7 @@ final class ServiceOrders {
   }
 
   /** The rules of the other services that have one of this rule's host names. */
-  Map<String, ServiceRule> rivals(ServiceName name, ServiceRule rule) {
-    if (rule.hosts().isEmpty()) {
-      return Map.of();
-    }
+  private Map<String, ServiceRule> rivals(ServiceName name, ServiceRule rule) {
     return services
         .all()
         .filter(
@@ -123,7 +121,17 @@ final class ServiceOrders {
   }
 
   private void freeHosts(ServiceName name, ServiceRule rule, Set<String> yielding, Principal who) {
-    Map<String, ServiceRule> rivals = rivals(name, rule);
+    yielded(rule, rivals(name, rule), yielding)
+        .forEach(
+            (rival, rest) -> {
+              var _ = store(new ServiceName(rival), rest, true, who);
+            });
+  }
+
+  /** The rivals' rules without this rule's host names; refuses a rival that may not yield. */
+  static Map<String, ServiceRule> yielded(
+      ServiceRule rule, Map<String, ServiceRule> rivals, Set<String> yielding) {
+    Map<String, ServiceRule> rest = new TreeMap<>();
     rivals.forEach(
         (rival, its) -> {
           if (!yielding.contains(rival)) {
@@ -137,13 +145,11 @@ final class ServiceOrders {
                             .orElseThrow(),
                         rival));
           }
-        });
-    rivals.forEach(
-        (rival, its) -> {
           List<String> kept =
               its.hosts().stream().filter(is -> !rule.hosts().contains(is)).toList();
-          var _ = store(new ServiceName(rival), its.withHosts(kept), true, who);
+          rest.put(rival, its.withHosts(kept));
         });
+    return rest;
   }
 
   private Resource store(ServiceName name, ServiceRule rule, boolean replace, Principal who) {

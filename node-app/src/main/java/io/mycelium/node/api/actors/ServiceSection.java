@@ -16,12 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The services of a fleet file. */
+/**
+ * The services of a fleet file.
+ *
+ * @param listed the services that the file has; no other loses a host name, whenever it has got it
+ */
 record ServiceSection(
     ServiceQueries services,
     ServiceOrders orders,
     RuleChecks checks,
     EntryFields fields,
+    Set<String> listed,
     Principal who)
     implements RuleSection<ServiceEntry, ServiceEvent, ServiceState> {
   @Override
@@ -89,11 +94,10 @@ record ServiceSection(
         });
     checks.check(service, rule, who);
     orders.checkPort(rule.port(), Set.copyOf(services.names()));
-    Set<String> yielding = orders.rivals(service, rule).keySet();
     return () -> {
       // Yielding a host name may have been its whole change, and a repetition would end a rollback.
       if (!services.rule(name).equals(Optional.of(rule))) {
-        var _ = orders.set(service, rule, true, yielding, who);
+        var _ = orders.set(service, rule, true, listed, who);
       }
     };
   }

@@ -71,6 +71,7 @@ final class ServiceType implements ResourceType {
             new ServiceOrders(ports),
             ports.checks(),
             request.fields(),
+            request.services(),
             request.who()));
   }
 

@@ -113,7 +113,8 @@ public final class ComponentScope {
     }
     if (DiscoveryApi.GET_TRAEFIK_ROUTES.equals(operation)) {
       // A filtered answer would make the proxy drop the other routes.
-      if (!request.who().mayUse(DiscoveryApi.ROUTES_COMPONENT)) {
+      // A pattern such as m* is meant for real components.
+      if (!request.who().components().contains(DiscoveryApi.ROUTES_COMPONENT)) {
         throw refusal(
             request, "this route needs a token with --components " + DiscoveryApi.ROUTES_COMPONENT);
       }

@@ -1,8 +1,10 @@
 package io.mycelium.node.api.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.audit.replay.Trail;
 import io.mycelium.audit.replay.Trails;
 import io.mycelium.fleet.api.Json;
@@ -16,6 +18,7 @@ import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +56,19 @@ final class ResourceTypesTest {
 
     assertThat(ServiceOrders.rule(ServiceEntry.of(body), EntryFields.OF_IDS))
         .isEqualTo(ServiceOrders.rule(entry, new EntryFields(NodeNames.NONE)));
+  }
+
+  @Test
+  void hostName_isTakenOnlyFromAServiceOfTheSameFile() {
+    ServiceRule rule =
+        ServiceOrders.rule(read(ServiceEntry.class, TASK + ", \"port\": 80"), EntryFields.OF_IDS);
+    ServiceRule wanted = rule.withHosts(List.of("shop.example"));
+    var rivals = Map.of("late", rule.withHosts(List.of("blog.example", "shop.example")));
+
+    assertThat(ServiceOrders.yielded(wanted, rivals, Set.of("web", "late")))
+        .isEqualTo(Map.of("late", rule.withHosts(List.of("blog.example"))));
+    assertThatThrownBy(() -> ServiceOrders.yielded(wanted, rivals, Set.of("web")))
+        .hasMessageContaining("shop.example belongs to service 'late'");
   }
 
   @Test
