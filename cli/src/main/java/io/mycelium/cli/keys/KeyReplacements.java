@@ -24,6 +24,7 @@ import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalPassword;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.rotation.AuthorityReplacement;
+import io.mycelium.machine.rotation.AuthorityReplacement.Draft;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
@@ -69,7 +70,7 @@ record KeyReplacements(
             "note: this finishes an interrupted replacement; if this machine or a backup was copied since, run the command once more");
       } else if (replacement.isRestored()
           && !options.force
-          && !terms.drafted()
+          && terms.draft() != Draft.WRITTEN
           && terms.included().isEmpty()) {
         requireAllNodes();
       }
@@ -91,8 +92,11 @@ record KeyReplacements(
 
   private AuthorityReplacement.Terms terms() {
     List<Succession> included = options.included.stream().map(KeyReplacements::included).toList();
-    return new AuthorityReplacement.Terms(
-        included, options.forgetRoots, options.draft != null && Files.exists(options.draft));
+    Draft draft =
+        options.draft == null
+            ? Draft.NONE
+            : Files.exists(options.draft) ? Draft.WRITTEN : Draft.NEW;
+    return new AuthorityReplacement.Terms(included, options.forgetRoots, draft);
   }
 
   private static Succession included(Path file) {

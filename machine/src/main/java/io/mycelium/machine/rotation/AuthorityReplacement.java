@@ -68,11 +68,20 @@ public final class AuthorityReplacement {
    *
    * @param included the successions of machines that know authorities which this one lacks
    * @param forgetRoots whether the oldest roots are left out
-   * @param drafted whether a draft exists, whose key must be kept
    */
-  public record Terms(List<Succession> included, boolean forgetRoots, boolean drafted) {
+  public record Terms(List<Succession> included, boolean forgetRoots, Draft draft) {
     /** No choice. */
-    public static final Terms USUAL = new Terms(List.of(), false, false);
+    public static final Terms USUAL = new Terms(List.of(), false, Draft.NONE);
+  }
+
+  /** The file in which the root signs. */
+  public enum Draft {
+    /** There is none. An earlier draft keeps its key unless the root signs. */
+    NONE,
+    /** It is written now, and takes the place of an earlier draft. */
+    NEW,
+    /** It exists, and its key is kept. */
+    WRITTEN
   }
 
   /** A replacement under the current root of this log. */
@@ -106,9 +115,7 @@ public final class AuthorityReplacement {
     record.sync(log.root());
     take(terms.included(), record);
     if (!isPending(files.authorities())) {
-      Succession draft = draft(terms, earlier(terms, record));
-      done.accept("made the new key");
-      Optional<Succession> signed = signing.apply(draft);
+      Optional<Succession> signed = propose(terms, earlier(terms, record), signing, done);
       if (signed.isEmpty()) {
         return false;
       }
@@ -166,19 +173,45 @@ public final class AuthorityReplacement {
         && IdentityFiles.loadAuthorityCertificate(folder).equals(authorities.current());
   }
 
-  /** INVARIANT: a folder of that name is whole, because it comes and goes by a rename. */
-  private FleetAuthority prepare(int number) throws IOException {
+  /** Has the root sign for the next authority, whose key is on disk afterwards. */
+  private Optional<Succession> propose(
+      Terms terms,
+      List<AuthorityLink> earlier,
+      Function<Succession, Optional<Succession>> signing,
+      Consumer<String> done)
+      throws IOException {
+    int number = earlier.size() + 1;
     Path folder = pending(fleet, number);
-    if (Files.notExists(folder)) {
-      Path draft = scratch();
-      PrivateFiles.createDirectories(draft);
-      IdentityFiles.save(
-          FleetAuthority.create(fleet.fleet(), number, clock.instant(), new SecureRandom()), draft);
-      DurableFile.force(draft);
-      AtomicFile.rename(draft, folder);
-      DurableFile.force(fleet.authority());
+    if (terms.draft() == Draft.WRITTEN && Files.exists(folder)) {
+      return signing.apply(
+          draft(terms, earlier, IdentityFiles.loadAuthority(fleet.fleet(), folder)));
     }
-    return IdentityFiles.loadAuthority(fleet.fleet(), folder);
+    // The key of an abandoned attempt may have been copied since.
+    FleetAuthority next =
+        FleetAuthority.create(fleet.fleet(), number, clock.instant(), new SecureRandom());
+    Succession draft = draft(terms, earlier, next);
+    done.accept(
+        terms.draft() == Draft.NEW && Files.exists(folder)
+            ? "made the new key; an earlier draft can't be used any more"
+            : "made the new key");
+    if (terms.draft() != Draft.NONE) {
+      keep(next, number);
+      return signing.apply(draft);
+    }
+    Optional<Succession> signed = signing.apply(draft);
+    keep(next, number);
+    return signed;
+  }
+
+  /** INVARIANT: a pending folder is whole, because it comes and goes by a rename. */
+  private void keep(FleetAuthority next, int number) throws IOException {
+    deletePending(number);
+    Path draft = scratch();
+    PrivateFiles.createDirectories(draft);
+    IdentityFiles.save(next, draft);
+    DurableFile.force(draft);
+    AtomicFile.rename(draft, pending(fleet, number));
+    DurableFile.force(fleet.authority());
   }
 
   private void deletePending(int number) throws IOException {
@@ -229,7 +262,7 @@ public final class AuthorityReplacement {
     }
   }
 
-  private Succession draft(Terms terms, List<AuthorityLink> earlier) throws IOException {
+  private Succession draft(Terms terms, List<AuthorityLink> earlier, FleetAuthority next) {
     RootChain all =
         RootChain.of(log, files.succession().map(own -> own.chain().oldest()).orElse(1L));
     RootChain chain = terms.forgetRoots() ? all.shortenedTo(KEPT_ROOT_BYTES) : all;
@@ -238,14 +271,8 @@ public final class AuthorityReplacement {
       throw new WardenException(
           "the release log lacks a root that this machine knows: " + refusal.get());
     }
-    int number = earlier.size() + 1;
-    if (!terms.drafted()) {
-      // The key of an abandoned attempt may have been copied since.
-      deletePending(number);
-    }
     Succession draft =
-        Succession.draft(
-            chain, earlier, prepare(number), nodes(false).keySet(), nodes(true).keySet());
+        Succession.draft(chain, earlier, next, nodes(false).keySet(), nodes(true).keySet());
     if (draft.encoded().length > MAX_DRAFT_BYTES) {
       throw new WardenException(
           "the root's statement would have %d bytes, the limit is %d; %s"

@@ -27,6 +27,7 @@ import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.rotation.AuthorityReplacement;
+import io.mycelium.machine.rotation.AuthorityReplacement.Draft;
 import io.mycelium.machine.rotation.AuthorityReplacement.Terms;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.machine.rotation.SuccessionRecord;
@@ -249,6 +250,27 @@ final class AuthorityReplacementTest {
   }
 
   @Test
+  void draft_afterACommandWithoutItThatTheRootDidNotSign_isStillUsable() throws IOException {
+    Succession draft = unsigned().signedBy(root);
+
+    assertThatThrownBy(
+            () ->
+                replacement()
+                    .run(
+                        Terms.USUAL,
+                        _ -> {
+                          throw new KilledException();
+                        },
+                        this::spread,
+                        _ -> {}))
+        .isInstanceOf(KilledException.class);
+
+    Terms drafted = new Terms(List.of(), false, Draft.WRITTEN);
+    assertThat(replacement().run(drafted, _ -> Optional.of(draft), this::spread, _ -> {})).isTrue();
+    assertThat(files.authorities().current()).isEqualTo(draft.authorities().current());
+  }
+
+  @Test
   void draft_thatLacksANewNode_isRefused() throws IOException {
     Succession draft = unsigned().signedBy(root);
     var _ = worker("late");
@@ -257,7 +279,7 @@ final class AuthorityReplacementTest {
             () ->
                 replacement()
                     .run(
-                        new Terms(List.of(), false, true),
+                        new Terms(List.of(), false, Draft.WRITTEN),
                         _ -> Optional.of(draft),
                         this::spread,
                         _ -> {}))

@@ -23,6 +23,7 @@ import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.rotation.AuthorityReplacement;
+import io.mycelium.machine.rotation.AuthorityReplacement.Draft;
 import io.mycelium.machine.rotation.AuthorityReplacement.Terms;
 import io.mycelium.machine.rotation.OwnCertificate;
 import io.mycelium.machine.rotation.Spread;
@@ -115,7 +116,7 @@ final class SuccessionTest {
   }
 
   private static Terms including(Host other) {
-    return new Terms(List.of(other.succession()), false, false);
+    return new Terms(List.of(other.succession()), false, Draft.NONE);
   }
 
   private void rotate(KeyGroup keys, SigningKey... signers) {
@@ -162,7 +163,7 @@ final class SuccessionTest {
 
     assertThatThrownBy(() -> replace(own, Terms.USUAL)).hasMessageContaining("--forget-roots");
     assertThat(tokens.all()).hasSize(1);
-    replace(own, new Terms(List.of(), true, false));
+    replace(own, new Terms(List.of(), true, Draft.NONE));
     replace(own, Terms.USUAL);
 
     assertThat(isNearItsCap()).isFalse();
