@@ -38,8 +38,9 @@ final class Publishing {
     Files.writeString(places.fleet().resolve("mycelium.conf"), OPERATOR_FILE);
     List<String> start = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
     if (!places.journal().isEmpty()) {
-      // The demo prints its commands, so an address with a password must not get that far.
+      // The demo prints its commands, and must leave a password out.
       String address = JournalSetup.settings(places.fleet(), places.journal()).toString();
+      shell.substitute(address, places.journal());
       shell.run("journal", "init", address).lines().forEach(shell::say);
       start.addAll(List.of("--journal", address));
     }

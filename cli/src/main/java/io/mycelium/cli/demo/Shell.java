@@ -12,7 +12,9 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,6 +28,7 @@ final class Shell {
   private final Verbs verbs;
   private final PrintWriter out;
   private final LongSupplier nanos;
+  private final Map<String, String> substitutes = new HashMap<>();
 
   /** A shell that prints its commands to {@code out}. */
   Shell(Supplier<CommandLine> program, Path fleet, PrintWriter out, LongSupplier nanos) {
@@ -34,10 +37,17 @@ final class Shell {
     this.nanos = nanos;
   }
 
+  /** From now on, commands get {@code actual} for the word {@code shown}, which has no secret. */
+  void substitute(String shown, String actual) {
+    substitutes.put(shown, actual);
+  }
+
   private Verbs.Ended shown(String... verb) {
     out.println("  $ mycelium " + String.join(" ", verb));
     out.flush();
-    return verbs.execute(List.of(verb));
+    Verbs.Ended ended =
+        verbs.execute(Stream.of(verb).map(word -> substitutes.getOrDefault(word, word)).toList());
+    return new Verbs.Ended(List.of(verb), ended.code(), ended.output(), ended.errors());
   }
 
   /** Runs a command that must succeed, and returns its output. */
