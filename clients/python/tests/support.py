@@ -20,7 +20,7 @@ if "TEST_FLEET" not in os.environ:
     raise RuntimeError("these tests need a fleet: run ./mycelium test --suite python")
 
 DATA = Path(os.environ["TEST_FLEET"])
-# It has the contexts `admin`, and `limited` as the current one, both over TLS.
+# This folder has the contexts `admin`, and `limited` as the current one, both over TLS.
 CONFIG = Path(os.environ["TEST_CONFIG"])
 ADMIN = json.loads((CONFIG / "contexts/admin.json").read_text())
 WARDEN = json.loads((DATA / "warden.json").read_text())
@@ -50,7 +50,13 @@ class FleetTest(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enter(tempfile.TemporaryDirectory())).resolve()
         self.enter(mock.patch.dict(os.environ, {"HOME": str(self.work)}, clear=True))
+        # With timeout=0 or patience=0, a client gives up on a node that stalls for one probe.
+        self.probe_for(LIMIT)
+        self.enter(mock.patch("mycelium._connections._CONNECT_SECONDS", LIMIT))
         self.fleet = self.enter(Fleet(data=DATA))
+
+    def probe_for(self, seconds):
+        self.enter(mock.patch("mycelium._connections._PROBE_SECONDS", seconds))
 
     def enter(self, manager):
         entered = manager.__enter__()

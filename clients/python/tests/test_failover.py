@@ -79,6 +79,7 @@ class FailoverTest(FleetTest):
 
     def test_dead_and_frozen_nodes_are_left(self):
         silent = [self.silent_port(listens=False), self.silent_port(listens=True)]
+        self.probe_for(1)
         task = self.client(*silent, NODES[-1]).submit("probe", "echo", b"there")
         self.assertEqual(task.result(LIMIT), b"there")
 

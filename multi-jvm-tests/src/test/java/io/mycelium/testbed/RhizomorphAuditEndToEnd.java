@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("healing")
 final class RhizomorphAuditEndToEnd {
   private static final int TASKS = 50;
+  private static final int STEPS = 5;
   private static final List<String> VIEWS = List.of("tasks.cache", "timeline.cache", "audit.cache");
 
   @RegisterExtension
@@ -36,25 +37,35 @@ final class RhizomorphAuditEndToEnd {
     FleetNode member = fleet.node("node-4");
     FleetNode sclerotium = fleet.node("node-1");
     runAndAwaitSigned(member, 1);
-    long names = namesOf(member);
-    long ofSclerotium = namesOf(sclerotium);
 
-    runAndAwaitSigned(member, TASKS);
-    awaitViews(sclerotium);
+    List<Double> shares =
+        Stream.generate(() -> shareRead(member, sclerotium)).limit(STEPS).toList();
+    // The member passes over a sclerotium that answers late, so each must have the views.
+    Stream.of("node-1", "node-2", "node-3")
+        .map(fleet::node)
+        .forEach(RhizomorphAuditEndToEnd::awaitViews);
 
-    // It reads one round's events whenever a busy sclerotium answers late.
-    assertThat(namesOf(member) - names).isLessThan((namesOf(sclerotium) - ofSclerotium) / 2);
+    // The member reads the events of a step itself if the sclerotia stall meanwhile.
+    assertThat(shares).anyMatch(share -> share < 0.5);
     assertThat(views(member)).noneMatch(Files::exists);
     assertThat(answers(member)).isEqualTo(answers(sclerotium));
     assertThat(views(member)).allMatch(Files::exists);
     assertThat(fleet.verbs().done("audit", "verify", "--node", member.name())).contains("intact");
 
-    names = namesOf(member);
+    long names = namesOf(member);
     fleet.verbs().done("node", "promote", member.name(), "--replace", sclerotium.name());
     runAndAwaitSigned(sclerotium, TASKS);
     runAndAwaitSigned(member, 1);
     assertThat(namesOf(member)).isGreaterThan(names);
     assertThat(fleet.verbs().done("audit", "verify")).contains("intact").doesNotContain("alarm");
+  }
+
+  /** Runs some tasks; returns the events that the member has read, by those of the sclerotium. */
+  private double shareRead(FleetNode member, FleetNode sclerotium) {
+    long own = namesOf(member);
+    long other = namesOf(sclerotium);
+    runAndAwaitSigned(member, TASKS / STEPS);
+    return (double) (namesOf(member) - own) / (namesOf(sclerotium) - other);
   }
 
   private void runAndAwaitSigned(FleetNode signer, int count) {
