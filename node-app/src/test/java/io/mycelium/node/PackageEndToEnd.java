@@ -99,6 +99,20 @@ final class PackageEndToEnd {
   }
 
   @Test
+  void core_reachesForPostgres_withThatDriversArchiveAlone() throws Exception {
+    String address = "postgresql://fleet@127.0.0.1:%d/fleet".formatted(SparePorts.next());
+    assertThat(shell.refused(command("up", "--journal", address)))
+        .contains("unpack postgresql-driver-");
+
+    unpack(CORE.resolveSibling("postgresql-driver-" + ProgramVersion.CURRENT + ".tar.gz"));
+
+    assertThat(shell.refused(command("up", "--journal", address)))
+        .contains("does not answer", "that PostgreSQL listens there");
+    assertThat(shell.refused(command("up", "--journal", "cassandra://127.0.0.1/fleet")))
+        .contains("unpack cassandra-driver-");
+  }
+
+  @Test
   void core_trustsTheAuthoritiesThatItIsGiven() throws Exception {
     shell.environment().put("MYCELIUM_TRUST_STORE", "missing.jks");
     assertThat(shell.refused(command("--version"))).contains("'missing.jks', which can't be read");

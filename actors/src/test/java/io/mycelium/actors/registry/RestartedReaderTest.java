@@ -115,6 +115,23 @@ final class RestartedReaderTest {
   }
 
   @Test
+  void restart_countsAsRead_onlyOnceItUsesAsMuchAsBefore() {
+    ComponentRegistry joined = awaitUsed(start(fleet), SUMMARY + 1);
+    await().atMost(LIMIT).until(joined::wasRead);
+    Published longer = fleet.branch();
+    longer.publish("2.0.0");
+    awaitUsed(start(longer), SUMMARY + 2);
+
+    ComponentRegistry behind = start(fleet);
+    awaitRefused(behind, LogFault.LOG_ROLLED_BACK);
+    assertThat(behind.wasRead()).isFalse();
+
+    ComponentRegistry restarted = start(longer);
+    await().atMost(LIMIT).until(restarted::wasRead);
+    assertThat(restarted.lastIndex()).isEqualTo(SUMMARY + 2);
+  }
+
+  @Test
   void restart_withARolledBackOrForkedLog_refusesIt() {
     Published longer = fleet.branch();
     longer.publish("2.0.0");
