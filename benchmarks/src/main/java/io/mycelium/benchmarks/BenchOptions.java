@@ -7,7 +7,11 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -54,6 +58,41 @@ public final class BenchOptions {
     return home;
   }
 
+  /** Refuses a number that is out of bounds. */
+  void require(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new ParameterException(
+          spec.commandLine(), "%s %d is not within %d to %d".formatted(option, value, min, max));
+    }
+  }
+
+  /** The constants that an option names, in their own order; all if it names none. */
+  <E extends Enum<E>> Set<E> chosen(String option, List<String> names, Class<E> type) {
+    List<String> labels = Stream.of(type.getEnumConstants()).map(BenchOptions::label).toList();
+    Set<E> chosen = names.isEmpty() ? EnumSet.allOf(type) : EnumSet.noneOf(type);
+    for (String name : names) {
+      int index = labels.indexOf(name.toLowerCase(Locale.ROOT));
+      if (index < 0) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "%s is '%s'; use %s".formatted(option, name, String.join(", ", labels)));
+      }
+      chosen.add(type.getEnumConstants()[index]);
+    }
+    return chosen;
+  }
+
+  /** The name of a constant in options and rows. */
+  static String label(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Shows a line of progress at once. */
+  static void say(PrintWriter progress, String line) {
+    progress.println(line);
+    progress.flush();
+  }
+
   /** A bench; returns its rows and reports its progress to the writer. */
   @FunctionalInterface
   public interface Bench {
@@ -62,10 +101,7 @@ public final class BenchOptions {
 
   /** Runs a bench and shows its rows. */
   public int run(Bench bench) throws IOException, InterruptedException {
-    if (rounds < 1 || rounds > MAX_ROUNDS) {
-      throw new ParameterException(
-          spec.commandLine(), "--rounds %d is not within 1 to %d".formatted(rounds, MAX_ROUNDS));
-    }
+    require("--rounds", rounds, 1, MAX_ROUNDS);
     if (json != null) {
       JsonFile.require(json);
     }

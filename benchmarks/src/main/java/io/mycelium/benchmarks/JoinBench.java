@@ -1,5 +1,7 @@
 package io.mycelium.benchmarks;
 
+import static io.mycelium.benchmarks.BenchOptions.say;
+
 import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.persistence.cassandra.CassandraSettings;
@@ -14,10 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** How long a machine takes to join, and what it costs while the fleet is idle. */
 @Command(
@@ -33,10 +32,6 @@ final class JoinBench implements Callable<Integer> {
   private static final double MAX_NODE_MB = 150;
   private static final double MAX_WARDEN_MB = 80;
   private static final double MEGA = 1_000_000;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
@@ -57,16 +52,9 @@ final class JoinBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    sizes.forEach(size -> require("--nodes", size, 2, MAX_NODES));
-    require("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
+    sizes.forEach(size -> options.require("--nodes", size, 2, MAX_NODES));
+    options.require("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
     return options.run((_, progress) -> measure(progress));
-  }
-
-  private void require(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new ParameterException(
-          spec.commandLine(), "%s %d is not within %d to %d".formatted(option, value, min, max));
-    }
   }
 
   private List<Row> measure(PrintWriter progress) throws IOException, InterruptedException {
@@ -146,10 +134,5 @@ final class JoinBench implements Callable<Integer> {
             at + "bytes written by a node",
             "B/s",
             (node.writtenBytes() - before.writtenBytes()) / seconds));
-  }
-
-  private static void say(PrintWriter progress, String line) {
-    progress.println(line);
-    progress.flush();
   }
 }

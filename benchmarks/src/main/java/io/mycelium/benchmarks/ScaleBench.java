@@ -1,5 +1,7 @@
 package io.mycelium.benchmarks;
 
+import static io.mycelium.benchmarks.BenchOptions.say;
+
 import io.mycelium.benchmarks.Tally.Measure;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.startup.EmptyBundle;
@@ -8,7 +10,6 @@ import io.mycelium.distribution.FileTree;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalStart;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,10 +27,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** How the cost of a task grows with the members. It counts, so the machine matters little. */
 @Command(
@@ -53,13 +50,9 @@ final class ScaleBench implements Callable<Integer> {
     POSTGRESQL;
 
     String label() {
-      return name().toLowerCase(Locale.ROOT);
+      return BenchOptions.label(this);
     }
   }
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
@@ -113,13 +106,12 @@ final class ScaleBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    sizes.forEach(size -> require("--members", size, 1, FleetDirectory.MAX_NODES));
-    require("--tasks", tasks, 1, MAX_TASKS);
-    require("--round-trip", roundTripMs, 0, MAX_ROUND_TRIP_MS);
-    require("--settle", settleSeconds, 1, MAX_SECONDS);
-    require("--idle", idleSeconds, 1, MAX_SECONDS);
-    List<Store> stores =
-        named.isEmpty() ? List.of(Store.values()) : named.stream().map(this::store).toList();
+    sizes.forEach(size -> options.require("--members", size, 1, FleetDirectory.MAX_NODES));
+    options.require("--tasks", tasks, 1, MAX_TASKS);
+    options.require("--round-trip", roundTripMs, 0, MAX_ROUND_TRIP_MS);
+    options.require("--settle", settleSeconds, 1, MAX_SECONDS);
+    options.require("--idle", idleSeconds, 1, MAX_SECONDS);
+    List<Store> stores = List.copyOf(options.chosen("--store", named, Store.class));
     return options.run(
         (_, progress) -> {
           List<Row> rows = new ArrayList<>();
@@ -133,23 +125,6 @@ final class ScaleBench implements Callable<Integer> {
           }
           return rows;
         });
-  }
-
-  private void require(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new ParameterException(
-          spec.commandLine(), "%s %d is not within %d to %d".formatted(option, value, min, max));
-    }
-  }
-
-  private Store store(String name) {
-    List<String> labels = Stream.of(Store.values()).map(Store::label).toList();
-    if (!labels.contains(name)) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--store is '%s'; use %s".formatted(name, String.join(" or ", labels)));
-    }
-    return Store.values()[labels.indexOf(name)];
   }
 
   private CountedStore start(Store store, Path folder) throws IOException, InterruptedException {
@@ -247,10 +222,5 @@ final class ScaleBench implements Callable<Integer> {
           own.forEach(row -> rows.add(row.of(size == 1 ? "1 member" : size + " members")));
         });
     return rows;
-  }
-
-  private static void say(PrintWriter progress, String line) {
-    progress.println(line);
-    progress.flush();
   }
 }

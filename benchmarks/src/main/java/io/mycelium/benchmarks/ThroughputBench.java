@@ -1,5 +1,7 @@
 package io.mycelium.benchmarks;
 
+import static io.mycelium.benchmarks.BenchOptions.say;
+
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import java.io.IOException;
@@ -7,11 +9,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,7 +51,7 @@ final class ThroughputBench implements Callable<Integer> {
     POSTGRESQL;
 
     String label() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+      return BenchOptions.label(this);
     }
   }
 
@@ -93,11 +92,8 @@ final class ThroughputBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    sizes.check();
-    Set<Part> parts = EnumSet.allOf(Part.class);
-    if (!named.isEmpty()) {
-      parts.retainAll(named.stream().map(this::part).toList());
-    }
+    sizes.check(options);
+    Set<Part> parts = options.chosen("--part", named, Part.class);
     if (launcher != null && !(Files.isRegularFile(launcher) && Files.isExecutable(launcher))) {
       throw new ParameterException(
           spec.commandLine(),
@@ -105,16 +101,6 @@ final class ThroughputBench implements Callable<Integer> {
               .formatted(launcher));
     }
     return options.run((rounds, progress) -> measure(parts, rounds, progress));
-  }
-
-  private Part part(String name) {
-    List<String> labels = Arrays.stream(Part.values()).map(Part::label).toList();
-    int index = labels.indexOf(name.toLowerCase(Locale.ROOT));
-    if (index < 0) {
-      throw new ParameterException(
-          spec.commandLine(), "--part is '%s'; use %s".formatted(name, String.join(", ", labels)));
-    }
-    return Part.values()[index];
   }
 
   private List<Row> measure(Set<Part> parts, int rounds, PrintWriter progress)
@@ -209,10 +195,5 @@ final class ThroughputBench implements Callable<Integer> {
               .of(part.label()));
     }
     return rows;
-  }
-
-  private static void say(PrintWriter progress, String line) {
-    progress.println(line);
-    progress.flush();
   }
 }

@@ -56,23 +56,16 @@ final class ThroughputSizes {
   private int restSeconds;
 
   /** Refuses a size that is out of bounds. */
-  void check() {
-    require("--tasks", tasks, 1, MAX_TASKS);
-    require("--large", large(), 0, LARGE_FACTOR * MAX_TASKS);
-    require("--idle", idleSeconds, 1, MAX_SECONDS);
-    require("--warm-up", warmUpSeconds, 1, MAX_SECONDS);
-    require("--rest", restSeconds, 0, MAX_SECONDS);
+  void check(BenchOptions options) {
+    options.require("--tasks", tasks, 1, MAX_TASKS);
+    options.require("--large", large(), 0, LARGE_FACTOR * MAX_TASKS);
+    options.require("--idle", idleSeconds, 1, MAX_SECONDS);
+    options.require("--warm-up", warmUpSeconds, 1, MAX_SECONDS);
+    options.require("--rest", restSeconds, 0, MAX_SECONDS);
     if (large() != 0 && large() <= tasks) {
       throw new ParameterException(
           spec.commandLine(),
           "--large is %d; use more than the %d of --tasks, or 0".formatted(large(), tasks));
-    }
-  }
-
-  private void require(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new ParameterException(
-          spec.commandLine(), "%s %d is not within %d to %d".formatted(option, value, min, max));
     }
   }
 

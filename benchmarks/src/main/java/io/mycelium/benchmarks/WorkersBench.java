@@ -15,10 +15,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The resources that a worker uses, and the load of a thousand workers on their member. */
 @Command(
@@ -30,10 +27,6 @@ final class WorkersBench implements Callable<Integer> {
   private static final int MAX_WORKERS = 4_000;
   private static final int MAX_IDLE_SECONDS = 3_600;
   private static final int MAX_ITEMS = JobsApi.MAX_PAGES * JobsApi.MAX_PAGE_ITEMS;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init")
-  private CommandSpec spec;
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
@@ -74,9 +67,9 @@ final class WorkersBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    require("--workers", workers, WorkersRun.FEW, MAX_WORKERS);
-    require("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
-    require("--items", items, 1, MAX_ITEMS);
+    options.require("--workers", workers, WorkersRun.FEW, MAX_WORKERS);
+    options.require("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
+    options.require("--items", items, 1, MAX_ITEMS);
     return options.run(
         (rounds, progress) -> {
           Path folder = Files.createTempDirectory("mycelium-bench-workers");
@@ -95,12 +88,5 @@ final class WorkersBench implements Callable<Integer> {
             FileTree.delete(folder);
           }
         });
-  }
-
-  private void require(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new ParameterException(
-          spec.commandLine(), "%s %d is not within %d to %d".formatted(option, value, min, max));
-    }
   }
 }
