@@ -123,7 +123,7 @@ final class HostedMembers implements AutoCloseable {
     return URI.create("http://%s:%d".formatted(host, port));
   }
 
-  /** What the members have sent so far. */
+  /** The counts of the messages that the members have sent so far. */
   BenchMembersCommand.Sent sent() throws IOException {
     String answer = null;
     if (process.isAlive()) {

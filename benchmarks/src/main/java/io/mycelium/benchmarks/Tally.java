@@ -11,7 +11,7 @@ record Tally(Map<Kind, Double> counts, double seconds) {
   private static final int SHOWN_KINDS = 12;
   private static final int SHOWN_CHARACTERS = 110;
 
-  /** What is counted. */
+  /** The kinds of cost that are counted. */
   enum Measure {
     MESSAGES("messages"),
     STATEMENTS("statements"),
@@ -39,7 +39,7 @@ record Tally(Map<Kind, Double> counts, double seconds) {
     return new Tally(counts, seconds);
   }
 
-  /** What was added after an earlier moment. */
+  /** The counts since an earlier tally. */
   Tally since(Tally earlier) {
     return new Tally(minus(earlier, 1), seconds - earlier.seconds);
   }

@@ -41,7 +41,7 @@ public final class SparePorts {
   private static boolean reserve(int port) {
     try (Socket first = new Socket();
         Socket second = new Socket()) {
-      // They never listen.
+      // These sockets never listen.
       first.bind(new InetSocketAddress(port));
       second.bind(new InetSocketAddress(port + 1));
       return RESERVATIONS.add(

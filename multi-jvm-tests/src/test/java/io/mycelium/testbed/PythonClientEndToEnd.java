@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("python")
 final class PythonClientEndToEnd {
-  /** It builds the wheel with Debian's setuptools, so that no index is asked. */
+  /** Debian's pip, which builds the wheel with Debian's setuptools and asks no index. */
   private static final String PIP = "/usr/bin/pip3 --isolated --no-cache-dir -q";
 
   private static final String OFFLINE = "--no-index --no-build-isolation";

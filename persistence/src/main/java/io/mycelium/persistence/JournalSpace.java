@@ -15,7 +15,7 @@ public interface JournalSpace extends AutoCloseable {
   record Owner(String fleet, boolean complete) {}
 
   /**
-   * What {@code doctor} reports.
+   * The verdict on the store's settings, for {@code doctor}.
    *
    * @param usable whether a fleet can run on the store
    * @param durable whether an acknowledged event survives the loss of power and of one server

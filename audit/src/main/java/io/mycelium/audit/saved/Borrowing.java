@@ -14,7 +14,7 @@ public record Borrowing(Supplier<List<Lender>> lenders, LongSupplier lastIndex, 
   /** From nobody. */
   public static final Borrowing NONE = new Borrowing(List::of, () -> 0, 1);
 
-  /** Those that are worth asking for a view that has reached an index. */
+  /** The lenders to ask for a view that has reached an index; none if it is near the end. */
   public List<Lender> lendersAfter(long reached) {
     List<Lender> all = lenders.get();
     return all.isEmpty() || lastIndex.getAsLong() - reached < minGain ? List.of() : all;

@@ -17,7 +17,7 @@ public record Sclerotia(NodeContext context) {
   /** The limit for a short answer. */
   public static final Duration PROMPTLY = Duration.ofSeconds(2);
 
-  /** All of them, in the same order on every member. */
+  /** All reachable sclerotia, in the same order on every member. */
   public List<NodeId> all() {
     return context.reachableCards().stream()
         .filter(card -> card.facts().kind().isSclerotium())
@@ -26,17 +26,17 @@ public record Sclerotia(NodeContext context) {
         .toList();
   }
 
-  /** Whether this member is one. */
+  /** Whether this member is a sclerotium. */
   public boolean includeSelf() {
     return all().contains(context.node());
   }
 
-  /** Those whose work this member uses, in an order that lasts and that spreads the members. */
+  /** The sclerotia whose work this member uses, in a stable order that spreads the members. */
   public List<NodeId> sources() {
     return sources(all(), context.node());
   }
 
-  /** A sclerotium has none, so that it does not pass on what another has falsified. */
+  /** A sclerotium has no sources, so that it does not pass on what another has falsified. */
   static List<NodeId> sources(List<NodeId> all, NodeId self) {
     List<NodeId> sources = new ArrayList<>(all.contains(self) ? List.of() : all);
     Collections.rotate(sources, self.value().hashCode());

@@ -51,7 +51,7 @@ final class FollowingSignerTest {
     round();
   }
 
-  /** It has no sealed files. */
+  /** Starts a signer whose node has no sealed files. */
   private CheckpointSigner startFollower() {
     JournalReader counting =
         (JournalReader)

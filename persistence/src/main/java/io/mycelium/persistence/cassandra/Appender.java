@@ -41,7 +41,7 @@ final class Appender implements FeedReservations, AutoCloseable {
   private final Thread thread;
   private volatile Function<List<Claim>, OptionalLong> other = _ -> OptionalLong.empty();
 
-  /** What waits for indexes. */
+  /** An append of this client, or a request of another, that waits for indexes. */
   private sealed interface Entry {
     List<Claim> claims();
 
