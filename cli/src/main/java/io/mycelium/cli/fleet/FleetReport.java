@@ -38,8 +38,7 @@ final class FleetReport {
   synchronized void show(WardenState state) {
     Path root = Path.of(state.root());
     boolean advertised = Machine.of(root).isPresent();
-    Optional<FleetDirectory> worker =
-        advertised ? FleetDirectory.open(root).filter(FleetDirectory::isWorker) : Optional.empty();
+    Optional<FleetDirectory> machine = advertised ? FleetDirectory.open(root) : Optional.empty();
     if (!advertised) {
       warnOfFew(state.nodes().size());
     }
@@ -54,7 +53,7 @@ final class FleetReport {
           showUrl(root, node.name());
         }
       }
-      worker
+      machine
           .flatMap(here -> StartWait.of(here.node(node.name()), node))
           .filter(shown::add)
           .map(TerminalText::line)

@@ -3,6 +3,7 @@ package io.mycelium.machine.identity;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.fleet.api.NodeNames;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -14,7 +15,18 @@ import java.util.function.Supplier;
 
 /** Reads the names of nodes from a fleet directory. It opens certificates only, no keys. */
 public final class NodeNameFiles {
+  private static final String ABSENT = "absent-members.json";
+
   private NodeNameFiles() {}
+
+  private record Absent(Map<String, String> nameOfId) {}
+
+  /** Keeps the names of members that the roster lacks; call it before that is written. */
+  public static void keepAbsent(Path node, Map<String, String> nameOfId) {
+    if (!nameOfId.isEmpty() || Files.exists(node.resolve(ABSENT))) {
+      PrivateFiles.write(node.resolve(ABSENT), new Absent(nameOfId));
+    }
+  }
 
   /**
    * The names, also of nodes that do not run or are on other machines; none if there is no fleet.
@@ -34,6 +46,8 @@ public final class NodeNameFiles {
   private static void add(Path node, String name, Map<String, String> names) {
     id(node).ifPresent(id -> names.put(id, name));
     Set<String> taken = new HashSet<>(names.values());
+    PrivateFiles.read(node.resolve(ABSENT), Absent.class)
+        .ifPresent(absent -> names.putAll(absent.nameOfId()));
     FleetMember.readCopy(node).stream()
         // A node that was just replaced here is still in the copy, under the same name.
         .filter(member -> !taken.contains(member.name()))

@@ -4,6 +4,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.journal.RecordCopies;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,11 +34,13 @@ public final class Roster {
 
   private final Map<String, FleetMember> known = new ConcurrentSkipListMap<>();
   private volatile long readNanos = System.nanoTime() - RECENT.toNanos();
+  private final SharedRecords store;
   private final RosterRecords records;
   private final Predicate<String> revoked;
 
   /** A roster in the store; {@code revoked} says which node ids the root has revoked. */
   public Roster(SharedRecords store, Predicate<String> revoked) {
+    this.store = store;
     this.records = new RosterRecords(store);
     this.revoked = revoked;
   }
@@ -100,6 +103,15 @@ public final class Roster {
         .filter(each -> each.name().equals(name))
         .anyMatch(
             own -> records.find(name).filter(stored -> own.worker() || !stored.worker()).isEmpty());
+  }
+
+  /** The names, by id, of the members that have not started since a migration or a restore. */
+  public Map<String, String> absent(List<FleetMember> listed) {
+    Map<String, String> absent = RecordCopies.members(store);
+    listed.forEach(each -> absent.remove(each.id()));
+    absent.values().removeAll(listed.stream().map(FleetMember::name).toList());
+    absent.keySet().removeIf(revoked);
+    return absent;
   }
 
   /** Whether the node is marked as removed. */
@@ -281,10 +293,18 @@ public final class Roster {
     return reserve(wanted, id, worker, entry -> entry.withPromotable(promotable));
   }
 
+  private List<FleetMember> withAbsent(List<FleetMember> listed) {
+    List<FleetMember> all = new ArrayList<>(listed);
+    absent(listed).forEach((id, name) -> all.add(new FleetMember(name, id, "", "", false, false)));
+    return all;
+  }
+
   /** Reserves a name under the terms of a join token. */
   FleetMember reserve(String wanted, String id, boolean worker, UnaryOperator<FleetMember> terms) {
     for (List<FleetMember> members = recent(); ; members = all()) {
-      String name = nameFor(members, wanted, id, worker);
+      // An absent member could never start again if a new one were given its name.
+      String name =
+          nameFor(worker || !wanted.isEmpty() ? members : withAbsent(members), wanted, id, worker);
       Records.Read<FleetMember> read = records.get(name).orElse(null);
       FleetMember reserved =
           terms.apply(new FleetMember(name, id, "", "", false, false, worker, ""));

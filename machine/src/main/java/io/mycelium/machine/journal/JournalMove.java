@@ -53,7 +53,7 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
           .formatted(by);
     }
     return done
-        ? "the journal was moved from this address to %s; run 'mycelium journal migrate --to %s' on this machine too"
+        ? "the journal was moved from this address to %s; on this machine too, run 'mycelium down' and 'mycelium journal migrate --to %s'"
             .formatted(to, JournalLocation.quoted(to))
         : "%s is moving the journal to %s; if that was interrupted, repeat 'mycelium journal migrate' there, or call it off by giving --to the old address"
             .formatted(by, to);

@@ -1,17 +1,15 @@
 package io.mycelium.machine.journal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.persistence.RemoteStore;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The members of other machines that know no {@link JournalMove}. After a migration they would
@@ -24,15 +22,10 @@ record OlderMembers(FleetDirectory fleet, RemoteStore store) {
   void requireNone() {
     RevokedNodes revoked = RevokedNodes.open(fleet.revoked());
     List<String> older =
-        store.records().all(RecordCopies.ROSTER).values().stream()
-            .map(
-                text ->
-                    Json.readObject(
-                        text.getBytes(StandardCharsets.UTF_8), "a record of the roster"))
-            .filter(node -> !node.path("worker").asBoolean() && !node.path("removed").asBoolean())
-            .filter(node -> !fleet.nodeNames().contains(node.path("name").asText()))
-            .filter(node -> !revoked.has(new NodeId(node.path("id").asText())) && isOlder(node))
-            .map(node -> node.path("name").asText())
+        RecordCopies.members(store.records()).entrySet().stream()
+            .filter(node -> !fleet.nodeNames().contains(node.getValue()))
+            .filter(node -> !revoked.has(new NodeId(node.getKey())) && isOlder(node.getKey()))
+            .map(Map.Entry::getValue)
             .sorted()
             .toList();
     if (!older.isEmpty()) {
@@ -42,8 +35,8 @@ record OlderMembers(FleetDirectory fleet, RemoteStore store) {
     }
   }
 
-  private boolean isOlder(JsonNode member) {
-    String start = Retained.NODE.latest(store.reader(), member.path("id").asText()).start();
+  private boolean isOlder(String id) {
+    String start = Retained.NODE.latest(store.reader(), id).start();
     Version last = VersionGate.versionOf(start).map(Version::parse).orElse(VersionGate.FIRST);
     return last.compareTo(OBEYS_MOVES) < 0;
   }

@@ -79,7 +79,7 @@ public final class RecordCopies {
    * The names of the members by their ids, also of those that have not started since the journal
    * was copied. Some of the latter may have been revoked.
    */
-  static Map<String, String> members(SharedRecords store) {
+  public static Map<String, String> members(SharedRecords store) {
     Map<String, String> members = new TreeMap<>(store.all(EARLIER_MEMBERS));
     for (String text : store.all(ROSTER).values()) {
       JsonNode node = entry(text);

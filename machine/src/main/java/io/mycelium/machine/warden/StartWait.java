@@ -5,7 +5,7 @@ import io.mycelium.machine.identity.PrivateFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Why a worker's process waits at its start, before it reports that as a problem. */
+/** Why a node's process waits at its start, before it reports that as a problem. */
 public record StartWait(long pid, String reason) {
   private static final String FILE = "start-wait.json";
 

@@ -14,6 +14,7 @@ import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.join.Admission;
 import io.mycelium.machine.join.AuthorityNews;
@@ -26,6 +27,7 @@ import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.DeathNotice;
+import io.mycelium.machine.warden.StartWait;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.join.JoinRoutes;
@@ -157,16 +159,24 @@ final class MachineWiring {
             .sync(RootOfTrust.first(fleet.rootPublicKey()));
         certificate.trust();
         readRoster();
+        if (!said.isEmpty()) {
+          showWait("");
+        }
         return;
       } catch (JournalUnavailableException e) {
         if (!said.equals(e.getMessage())) {
           said = String.valueOf(e.getMessage());
           LOG.warn("waiting for the journal: {}", said);
+          showWait(said);
         }
         catchUp();
         Deadline.pauseUnlessInterrupted(RETRY);
       }
     }
+  }
+
+  private void showWait(String reason) {
+    var _ = new StartWait(ProcessHandle.current().pid(), reason).write(fleet.node(member.name()));
   }
 
   /** Reads the roster when the members have changed or one is revoked, and now and then. */
@@ -232,6 +242,7 @@ final class MachineWiring {
     registered = own;
     List<FleetMember> read = roster.all();
     if (!read.equals(known.members())) {
+      NodeNameFiles.keepAbsent(fleet.node(member.name()), roster.absent(read));
       FleetMember.writeCopy(fleet.node(member.name()), read);
       known.use(read);
     }
