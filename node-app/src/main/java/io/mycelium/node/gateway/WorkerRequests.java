@@ -169,7 +169,8 @@ public final class WorkerRequests implements AutoCloseable {
 
   /** Members reach a worker's runners by name, so a report has a placeholder for each. */
   private Object body(Frame.Request request) {
-    return LinkCodec.read(request.body(), request.to().request(), ports.system().ignoreRef());
+    return LinkCodec.readComplete(
+        request.body(), request.to().request(), ports.system().ignoreRef());
   }
 
   private void toInstance(ComponentId component, ComponentCommand command) {

@@ -7,6 +7,7 @@ import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.address.Links;
+import io.mycelium.node.link.CallbackRef;
 import io.mycelium.node.link.LinkCodec;
 import io.mycelium.node.link.Upload;
 import io.mycelium.runtime.stream.Link;
@@ -21,7 +22,9 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
   public void serve(Link link) throws IOException {
     try (link) {
       while (true) {
-        Upload.Offer offer = LinkCodec.read(Links.read(link, Upload.LIMIT), Upload.Offer.class);
+        Upload.Offer offer =
+            LinkCodec.readComplete(
+                Links.read(link, Upload.LIMIT), Upload.Offer.class, CallbackRef.nobody());
         List<StoredFile> group = offer.group();
         try {
           if (group == null) {

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.std.StringDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -16,6 +18,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.mycelium.actors.event.IdModule;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Writes frames and their bodies as CBOR. An actor reference is written as 0. */
@@ -36,6 +39,10 @@ public final class LinkCodec {
               new SimpleModule("references")
                   .addSerializer(ActorRef.class, new Omitted())
                   .addDeserializer(ActorRef.class, new Supplied()))
+          .addModule(
+              new SimpleModule("texts")
+                  .addDeserializer(String.class, new Text())
+                  .addKeyDeserializer(String.class, new Key()))
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .build();
@@ -57,7 +64,29 @@ public final class LinkCodec {
     }
   }
 
+  private static final class Text extends JsonDeserializer<String> {
+    @Override
+    public String deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      return unicode(StringDeserializer.instance.deserialize(in, context));
+    }
+  }
+
+  private static final class Key extends KeyDeserializer {
+    @Override
+    public String deserializeKey(String key, DeserializationContext context) throws IOException {
+      return unicode(key);
+    }
+  }
+
   private LinkCodec() {}
+
+  /** Jackson reads some bytes that are no UTF-8 as a text that no message or event can hold. */
+  private static String unicode(String text) throws CharacterCodingException {
+    if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+      throw new CharacterCodingException();
+    }
+    return text;
+  }
 
   /** The bytes of a frame. */
   public static byte[] write(Frame frame) {
@@ -76,6 +105,13 @@ public final class LinkCodec {
   /** Reads a value whose references lead nowhere. */
   public static <T> T read(byte[] bytes, Class<T> type) {
     return read(bytes, type, CallbackRef.nobody());
+  }
+
+  /** Reads a worker's request like {@link #read}, and also refuses one that lacks a field. */
+  public static <T> T readComplete(byte[] bytes, Class<T> type, ActorRef<?> reference) {
+    T value = read(bytes, type, reference);
+    RequiredFields.check(value, type.getSimpleName());
+    return value;
   }
 
   /**
