@@ -1,6 +1,7 @@
 package io.mycelium.actors.event;
 
 import io.mycelium.distribution.Digest;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
@@ -71,12 +72,21 @@ public final class Envelope {
   /** Reads stored bytes; refuses any that {@link #seal} would not have written. */
   public static Envelope decode(byte[] stored) {
     Content content = EnvelopeCbor.decodeContent(stored);
-    if (!Arrays.equals(stored, EnvelopeCbor.encode(content))) {
+    if (!isEncodingOf(content, stored)) {
       throw new EventFormatException(
           "envelope %d of %s is not in canonical form"
               .formatted(content.sequenceNr(), content.persistenceId()));
     }
     return new Envelope(content, stored.clone());
+  }
+
+  private static boolean isEncodingOf(Content content, byte[] stored) {
+    try {
+      return Arrays.equals(stored, EnvelopeCbor.encode(content));
+    } catch (UncheckedIOException e) {
+      // Jackson reads some bytes that are no UTF-8 as a text that it can't write.
+      return false;
+    }
   }
 
   /** A copy of the stored bytes. */

@@ -1,11 +1,13 @@
 package io.mycelium.actors.event;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,14 @@ class EnvelopeTest {
     System.arraycopy(stored, 1, longer, 2, stored.length - 1);
 
     assertThatThrownBy(() -> Envelope.decode(longer)).hasMessageContaining("canonical");
+  }
+
+  @Test
+  void decode_ofATextBeyondUnicode_isRefused() {
+    byte[] stored = ENVELOPE.encoded();
+    ByteBuffer.wrap(stored).putInt(new String(stored, ISO_8859_1).indexOf("trace"), 0xF4908080);
+
+    assertThatThrownBy(() -> Envelope.decode(stored)).isInstanceOf(EventFormatException.class);
   }
 
   @Test
