@@ -59,7 +59,7 @@
   </build>
 
   <profiles>
-    <!-- Prepares fuzz/run, which follows the build. -->
+    <!-- Fetches the fuzzer for scripts/fuzz, which follows the build. -->
     <profile>
       <id>fuzz</id>
       <build>
@@ -78,14 +78,6 @@
                     <artifactItem><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></artifactItem>
                   </artifactItems>
                   <outputDirectory>${project.build.directory}/fuzz/lib</outputDirectory>
-                </configuration>
-              </execution>
-              <execution>
-                <id>fuzzed</id>
-                <phase>process-test-classes</phase>
-                <goals><goal>build-classpath</goal></goals>
-                <configuration>
-                  <outputFile>${project.build.directory}/fuzz/class-path</outputFile>
                 </configuration>
               </execution>
             </executions>

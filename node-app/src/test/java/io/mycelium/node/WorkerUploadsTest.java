@@ -2,15 +2,9 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.agent.file.FileFetcher;
-import io.mycelium.actors.agent.file.FileNodes;
-import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.cache.FreeSpace;
-import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
-import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.InlineFiles;
@@ -26,15 +20,10 @@ import io.mycelium.runtime.stream.TimedLink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -46,8 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's files and a member's uploads, with real folders. */
 final class WorkerUploadsTest implements WorkerFiles.Members {
-  private static final NodeId MEMBER = new NodeId("ab".repeat(32));
-
   private final Path temp;
   private final FileFolder disk;
   private final WorkerUploads member;
@@ -61,34 +48,10 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
 
   WorkerUploadsTest(@TempDir Path temp) {
     this.temp = temp;
-    disk = folder("member");
-    FileNodes nodes =
-        new FileNodes(MEMBER, Map.of(MEMBER, new FileNodes.Node("", "", false, 1)), 1);
-    FilePeers peers =
-        new FilePeers(
-            disk,
-            () -> nodes,
-            Map::of,
-            (_, _, _) -> new CompletableFuture<>(),
-            _ -> Optional.empty());
-    FileDownloads downloads = new FileDownloads(disk, new SecureRandom(), System::nanoTime);
-    FleetFiles files =
-        new FleetFiles(
-            peers,
-            new FileFetcher(
-                peers,
-                downloads,
-                _ -> {
-                  throw new AssertionError("no other node");
-                }));
+    disk = UploadsFuzz.folder(temp.resolve("member"));
+    FleetFiles files = UploadsFuzz.alone(disk);
     member = new WorkerUploads(disk, new FileUploads(disk), files);
-    worker = new WorkerFiles(folder("worker"), files, this, () -> 0);
-  }
-
-  private FileFolder folder(String name) {
-    FileLimits limits = new FileLimits(1 << 30, 0, Duration.ofDays(1), Duration.ZERO);
-    return new FileFolder(
-        temp.resolve(name), limits, FreeSpace.ofFileSystem(), InstantSource.system());
+    worker = new WorkerFiles(UploadsFuzz.folder(temp.resolve("worker")), files, this, () -> 0);
   }
 
   @AfterEach
@@ -98,7 +61,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
 
   @Override
   public List<NodeId> reachable() {
-    return List.of(MEMBER);
+    return List.of(UploadsFuzz.MEMBER);
   }
 
   @Override
@@ -171,7 +134,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   @ValueSource(ints = {1, 257})
   void group_withWrongBytesOrTooManyFiles_isRefused(int count) throws IOException {
     StoredFile file = InlineFiles.identify(new byte[] {1});
-    TimedLink link = connect(MEMBER);
+    TimedLink link = connect(UploadsFuzz.MEMBER);
     link.write(
         LinkCodec.write(
             Upload.Offer.class,

@@ -1,11 +1,11 @@
 package io.mycelium.image;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.mycelium.image.Layers.gzipped;
+import static io.mycelium.image.Layers.tar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +14,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,10 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Layers are separated by {@code ;}, and have {@code folder/}, {@code file=text}, {@code
- * link>target}, {@code hard+target} and {@code device!}.
- */
+/** Unpacks layers in the notation of {@link Layers}. */
 final class UnpackTest {
   private final Path temp;
 
@@ -84,13 +78,13 @@ final class UnpackTest {
 
   @Test
   void layers_beyondTheSignedSizeOrCutOff_areRefused() throws IOException {
-    Path layer = gzipped(tar("a=12 b=34"));
+    Path layer = gzipped(tar(temp, "a=12 b=34"));
     Path tree = Files.createTempDirectory(temp, "tree");
     assertThatThrownBy(() -> Unpack.unpack(List.of(layer), tree, 3, 2))
         .hasMessageContaining("3 bytes");
     assertThatThrownBy(() -> Unpack.unpack(List.of(layer), tree, 4, 1))
         .hasMessageContaining("1 entries");
-    Path unpadded = tar("a=12");
+    Path unpadded = tar(temp, "a=12");
     Files.write(unpadded, Arrays.copyOf(Files.readAllBytes(unpadded), 514));
     Unpack.unpack(List.of(gzipped(unpadded)), tree, 2, 1);
     Files.write(layer, Arrays.copyOf(Files.readAllBytes(layer), 60));
@@ -117,7 +111,8 @@ final class UnpackTest {
       assertThat(umoci("init", "--layout", "layout-" + seed) && umoci("new", "--image", image))
           .isTrue();
       for (String layer : layers.split("; ", -1)) {
-        assertThat(umoci("raw", "add-layer", "--image", image, tar(layer).toString())).isTrue();
+        assertThat(umoci("raw", "add-layer", "--image", image, tar(temp, layer).toString()))
+            .isTrue();
       }
       if (umoci("unpack", "--rootless", "--image", image, "theirs-" + seed)) {
         compared++;
@@ -172,48 +167,9 @@ final class UnpackTest {
   }
 
   private Path unpack(String layers) throws IOException {
-    List<Path> files = new ArrayList<>();
-    for (String layer : layers.split("; ", -1)) {
-      files.add(gzipped(tar(layer)));
-    }
     Path tree = Files.createTempDirectory(temp, "tree");
-    Unpack.unpack(files, tree, 1_000, layers.split(" ", -1).length);
+    Unpack.unpack(Layers.of(temp, layers), tree, 1_000, layers.split(" ", -1).length);
     return tree;
-  }
-
-  private Path tar(String layer) throws IOException {
-    Path file = Files.createTempFile(temp, "layer", ".tar");
-    try (TarArchiveOutputStream tar =
-        new TarArchiveOutputStream(Files.newOutputStream(file), UTF_8.name())) {
-      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-      for (String word : layer.split(" ", -1)) {
-        String[] parts = word.split("[=>+!]", 2);
-        char type =
-            word.contains(">")
-                ? '2'
-                : word.contains("+")
-                    ? '1'
-                    : word.endsWith("/") ? '5' : word.endsWith("!") ? '3' : '0';
-        byte[] content = word.contains("=") ? parts[1].getBytes(UTF_8) : new byte[0];
-        TarArchiveEntry entry = new TarArchiveEntry(parts[0], (byte) type, true);
-        entry.setLinkName(type == '1' || type == '2' ? parts[1] : "");
-        entry.setSize(content.length);
-        entry.setMode(List.of(0, 0644, 04755).get(Math.floorMod(word.hashCode(), 3)));
-        entry.setModTime(1_000L * word.length());
-        tar.putArchiveEntry(entry);
-        tar.write(content);
-        tar.closeArchiveEntry();
-      }
-    }
-    return file;
-  }
-
-  private static Path gzipped(Path tar) throws IOException {
-    Path file = Path.of(tar + ".gz");
-    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
-      Files.copy(tar, out);
-    }
-    return file;
   }
 
   private static List<String> listing(Path tree, boolean withAttributes) throws IOException {
