@@ -163,7 +163,7 @@ final class ExportFile implements AutoCloseable {
     }
     try {
       return switch (kind) {
-        case EVENT -> new Entry.Event(row(body), next);
+        case EVENT -> new Entry.Event(row(body, offset), next);
         case OMITTED ->
             new Entry.Omitted(new MerkleRange.Subtree(body.get(), take(body, Digest.BYTES)), next);
         default -> throw damaged(offset, "no record of kind %d belongs here".formatted(kind));
@@ -185,8 +185,11 @@ final class ExportFile implements AutoCloseable {
     return read(offset, Integer.BYTES).getInt();
   }
 
-  private static StoredRow row(ByteBuffer body) {
+  private StoredRow row(ByteBuffer body, long offset) {
     long index = body.getLong();
+    if (index < 1) {
+      throw damaged(offset, "an event has the index %d, and the first is 1".formatted(index));
+    }
     long number = body.getLong();
     String entity = new String(take(body, body.getChar()), UTF_8);
     byte[] digest = take(body, Digest.BYTES);

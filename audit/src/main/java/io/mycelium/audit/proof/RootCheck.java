@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the Merkle tree over the feed and compares its roots with checkpoints. */
 final class RootCheck {
+  /** Leaves room in the tree for all events that a file can hold after the omitted ones. */
+  private static final long MAX_OMITTED_END = 1L << (MerkleRange.MAX_LEVEL - 1);
+
   private final MerkleRange tree;
   private final Deque<Checkpoint> ahead;
   private final Predicate<Checkpoint> count;
@@ -63,7 +66,7 @@ final class RootCheck {
 
   /** Adds events that are left out; false if the subtree can't stand here. */
   boolean add(MerkleRange.Subtree omitted) {
-    if (!tree.fits(omitted.level())) {
+    if (!tree.fits(omitted.level()) || tree.end() + omitted.size() > MAX_OMITTED_END) {
       return false;
     }
     tree.add(omitted);
