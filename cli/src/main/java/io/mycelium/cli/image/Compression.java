@@ -24,7 +24,7 @@ final class Compression {
     if (isGzip(magic)) {
       return new GZIPInputStream(in, BUFFER_BYTES);
     }
-    return ZstdFrames.isMagic(magic) ? new ZstdInputStream(new ZstdFrames(in)) : in;
+    return ZstdFrames.isMagic(magic) ? new Zstandard(in) : in;
   }
 
   /** The file if it is gzipped; else the target, to which it is converted. */
@@ -46,6 +46,35 @@ final class Compression {
   private static byte[] magic(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return in.readNBytes(4);
+    }
+  }
+
+  /** The decompressor reports damage with several unchecked exceptions. */
+  private static final class Zstandard extends InputStream {
+    private final InputStream plain;
+
+    Zstandard(InputStream packed) {
+      plain = new ZstdInputStream(new ZstdFrames(packed));
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = readNBytes(1);
+      return one.length == 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] into, int from, int most) throws IOException {
+      try {
+        return plain.read(into, from, most);
+      } catch (RuntimeException e) {
+        throw new IOException("it is cut off or damaged: build or save the image again", e);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      plain.close();
     }
   }
 

@@ -2,7 +2,6 @@ package io.mycelium.cli.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.airlift.compress.v3.MalformedInputException;
 import io.mycelium.audit.replay.Sboms;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.TextFile;
@@ -43,7 +42,7 @@ final class ImageContent {
       status.accept("checking " + which);
       try {
         check(layer);
-      } catch (EOFException | MalformedInputException e) {
+      } catch (EOFException e) {
         throw new IOException(which + " is cut off or damaged: build or save the image again", e);
       } catch (IOException e) {
         throw new IOException(which + ": " + e.getMessage(), e);
@@ -108,7 +107,11 @@ final class ImageContent {
         count(member);
         packages.add(member, tar);
       }
-      var _ = in.readNBytes(MAX_TRAILING_BYTES);
+      if (in.readNBytes(MAX_TRAILING_BYTES + 1).length > MAX_TRAILING_BYTES) {
+        throw new IOException(
+            "more than %d bytes follow the end of the archive: build the image again"
+                .formatted(MAX_TRAILING_BYTES));
+      }
     }
     packages.endLayer();
     Digest expected = layer.content();

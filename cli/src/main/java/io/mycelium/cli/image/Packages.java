@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,19 +22,27 @@ import java.util.stream.Stream;
 /** The Debian, Alpine, conda and Python packages that remain after the layers of an image. */
 final class Packages {
   private static final int MAX_DATABASE_BYTES = 64 << 20;
+
+  /** Bounds the memory for the packages of all layers, each of which may repeat a database. */
+  private static final int MAX_KEPT_BYTES = 64 << 20;
+
+  private static final int PACKAGE_BYTES = 100;
   private static final Pattern DPKG = Pattern.compile("var/lib/dpkg/status(\\.d/[^/]+)?");
   private static final Pattern APK = Pattern.compile("(usr/)?lib/apk/db/installed");
   private static final Pattern CONDA =
       Pattern.compile("(?:.*/)?conda-meta/([^/]+)-([^/-]+)-[^/-]+\\.json");
   private static final Pattern PYTHON =
       Pattern.compile(".*\\.(dist-info/METADATA|egg-info(/PKG-INFO)?)");
-  private static final Pattern FIELD = Pattern.compile("(?m)^(\\w+)[:=] *(.*)$");
+  private static final Pattern FIELD =
+      Pattern.compile("(?m)^(ID|Status|Package|Name|Version|Source|P|V|o)[:=] *(.*)$");
+  private static final Pattern EMPTY_LINE = Pattern.compile("\r?\n\r?\n");
 
   /** The packages of each database, by its path. */
   private final NavigableMap<String, List<Found>> lower = new TreeMap<>();
 
   private final Map<String, List<Found>> current = new HashMap<>();
   private String vendor = "";
+  private long keptBytes;
 
   /** A package; advisories of distributions name its {@code source} package, which may be empty. */
   private record Found(String type, String name, String version, String source) {}
@@ -50,9 +60,10 @@ final class Packages {
       hideBelow(hidden + "/");
       String target = TarReader.clean(member.target());
       List<Found> found =
-          member.isHardLink()
-              ? current.getOrDefault(target, lower.getOrDefault(target, List.of()))
-              : member.isFile() && hidden.equals(path) ? read(path, tar) : List.of();
+          kept(
+              member.isHardLink()
+                  ? current.getOrDefault(target, lower.getOrDefault(target, List.of())).stream()
+                  : member.isFile() && hidden.equals(path) ? read(path, tar) : Stream.empty());
       if (!found.isEmpty()) {
         current.put(path, found);
       }
@@ -68,7 +79,22 @@ final class Packages {
     current.clear();
   }
 
-  private List<Found> read(String path, TarReader tar) throws IOException {
+  private List<Found> kept(Stream<Found> packages) throws IOException {
+    List<Found> kept = new ArrayList<>();
+    for (Iterator<Found> all = packages.iterator(); all.hasNext(); ) {
+      Found next = all.next();
+      keptBytes += PACKAGE_BYTES + (next.name() + next.version() + next.source()).length();
+      if (keptBytes > MAX_KEPT_BYTES) {
+        throw new IOException(
+            "its lists of packages take more than %d MiB: build the image with fewer layers that change them"
+                .formatted(MAX_KEPT_BYTES >> 20));
+      }
+      kept.add(next);
+    }
+    return kept;
+  }
+
+  private Stream<Found> read(String path, TarReader tar) throws IOException {
     if (path.equals("etc/os-release") || path.equals("usr/lib/os-release")) {
       records(tar)
           .filter(fields -> fields.containsKey("ID"))
@@ -78,20 +104,16 @@ final class Packages {
           .filter(
               fields ->
                   !fields.getOrDefault("Status", "").matches(".* (not-installed|config-files)"))
-          .map(fields -> found("deb", fields, "Package", "Version", "Source"))
-          .toList();
+          .map(fields -> found("deb", fields, "Package", "Version", "Source"));
     } else if (APK.matcher(path).matches()) {
-      return records(tar).map(fields -> found("apk", fields, "P", "V", "o")).toList();
+      return records(tar).map(fields -> found("apk", fields, "P", "V", "o"));
     } else if (PYTHON.matcher(path).matches()) {
-      return records(tar)
-          .limit(1)
-          .map(fields -> found("pypi", fields, "Name", "Version", ""))
-          .toList();
+      return records(tar).limit(1).map(fields -> found("pypi", fields, "Name", "Version", ""));
     }
     Matcher conda = CONDA.matcher(path);
     return conda.matches()
-        ? List.of(new Found("conda", conda.group(1), conda.group(2), ""))
-        : List.of();
+        ? Stream.of(new Found("conda", conda.group(1), conda.group(2), ""))
+        : Stream.of();
   }
 
   private static Found found(
@@ -100,12 +122,13 @@ final class Packages {
         type,
         fields.getOrDefault(name, ""),
         fields.getOrDefault(version, ""),
-        fields.getOrDefault(source, "").replaceFirst(" \\((.*)\\)", "@$1"));
+        fields.getOrDefault(source, "").replaceFirst(" \\(([^(]*)\\)", "@$1"));
   }
 
   /** The fields of each paragraph. */
   private static Stream<Map<String, String>> records(TarReader tar) throws IOException {
-    return Stream.of(new String(tar.content(MAX_DATABASE_BYTES), UTF_8).split("\r?\n\r?\n"))
+    return EMPTY_LINE
+        .splitAsStream(new String(tar.content(MAX_DATABASE_BYTES), UTF_8))
         .map(
             paragraph ->
                 FIELD

@@ -73,15 +73,18 @@ final class ZstdFrames extends InputStream {
     int dictionaryBytes = (1 << (flags & 3)) >> 1;
     int sizeBytes = hasWindow && flags >> 6 == 0 ? 0 : 1 << (flags >> 6);
     byte[] header = extended(start, (hasWindow ? 1 : 0) + dictionaryBytes + sizeBytes);
-    long window = hasWindow ? (8L + (header[5] & 7)) << (7 + ((header[5] & 0xFF) >> 3)) : 0;
-    if (window > MAX_WINDOW_BYTES) {
+    long window =
+        hasWindow
+            ? (8L + (header[5] & 7)) << (7 + ((header[5] & 0xFF) >> 3))
+            : contentBytes(header, sizeBytes);
+    if (Long.compareUnsigned(window, MAX_WINDOW_BYTES) > 0) {
       throw new IOException(
-          "its Zstandard window has %d bytes, the limit is %d: convert the image with 'skopeo copy --dest-compress-format gzip'"
-              .formatted(window, MAX_WINDOW_BYTES));
+          "its Zstandard window has %s bytes, the limit is %d: convert the image with 'skopeo copy --dest-compress-format gzip'"
+              .formatted(Long.toUnsignedString(window), MAX_WINDOW_BYTES));
     }
     checksumBytes = (flags & CHECKSUM) == 0 ? 0 : 4;
     inFrame = true;
-    if (window <= MAX_DECLARED_WINDOW_BYTES) {
+    if (!hasWindow || window <= MAX_DECLARED_WINDOW_BYTES) {
       return header;
     }
     // The decompressor refuses the window that Podman 4 declares. For a single segment, it keeps as
@@ -92,6 +95,13 @@ final class ZstdFrames extends InputStream {
         .put((byte) (SIZE_IN_FOUR_BYTES | SINGLE_SEGMENT | (flags & CHECKSUM)))
         .putInt((int) window)
         .array();
+  }
+
+  /** The size at the end of a header, which is the window of a single segment. */
+  private static long contentBytes(byte[] header, int sizeBytes) {
+    int from = header.length - sizeBytes;
+    byte[] size = Arrays.copyOfRange(header, from, from + Long.BYTES);
+    return ByteBuffer.wrap(size).order(ByteOrder.LITTLE_ENDIAN).getLong();
   }
 
   /** The last block of a frame comes with the frame's checksum. */
