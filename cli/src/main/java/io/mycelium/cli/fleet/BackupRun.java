@@ -33,7 +33,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
     ScheduledBackup.Taken taken = verb.withProgress("backup: ", status -> run(schedule, status));
     List<String> leftOut =
         Stream.of(
-                taken.components(),
+                taken.leftOut(),
                 taken.lacks(),
                 BackupCommand.neverIncluded(fleet.root(), storedFiles))
             .flatMap(List::stream)

@@ -53,10 +53,10 @@ public final class ScheduledBackup {
    * A backup that has passed its check.
    *
    * @param holds a description of its content
-   * @param components the components' files that it leaves out
+   * @param leftOut the files of components, and the sealed files, that it leaves out
    * @param lacks the other files that it should have and has not
    */
-  public record Taken(Path file, String holds, List<String> components, List<String> lacks) {}
+  public record Taken(Path file, String holds, List<String> leftOut, List<String> lacks) {}
 
   ScheduledBackup(FleetDirectory fleet, BackupPlan plan, Ports ports) {
     this.fleet = fleet;
@@ -117,7 +117,7 @@ public final class ScheduledBackup {
     PrivateFiles.createDirectories(scratch(fleet));
     room.require(fleet.root(), 2 * bytes(FinishedFiles.below(fleet.journal())), "make room");
     // INVARIANT: the components before the journal, and the journal before the files it names.
-    List<String> leftOut = components.collect(ports.nodes());
+    List<String> leftOut = new ArrayList<>(components.collect(ports.nodes()));
     Instant time = ports.clock().instant();
     ports.progress().accept("copying the journal");
     ports.copyJournal().run();
@@ -137,6 +137,7 @@ public final class ScheduledBackup {
             folder.draft(),
             ports.progress());
     lacks.addAll(shared.omissions());
+    shared.absentSealedFiles().ifPresent(leftOut::add);
     Files.delete(journal);
     check();
     requireOwner(owner);

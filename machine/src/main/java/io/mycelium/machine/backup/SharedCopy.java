@@ -51,6 +51,9 @@ final class SharedCopy {
   /** The damaged files for which it lists an earlier copy, with that copy. */
   private final NavigableMap<Path, Path> replaced = new TreeMap<>();
 
+  /** The sealed files of which neither this machine nor the folder has a copy. */
+  private final List<Path> elsewhere = new ArrayList<>();
+
   private long listed;
   private long copied;
   private long copiedBytes;
@@ -84,16 +87,8 @@ final class SharedCopy {
     for (Path file : FleetBackup.unchanging(fleet)) {
       add(file, null, list);
     }
-    // The folder may have the last copy of an archive that was deleted by mistake.
-    if (known.keySet().stream().anyMatch(name -> name.startsWith(name(fleet.archives())))) {
-      for (Path archive : absentArchives.get()) {
-        SharedEntry before = known.remove(name(archive));
-        if (before != null && shared.check(before, isScrubbed(before.digest()))) {
-          write(before, list);
-        } else if (before != null) {
-          lost.add(archive);
-        }
-      }
+    for (Path archive : absentArchives.get()) {
+      addAbsent(archive, list);
     }
     for (String node : storedFiles ? fleet.nodeNames() : List.<String>of()) {
       Path files = new NodeFolders(fleet.node(node)).files();
@@ -108,6 +103,41 @@ final class SharedCopy {
       }
     }
     shared.force();
+  }
+
+  /**
+   * The folder may have the last copy of an archive that was deleted by mistake. A new sealed file
+   * is among a node's stored files before it reaches {@code archive/}.
+   */
+  private void addAbsent(Path archive, OutputStream list) throws IOException {
+    SharedEntry before = known.remove(name(archive));
+    if (before != null && shared.check(before, isScrubbed(before.digest()))) {
+      write(before, list);
+      return;
+    }
+    String digits = digitsOf(name(archive));
+    for (String node : digits.isEmpty() ? List.<String>of() : fleet.nodeNames()) {
+      Path group = new NodeFolders(fleet.node(node)).files().resolve(digits.substring(0, 2));
+      for (Path stored : ComponentArchives.list(group)) {
+        String hex = String.valueOf(stored.getFileName());
+        Optional<SharedEntry> copy =
+            hex.startsWith(digits) && DIGEST.matcher(hex).matches()
+                ? share(stored, new Digest(hex))
+                : Optional.empty();
+        if (copy.isPresent()) {
+          SharedEntry found = copy.get();
+          write(
+              new SharedEntry(found.digest(), found.bytes(), found.modifiedMs(), name(archive)),
+              list);
+          return;
+        }
+      }
+    }
+    if (before != null) {
+      lost.add(archive);
+    } else if (!digits.isEmpty()) {
+      elsewhere.add(archive);
+    }
   }
 
   private void add(Path file, @Nullable Digest named, OutputStream list) throws IOException {
@@ -230,6 +260,16 @@ final class SharedCopy {
               .formatted(replaced.size(), first.getKey(), first.getValue()));
     }
     return omissions;
+  }
+
+  /** The omission of the sealed files that this machine does not have yet, or no longer. */
+  Optional<String> absentSealedFiles() {
+    return elsewhere.stream()
+        .findFirst()
+        .map(
+            first ->
+                "%d sealed files that this machine lacks, such as %s: the next backup has them unless 'mycelium get problems' lists them as lost"
+                    .formatted(elsewhere.size(), first.getFileName()));
   }
 
   /** A clause with the numbers of this copy. */

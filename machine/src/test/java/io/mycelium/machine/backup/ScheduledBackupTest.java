@@ -360,6 +360,26 @@ final class ScheduledBackupTest {
     assertThat(shared(plan, "input")).hasContent("input");
   }
 
+  @Test
+  void sealedFile_thatHasNotReachedItsFolder_isTakenFromTheStoredFiles_orNamed() throws Exception {
+    set(fleet, 1, false);
+    Path stored = seal("stored");
+    Path distant = seal("distant");
+    for (Path sealed : List.of(stored, distant)) {
+      Files.delete(sealed);
+      absentArchives.add(sealed);
+    }
+    store("node-2", "stored");
+
+    ScheduledBackup.Taken taken = run(fleet);
+
+    Path restored = temp.resolve("restored");
+    var _ = FleetRestore.into(taken.file(), restored, SharedRestore.ALL, _ -> {});
+    assertThat(restored.resolve(fleet.root().relativize(stored))).hasContent("stored");
+    assertThat(taken.leftOut())
+        .anyMatch(line -> line.startsWith("1 sealed") && line.contains(distant.toFile().getName()));
+  }
+
   private Path seal(String text) throws IOException {
     String digits = digest(text).hex().substring(0, SealEvent.Seal.NAME_DIGITS);
     return write("archive/sealed-000000000000007-%s.export".formatted(digits), text);
