@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.fleet.api.Json;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,23 +29,29 @@ final class Attacks {
   Map<String, Object> flippedBit() throws IOException {
     Path changed = file("flipped.bundle");
     Files.copy(file(SERVICES + ".bundle"), changed);
-    flip(changed, Files.size(changed) - 1);
-    String refusal =
-        shell.refused(
-            "release", "publish", changed.toString(), "--key", file("publisher.key").toString());
+    String refusal;
+    try (Closeable _ = flipped(changed, Files.size(changed) - 1)) {
+      refusal =
+          shell.refused(
+              "release", "publish", changed.toString(), "--key", file("publisher.key").toString());
+    }
     StepFailedException.require(
         refusal.contains("digest"), "the refusal does not name the digest: " + refusal);
     return Map.of("refusal", refusal.replace(places.work().toString(), "..."));
   }
 
-  private static void flip(Path target, long position) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(target, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      ByteBuffer one = ByteBuffer.allocate(1);
-      channel.read(one, position);
-      one.put(0, (byte) (one.get(0) ^ 1)).flip();
-      channel.write(one, position);
-    }
+  /** Changes a bit until the result is closed, which leaves a replacement of the file alone. */
+  private static Closeable flipped(Path target, long position) throws IOException {
+    FileChannel channel =
+        FileChannel.open(target, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    ByteBuffer original = ByteBuffer.allocate(1);
+    channel.read(original, position);
+    channel.write(ByteBuffer.wrap(new byte[] {(byte) (original.get(0) ^ 1)}), position);
+    return () -> {
+      try (channel) {
+        channel.write(original.flip(), position);
+      }
+    };
   }
 
   Map<String, Object> stranger() {
@@ -84,12 +91,9 @@ final class Attacks {
             .resolve("content/0");
     // The cache keeps its files read-only.
     StepFailedException.require(content.toFile().setWritable(true), content + " stays read-only");
-    long middle = Files.size(content) / 2;
-    flip(content, middle);
-    use("node-2", version);
     // Later steps load the release on node-1, and their events shall not show this fault.
-    if (Files.exists(content)) {
-      flip(content, middle);
+    try (Closeable _ = flipped(content, Files.size(content) / 2)) {
+      use("node-2", version);
     }
     Payloads.Evidence evidence = evidence(victim, version);
     String verdict = evidence.verdict();
