@@ -5,21 +5,16 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Launch;
-import io.mycelium.actors.step.RanReleases;
 import io.mycelium.actors.step.Recipe;
-import io.mycelium.actors.step.ReuseDecisions;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
-import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
@@ -28,6 +23,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.StepLinks;
+import io.mycelium.node.wiring.NodeContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -41,9 +37,8 @@ public final class SharedTasks {
   private final TaskAdmission policy;
   private final FleetFiles files;
   private final EntityClient asking;
-  private final StoredTasks stored;
+  private final TaskSearch search;
   private final StepLinks links;
-  private volatile @Nullable RanReleases releases;
 
   /**
    * The submitter of work, with the common part of its keys.
@@ -51,7 +46,7 @@ public final class SharedTasks {
    * @param trace identifies the request; the tasks that have it are its own
    * @param settings see {@link Recipes#settings}
    */
-  record Asker(
+  public record Asker(
       Principal who,
       String trace,
       Recipe recipe,
@@ -65,12 +60,13 @@ public final class SharedTasks {
    *     earlier task is not reused
    * @param events null unless it has ended
    */
-  record Found(TaskId task, Launch launch, @Nullable StoredTask events) {
-    boolean isOwn() {
+  public record Found(TaskId task, Launch launch, @Nullable StoredTask events) {
+    /** Whether the asker has started the task. */
+    public boolean isOwn() {
       return launch.shared() != null && launch.shared().own();
     }
 
-    private static Found of(TaskId task, Launch.Status status, String reason, boolean own) {
+    static Found of(TaskId task, Launch.Status status, String reason, boolean own) {
       return new Found(task, new Launch(status, reason, new Launch.Shared(task, own)), null);
     }
   }
@@ -80,8 +76,10 @@ public final class SharedTasks {
     this.policy = policy;
     this.files = files;
     this.asking = recipes.asking();
-    this.stored = new StoredTasks(recipes.context().journal());
-    this.links = new StepLinks(KeyRecords.of(recipes.context()));
+    NodeContext context = recipes.context();
+    this.search =
+        new TaskSearch(context.entities(), context.journal(), context.registry(), this::whyGone);
+    this.links = new StepLinks(KeyRecords.of(context));
   }
 
   Recipes recipes() {
@@ -121,37 +119,20 @@ public final class SharedTasks {
    */
   Found obtain(Asker asker, Digest key, Work work, @Nullable TaskId user) {
     NetworkTask body = asker.recipe().task(work);
-    while (true) {
-      Found free = allowed(asker, key, work);
-      if (user != null && asker.erasable()) {
-        var _ = EntityClient.reading(() -> links.add(user, free.task()));
-      }
-      if (free.launch().status() != Launch.Status.DELAYED) {
-        return free;
-      }
-      Cause cause = new Cause(asker.who().name(), StepId.COMMAND, null, asker.trace());
-      TaskReply reply =
-          asking.untilAnswered(
-              TaskActor.KEY,
-              free.task().value(),
-              replyTo -> new TaskCommand.Submit(body, cause, replyTo, asker.erasable()));
-      if (!(reply instanceof TaskReply.Refused refused)) {
-        // Another submitter of the same body may have been first.
-        boolean own =
-            asking
-                .names(TaskActor.KEY)
-                .first(free.task().value())
-                .filter(first -> isOwn(first.cause(), asker.who().name(), asker.trace()))
-                .isPresent();
-        return Found.of(free.task(), Launch.Status.OPEN, free.launch().reason(), own);
-      }
-      if (refused.reason() != TaskReply.Reason.OTHER_BODY) {
-        return delayed(free.task(), refused, body);
-      }
-    }
+    return search.obtain(
+        asker,
+        key,
+        work,
+        task -> {
+          policy.refusal(task, body, asker.who()).ifPresent(Outcome::orThrow);
+          if (user != null && asker.erasable()) {
+            var _ = EntityClient.reading(() -> links.add(user, task));
+          }
+        },
+        refused -> requireDelay(refused, body));
   }
 
-  private Found delayed(TaskId task, TaskReply.Refused refused, NetworkTask body) {
+  private void requireDelay(TaskReply.Refused refused, NetworkTask body) {
     NetworkTask.Need need = body.loads().getFirst();
     boolean isBehind =
         refused.reason() == TaskReply.Reason.NO_RELEASE
@@ -160,7 +141,6 @@ public final class SharedTasks {
     if (!isBehind && refused.reason() != TaskReply.Reason.QUEUE_FULL) {
       throw new ApiException(ApiError.CONFLICT, refused.text());
     }
-    return Found.of(task, Launch.Status.DELAYED, refused.text(), false);
   }
 
   /** Like {@link #find}, if the policy lets the asker run the work, whether or not it has run. */
@@ -172,57 +152,9 @@ public final class SharedTasks {
     return found;
   }
 
-  /** The first task with this key that can be used, or else the next free id. */
+  /** See {@link TaskSearch#find}. */
   Found find(Asker asker, Digest key, Work work) {
-    String objection = "";
-    for (int number = 1; ; number++) {
-      TaskId id = StepId.of(key, number);
-      StoredTask task = stored.find(id).orElse(null);
-      if (task == null && !stored.isArchived(id)) {
-        return Found.of(id, Launch.Status.DELAYED, objection, false);
-      }
-      if (task == null) {
-        objection = "the earlier task is archived";
-        continue;
-      }
-      boolean own = isOwn(task.first().cause(), asker.who().name(), asker.trace());
-      if (!own && ReuseDecisions.waitsOtherwise(task, work)) {
-        objection = "the earlier task waits for another kind of node";
-        continue;
-      }
-      objection =
-          ReuseDecisions.objection(task, asker.recipe(), own, releases(), asker.settings())
-              .or(() -> whyGone(task))
-              .orElse("");
-      if (objection.isEmpty()) {
-        return found(id, task, own);
-      }
-    }
-  }
-
-  @SuppressWarnings("ReferenceEquality") // Each state of the log is one object.
-  private RanReleases releases() {
-    ReleaseLog log = recipes.context().registry().verified();
-    RanReleases known = releases;
-    if (known == null || known.log() != log) {
-      known = new RanReleases(log);
-      releases = known;
-    }
-    return known;
-  }
-
-  private static boolean isOwn(Cause cause, String principal, String trace) {
-    return cause.principal().equals(principal) && cause.trace().equals(trace);
-  }
-
-  private static Found found(TaskId id, StoredTask task, boolean own) {
-    if (!(task.state() instanceof TaskState.Ended end)) {
-      return Found.of(id, Launch.Status.OPEN, "", own);
-    }
-    Launch.Status status = task.hasSucceeded() ? Launch.Status.SUCCEEDED : Launch.Status.FAILED;
-    // The message of an erasable task must stay out of other events.
-    String reason = task.isErasable() && !task.hasSucceeded() ? "see its task" : end.reason();
-    return new Found(id, new Launch(status, reason, new Launch.Shared(id, own)), task);
+    return search.find(asker, key, work);
   }
 
   /** Starts the retention of a successful task's outputs anew, unless they or the task are gone. */
@@ -267,7 +199,7 @@ public final class SharedTasks {
   /** Cancels a task if the request with this trace has started it. */
   void cancel(TaskId task, String principal, String trace) {
     if (asking.names(TaskActor.KEY).first(task.value()).stream()
-        .anyMatch(first -> isOwn(first.cause(), principal, trace))) {
+        .anyMatch(first -> TaskSearch.isOwn(first.cause(), principal, trace))) {
       Cause cause = new Cause(principal, "cancel", null, trace);
       var _ =
           asking.<TaskCommand, TaskReply>untilAnswered(
