@@ -29,9 +29,9 @@ public record FileNodes(NodeId self, Map<NodeId, Node> reachable, int members) {
     reachable = Map.copyOf(reachable);
   }
 
-  /** The reachable nodes without this one. */
+  /** The reachable nodes without this one, in the order of their ids. */
   List<NodeId> others() {
-    return reachable.keySet().stream().filter(node -> !node.equals(self)).toList();
+    return reachable.keySet().stream().filter(node -> !node.equals(self)).sorted().toList();
   }
 
   /** Whether a reachable node is in the zone of this one. */
