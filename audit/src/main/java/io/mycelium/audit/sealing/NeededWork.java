@@ -42,10 +42,11 @@ final class NeededWork {
 
   /**
    * An instance would refuse the first attempt of a new task whose id it knows with a later one.
+   * And a slot that has stayed loaded would answer it with the outcome of the earlier task.
    */
-  void addInstance(ComponentState instance) {
+  void addInstance(ComponentState instance, boolean isStillLoaded) {
     instance.attempts().oldestFirst().stream()
-        .filter(holder -> holder.attempt() > 1)
+        .filter(holder -> isStillLoaded || holder.attempt() > 1)
         .forEach(holder -> tasks.add(holder.task().value()));
   }
 

@@ -2,11 +2,13 @@ package io.mycelium.audit.sealing;
 
 import static java.util.function.Predicate.not;
 
+import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.actors.event.StoredSnapshot;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -136,8 +138,16 @@ public final class SealedRemoval {
       base(id, number).ifPresent(base -> store.trim(base, span.from()));
     }
     if (Retained.is(ComponentActor.KEY, id)) {
-      needed.addInstance(Retained.INSTANCE.upTo(journal, id, number).state());
+      Audited<ComponentState> instance = Retained.INSTANCE.upTo(journal, id, number);
+      needed.addInstance(instance.state(), isStillLoaded(instance));
     }
+  }
+
+  /** Whether a slot of this earlier state has not ended since. */
+  private boolean isStillLoaded(Audited<ComponentState> earlier) {
+    return !earlier.state().liveSlots().isEmpty()
+        && Retained.INSTANCE.after(earlier, journal, Long.MAX_VALUE).state().liveSlots().stream()
+            .anyMatch(slot -> slot.generation() <= earlier.state().generation());
   }
 
   /** Empty if the state is too large, or if the entity could not read it back. */
