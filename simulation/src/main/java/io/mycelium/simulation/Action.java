@@ -52,10 +52,20 @@ enum Action {
   AUDIT(Subject.COMPONENT, 4),
   ITEM_PAGE(Subject.COMPONENT, 3),
 
-  // Faults again: a seed draws these last, and so keeps its other steps.
+  // A seed draws in this order, so it keeps its steps when a kind is added at the end.
   FULL_DISK(Subject.NODE, 1.5),
   BUSY_NODE(Subject.NODE, 1.5),
-  DROP_LINKS(Subject.NONE, 0.7);
+  DROP_LINKS(Subject.NONE, 0.7),
+  REPLACE_WORKER(Subject.NONE, 0.4),
+  SEAL(Subject.NONE, 2),
+  REUSE(Subject.NONE, 5),
+  UPLOAD(Subject.COMPONENT, 4),
+  SECRET(Subject.COMPONENT, 4),
+  REPLACE_KEY(Subject.NONE, 2),
+  ROTATE_ROOT(Subject.NONE, 0.3),
+  CANARY(Subject.NONE, 1),
+  COPIED_TOKEN(Subject.NONE, 3),
+  SWAP(Subject.COMPONENT, 3);
 
   /** The kind of name that a step has. */
   enum Subject {
@@ -79,7 +89,7 @@ enum Action {
 
   /** Whether this is a fault, as opposed to a request of a client. */
   boolean isFault() {
-    return compareTo(TASK) < 0 || compareTo(ITEM_PAGE) > 0;
+    return compareTo(TASK) < 0 || (compareTo(ITEM_PAGE) > 0 && compareTo(SEAL) < 0);
   }
 
   String text() {

@@ -25,6 +25,9 @@ final class Clients {
   /** The open connections to each service, on every member. */
   final Map<String, Integer> connections = new HashMap<>();
 
+  /** When each entity was last sent a request. */
+  final Map<String, Long> sentAtMs = new HashMap<>();
+
   private final World world;
 
   Clients(World world) {
@@ -46,19 +49,20 @@ final class Clients {
                       unanswered.remove(entity);
                       then.accept(reply);
                     }));
-    repeat(first, node -> node.ask(key, id, request, PATIENCE));
+    repeat(entity, first, node -> node.ask(key, id, request, PATIENCE));
   }
 
   private <R> void repeat(
-      CompletableFuture<R> first, Function<NodeProcess, CompletableFuture<R>> send) {
+      String entity, CompletableFuture<R> first, Function<NodeProcess, CompletableFuture<R>> send) {
     if (first.isDone()) {
       return;
     }
+    sentAtMs.put(entity, world.time.millis());
     List<NodeProcess> ready = world.cluster.ready();
     if (!ready.isEmpty()) {
       var _ =
           send.apply(ready.get((int) world.time.draw(0, ready.size()))).thenAccept(first::complete);
     }
-    world.time.afterMs(PATIENCE.toMillis(), () -> repeat(first, send));
+    world.time.afterMs(PATIENCE.toMillis(), () -> repeat(entity, first, send));
   }
 }

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.mycelium.fleet.operator.WardenException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -32,15 +33,17 @@ final class CrashWatch extends TurboFilter {
       while (root.getCause() != null) {
         root = root.getCause();
       }
-      if (!(root instanceof SimulatedJournal.StoreFault)) {
-        World.current()
-            .safety
-            .broken(
-                new Violation(
-                    "NO_CRASH", root + " at " + Stream.of(root.getStackTrace()).limit(4).toList()));
+      // The refresh of the tokens logs the second for an entity that does not answer.
+      if (!(root instanceof SimulatedJournal.StoreFault || root instanceof WardenException)) {
+        World.current().safety.broken(of(root));
       }
     }
     // Without a format, the caller only asks whether the level is enabled.
     return format == null && level.equals(Level.ERROR) ? FilterReply.ACCEPT : FilterReply.DENY;
+  }
+
+  static Violation of(Throwable crash) {
+    return new Violation(
+        "NO_CRASH", crash + " at " + Stream.of(crash.getStackTrace()).limit(4).toList());
   }
 }

@@ -100,11 +100,15 @@ final class EntityTypes {
         (id, _) ->
             NodeActor.create(
                 new NodeId(id), new ShardedInstances(new NodeId(id), process), drains, clock));
-    Function<NodeId, ComponentPorts> ports =
-        node ->
+    Function<InstanceId, ComponentPorts> ports =
+        id ->
             new ComponentPorts(
-                node.equals(agent.node()) ? agent : new WorkerAgent(node, process.gateway.board),
-                process.world.releases,
+                id.node().equals(agent.node())
+                    ? agent
+                    : new WorkerAgent(id.node(), process.gateway.board),
+                SignedReleases.has(id.component())
+                    ? CheckedReleases.of(process, id.node())
+                    : process.world.releases,
                 process,
                 new TaskHolders(process),
                 drains,
@@ -115,10 +119,7 @@ final class EntityTypes {
         new ComponentCommand.Stop(),
         (id, shard) ->
             ComponentActor.create(
-                InstanceId.parse(id),
-                () -> INSTANCES,
-                ports.apply(InstanceId.parse(id).node()),
-                shard));
+                InstanceId.parse(id), () -> INSTANCES, ports.apply(InstanceId.parse(id)), shard));
   }
 
   private void spread() {
@@ -208,7 +209,9 @@ final class EntityTypes {
         KeyValueActor.KEY,
         new KeyValueCommand.Stop(),
         (id, _) -> KeyValueActor.create(id, clock, process::nanos, () -> true));
-    add(TokenActor.KEY, new TokenCommand.Stop(), (_, _) -> TokenActor.create(clock, clock));
+    InstantSource settled =
+        () -> clock.instant().minusMillis(Math.max(0, process.machine.clockOffsetMs));
+    add(TokenActor.KEY, new TokenCommand.Stop(), (_, _) -> TokenActor.create(clock, settled));
     add(
         ComponentAuditActor.KEY,
         new ComponentAuditActor.Command.Stop(),

@@ -45,6 +45,7 @@ final class Faults {
         world.cluster.machine(step.subject()).reportLate(step);
       }
       case DROP_LINKS -> countIf(dropLinks(step), step);
+      case REPLACE_WORKER -> countIf(world.turnover.replace(step), step);
       default ->
           world
               .cluster

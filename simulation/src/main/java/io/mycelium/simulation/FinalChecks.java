@@ -222,7 +222,7 @@ final class FinalChecks {
     }
   }
 
-  private void checkItems(String name, JobState job) {
+  void checkItems(String name, JobState job) {
     for (int item = 0; item < job.plan().items(); item++) {
       TaskId task = new JobName(name).task(item);
       boolean succeeded =

@@ -55,6 +55,7 @@ final class Liveness {
         "ROLLOUTS_END",
         world.journal.releases.open + " are still rolled out");
     world.cluster.ready().forEach(check::watch);
+    world.tokens.difference().ifPresent(text -> check.require(false, TokenCopies.INVARIANT, text));
     check.requests();
     // Last, because the agent's reading lags and would hide a lasting violation.
     world.cluster.agents().forEach(check::references);
@@ -229,6 +230,8 @@ final class Liveness {
         world.clients.unanswered.isEmpty(),
         "WORK_ENDS",
         "no answer from " + world.clients.unanswered);
+    require(
+        world.threads.unfinished().isEmpty(), "WORK_ENDS", world.threads.unfinished() + " go on");
   }
 
   private void workloads() {

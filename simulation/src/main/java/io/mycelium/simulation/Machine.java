@@ -25,10 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class Machine implements LedgerStore {
   static final Instant EPOCH = Instant.parse("2030-01-01T00:00:00Z");
 
+  /** How many workers can join during a run. */
+  static final int SPARE_KEYS = 3;
+
   private static final long REPORT_MS = 5_000;
 
   private static final List<Key> KEYS =
-      IntStream.rangeClosed(1, Scenario.MAX_NODES)
+      IntStream.rangeClosed(1, Scenario.MAX_NODES + SPARE_KEYS)
           .mapToObj(
               number ->
                   new Key(
@@ -70,9 +73,9 @@ final class Machine implements LedgerStore {
     }
   }
 
-  Machine(World world, int number) {
+  Machine(World world, String name, int number) {
     this.world = world;
-    this.name = "n" + number;
+    this.name = name;
     this.key = key(number);
     this.id = key.node();
   }

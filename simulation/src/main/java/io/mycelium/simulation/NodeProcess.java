@@ -3,6 +3,7 @@ package io.mycelium.simulation;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.release.ObservationSigner;
+import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.machine.lease.WriteFence;
 import io.mycelium.persistence.AnsweringTime;
@@ -41,6 +42,7 @@ final class NodeProcess implements Entities {
   final AnsweringTime storeTime = new AnsweringTime(this::nanos);
   final Map<String, EntityTypes.Type<?>> types = new HashMap<>();
 
+  final PolicyCache policies = new PolicyCache(this, this::nanos);
   final WriteFence fence = new WriteFence(this::leaseIsCurrent);
 
   FleetView.@Nullable NodeFacts card;
@@ -169,8 +171,12 @@ final class NodeProcess implements Entities {
   @Override
   public <M, R> CompletableFuture<R> ask(
       EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
+    return this.<R>ask(replyTo -> tell(key, id, message.apply(replyTo)), timeout);
+  }
+
+  <R> CompletableFuture<R> ask(Consumer<ActorRef<R>> send, Duration timeout) {
     CompletableFuture<R> reply = new CompletableFuture<>();
-    tell(key, id, message.apply(this.<R>receiver(reply::complete)));
+    send.accept(this.<R>receiver(reply::complete));
     afterMs(
         timeout.toMillis(),
         () -> {

@@ -10,40 +10,71 @@ import javax.tools.ToolProvider;
 /** Edits of the product that the simulation should find. They are made in a copy of one source. */
 enum PlantedBug {
   REUSED_GENERATION(
-      "instance/LeaseDecisions",
+      "actors/instance/LeaseDecisions",
       "draft.state().generation() + 1",
       "draft.state().liveSlots().size() + 1"),
   LOST_NODE_GRANTS_LEASES(
-      "instance/LeaseDecisions",
+      "actors/instance/LeaseDecisions",
       "state.lost() >= state.incarnation()",
       "state.lost() > state.incarnation()"),
-  SKIPPED_RELEASE("task/TaskActor", "leases.releaseAll(old, memory, origin);", ""),
+  SKIPPED_RELEASE("actors/task/TaskActor", "leases.releaseAll(old, memory, origin);", ""),
   REPLY_BEFORE_WRITE(
-      "task/TaskActor",
+      "actors/task/TaskActor",
       "carry(state, events).thenReply(replyTo::tell, this::accepted);",
       "{ replyTo.tell(accepted(TaskDecisions.fold(state, events))); yield carry(state, events); }"),
-  REPEATED_START_RUNS_AGAIN("agent/runner/TaskRunner", " || ended.containsKey(holder)", ""),
+  REPEATED_START_RUNS_AGAIN("actors/agent/runner/TaskRunner", " || ended.containsKey(holder)", ""),
   LEASED_SLOT_UNLOADS(
-      "instance/LoadDecisions", " && draft.state().refCount(slot.generation()) == 0", ""),
+      "actors/instance/LoadDecisions", " && draft.state().refCount(slot.generation()) == 0", ""),
   UNCHECKED_WITNESS_GRANT(
-      "witness/WitnessLedger", "grant.follows(reached, fleet, revoked)", "true"),
+      "actors/witness/WitnessLedger", "grant.follows(reached, fleet, revoked)", "true"),
   DELAYED_RUN_IS_DROPPED(
-      "schedule/ScheduleDecisions", "launch.hasEnded()", "launch.status() != Launch.Status.OPEN"),
+      "actors/schedule/ScheduleDecisions",
+      "launch.hasEnded()",
+      "launch.status() != Launch.Status.OPEN"),
   TIMERS_END_WITH_A_RESTART(
-      "event/AuditedEntity",
+      "actors/event/AuditedEntity",
       "timerStarts.forEach(Runnable::run);",
       "timerStarts.forEach(Runnable::run); timerStarts.clear();"),
   OPEN_TASKS_ARE_NOT_WOKEN(
-      "task/TaskWaker",
+      "actors/task/TaskWaker",
       "if (own < 0 || isOf(own, members.size(), rounds, task))",
-      "if (members.isEmpty())");
+      "if (members.isEmpty())"),
+  REMOVED_WORKER_STAYS_LISTED(
+      "node/gateway/WorkerDepartures", "ended.forEach(ports.supervisor()::forget);", ""),
+  FAILED_COPY_COUNTS("actors/agent/file/FileGroups", "failed.add(node);", "kept.addAll(group);"),
+  KEY_LACKS_THE_INPUT("actors/step/Recipe", "Digest.of(work.input()));", "work.input().length);"),
+  ITEMS_GO_BEFORE_THEIR_JOB(
+      "audit/sealing/NeededWork",
+      ".filter(jobs::contains).isPresent()",
+      ".filter(_ -> false).isPresent()"),
+  LOADED_SLOT_REPEATS_AN_OUTCOME("audit/sealing/NeededWork", "isStillLoaded || ", ""),
+  BASE_LACKS_THE_STATE(
+      "audit/retention/TrimmedType",
+      "upTo(journal, persistenceId, sequenceNr).stored(states)",
+      "Audited.at(upTo(journal, persistenceId, sequenceNr).stored(states), empty).stored(states)"),
+  REPLACEMENT_SKIPS_SECRETS(
+      "node/secret/SecretsKeyReplacement",
+      "secrets.encrypted().stream()",
+      "Stream.<Encrypted>empty()"),
+  EVERY_NODE_IS_A_CANARY(
+      "actors/version/UpdateRules",
+      "trial != null && trial.canaries().contains(node)",
+      "trial != null"),
+  OLD_COPY_RESTORES_A_TOKEN(
+      "actors/token/TokenDecisions", "|| state.revoked().contains(token.sha256())", ""),
+  DELETION_IGNORES_THE_VERSION(
+      "actors/keyvalue/KeyValueDecisions",
+      "if (version != expectedVersion) {",
+      "if (version < expectedVersion) {");
 
   private final String source;
   private final String right;
   private final String wrong;
 
   PlantedBug(String source, String right, String wrong) {
-    this.source = "actors/src/main/java/io/mycelium/actors/" + source + ".java";
+    String module =
+        source.startsWith("node/") ? "node-app" : source.substring(0, source.indexOf('/'));
+    this.source = "%s/src/main/java/io/mycelium/%s.java".formatted(module, source);
     this.right = right;
     this.wrong = wrong;
   }
@@ -57,7 +88,12 @@ enum PlantedBug {
       Path classes = Files.createDirectories(checkout.resolve("simulation/target/planted/" + bug));
       bug.compile(checkout, classes);
       List<String> output =
-          ChildSimulation.run(classes, "--no-shrink", "--seed=" + seed, "--minutes=" + minutes);
+          ChildSimulation.run(
+              classes,
+              "--no-shrink",
+              "--seed=" + seed,
+              "--minutes=" + minutes,
+              "--workers=" + (bug == REMOVED_WORKER_STAYS_LISTED));
       boolean isFound = output.stream().anyMatch(line -> line.contains(" breaks "));
       found += isFound ? 1 : 0;
       print.accept(bug + (isFound ? ": found" : ": NOT FOUND"));

@@ -37,6 +37,26 @@ record Rollouts(World world) implements FleetKeys, ComponentVersionRegistry {
   void start(Step step) {
     Version from = versions(new ComponentId(step.subject())).getFirst().version();
     Version to = world.releases.publish(step.subject());
+    start(step, from, to, () -> {});
+    world.time.afterMs(step.forMs(), () -> judge(step, to));
+  }
+
+  /**
+   * Rolls out one of the {@link SignedReleases}, whose evidence the instances give. {@code use}
+   * runs once the component has a policy. A step of size 3 aborts at its end.
+   */
+  void startSigned(Step step, Runnable use) {
+    List<Version> all = SignedReleases.VERSIONS;
+    Step ofWeb =
+        new Step(
+            step.atMs(), step.action(), SignedReleases.WEB.value(), step.forMs(), step.number());
+    start(ofWeb, all.get(1), all.get((int) (step.forMs() % all.size())), use);
+    if (step.number() % 4 == 3) {
+      world.time.afterMs(step.forMs(), () -> abort(ofWeb));
+    }
+  }
+
+  private void start(Step step, Version from, Version to, Runnable ordered) {
     List<NodeId> nodes = world.cluster.machines.stream().map(machine -> machine.id).toList();
     RolloutPlan plan =
         new RolloutPlan(List.of(nodes.getFirst()), 0, STAGE, STAGE.multipliedBy(3), STAGE, STAGE);
@@ -53,13 +73,17 @@ record Rollouts(World world) implements FleetKeys, ComponentVersionRegistry {
                   if (reply instanceof ReleaseReply.Description) {
                     world.stores.acknowledged("release.rollout-started", to.toString(), 0);
                   }
+                  ordered.run();
                 }));
-    world.time.afterMs(step.forMs(), () -> judge(step, to));
+  }
+
+  private void abort(Step step) {
+    ask(step, at -> new ReleaseCommand.AbortRollout(Workload.CAUSE, at), _ -> {});
   }
 
   private void judge(Step step, Version version) {
     if (step.number() % 4 == 3) {
-      ask(step, at -> new ReleaseCommand.AbortRollout(Workload.CAUSE, at), _ -> {});
+      abort(step);
       return;
     }
     ObservationSigner.Seen seen =
@@ -87,6 +111,9 @@ record Rollouts(World world) implements FleetKeys, ComponentVersionRegistry {
 
   @Override
   public List<PublishedVersion> versions(ComponentId component) {
+    if (SignedReleases.has(component)) {
+      return ComponentVersionRegistry.of(SignedReleases.REGISTRY.log()).versions(component);
+    }
     return world.releases.published.stream()
         .filter(each -> each.component().equals(component))
         .map(

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The invariants that hold at every moment, also during faults. */
 final class Safety {
@@ -52,7 +53,7 @@ final class Safety {
     }
   }
 
-  private void require(boolean holds, String invariant, Supplier<String> detail) {
+  void require(boolean holds, String invariant, Supplier<String> detail) {
     if (!holds) {
       broken(new Violation(invariant, detail.get()));
     }
@@ -88,6 +89,18 @@ final class Safety {
     } else if (how.equals(NO_ROOM)) {
       outOfRoomAtMs.put(attempt, world.time.millis());
     }
+  }
+
+  /** The task has left the journal, so its id may name a new one. */
+  void forget(TaskId task) {
+    Stream.of(
+            started,
+            succeeded,
+            expired,
+            givenUpAtMs.keySet(),
+            outOfRoomAtMs.keySet(),
+            startedByWriter.keySet())
+        .forEach(attempts -> attempts.removeIf(attempt -> attempt.task().equals(task)));
   }
 
   void unloads(Wanted slot, NodeProcess process) {

@@ -1,17 +1,9 @@
 package io.mycelium.simulation;
 
-import io.mycelium.actors.fleet.FleetCommand;
-import io.mycelium.actors.fleet.FleetReply;
-import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.witness.WitnessSet;
-import io.mycelium.actors.worker.EphemeralWorkers;
-import io.mycelium.api.NodeId;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +16,6 @@ final class SimulatedCluster {
   static final long LEASE_MS = 13_000;
   private static final long REMOVAL_MS = 15_000;
   private static final long RESTART_MS = 2_000;
-  private static final Duration FORGET_AFTER = Duration.ofSeconds(10);
   private static final String ACTORS = "/user/";
 
   final List<Machine> machines;
@@ -32,33 +23,35 @@ final class SimulatedCluster {
   /** The workers that have not vanished. */
   final List<Machine> workers = new ArrayList<>();
 
-  /** The ephemeral workers that are off for good. */
+  /** The workers that are off for good. */
   final List<Machine> vanished = new ArrayList<>();
 
   final List<NodeProcess> members = new ArrayList<>();
 
   private final World world;
-  private final List<Machine> all;
-  private final EphemeralWorkers absences = new EphemeralWorkers();
+  private final List<Machine> all = new ArrayList<>();
   private final List<NodeProcess> processes = new ArrayList<>();
 
   SimulatedCluster(World world, int nodes, int workerCount) {
     this.world = world;
     this.machines =
-        IntStream.rangeClosed(1, nodes).mapToObj(number -> new Machine(world, number)).toList();
+        IntStream.rangeClosed(1, nodes)
+            .mapToObj(number -> new Machine(world, "n" + number, number))
+            .toList();
     IntStream.rangeClosed(nodes + 1, nodes + workerCount)
-        .forEach(number -> workers.add(new Machine(world, number)));
-    this.all = Stream.concat(machines.stream(), workers.stream()).toList();
+        .forEach(number -> workers.add(new Machine(world, "n" + number, number)));
+    all.addAll(machines);
+    all.addAll(workers);
   }
 
   void start() {
+    workers.forEach(world.turnover::register);
     world.time.every(
         null,
         TICK_MS,
         () -> {
           List.copyOf(members).forEach(this::watch);
           workers.forEach(this::watchWorker);
-          forgetVanished();
           all().forEach(this::startIfDown);
           if (!workers.isEmpty()) {
             members.forEach(member -> member.gateway.updateListing());
@@ -71,8 +64,21 @@ final class SimulatedCluster {
         });
   }
 
+  /** The last machine that has had a name. */
   Machine machine(String name) {
-    return all().get(Integer.parseInt(name.substring(1)) - 1);
+    return all.reversed().stream().filter(is -> is.name.equals(name)).findFirst().orElseThrow();
+  }
+
+  void add(Machine worker) {
+    workers.add(worker);
+    all.add(worker);
+  }
+
+  /** Switches a worker off for good. */
+  void retire(NodeProcess worker) {
+    workers.remove(worker.machine);
+    vanished.add(worker.machine);
+    worker.powerOff(Long.MAX_VALUE);
   }
 
   /** The machines of the members, and then those of the workers. */
@@ -124,9 +130,9 @@ final class SimulatedCluster {
    * Ends a member for good, unless the fleet would then need an operator, or an ephemeral worker.
    */
   boolean destroy(NodeProcess process) {
-    if (workers.size() > 1 && workers.remove(process.machine)) {
-      vanished.add(process.machine);
-      process.powerOff(Long.MAX_VALUE);
+    if (workers.size() > 1 && workers.contains(process.machine)) {
+      retire(process);
+      world.turnover.makeEphemeral(process.machine);
       return true;
     }
     WitnessSet witnesses = world.journal.fleet.of(FleetSupervisor.ID).roles().witnesses().current();
@@ -182,35 +188,6 @@ final class SimulatedCluster {
               member ->
                   member.afterMs(
                       0, () -> member.gateway.lost(machine.id, process.incarnation.get())));
-    }
-  }
-
-  /** The sweep of the leader, which reads the journal in place of the roster and the supervisor. */
-  private void forgetVanished() {
-    if (vanished.isEmpty() || ready().isEmpty()) {
-      return;
-    }
-    FleetState fleet = world.journal.fleet.of(FleetSupervisor.ID);
-    Map<NodeId, Duration> limits = new HashMap<>();
-    List<FleetReply.NodeLine> lines = new ArrayList<>();
-    for (Machine machine : vanished) {
-      fleet
-          .node(machine.id)
-          .ifPresent(
-              node -> {
-                limits.put(machine.id, FORGET_AFTER);
-                lines.add(
-                    new FleetReply.NodeLine(
-                        machine.id, node.incarnation(), node.kind(), 0, node.standing(), true));
-              });
-    }
-    NodeProcess leader = ready().getFirst();
-    for (NodeId worker : absences.vanished(limits, lines, world.time.nanos())) {
-      leader.afterMs(
-          0,
-          () ->
-              leader.tell(
-                  FleetSupervisor.KEY, FleetSupervisor.ID, new FleetCommand.ForgetWorker(worker)));
     }
   }
 

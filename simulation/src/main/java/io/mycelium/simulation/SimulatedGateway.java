@@ -229,6 +229,9 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
 
     private void greet() {
       greeted = true;
+      if (refuseIfDeparted()) {
+        return;
+      }
       if (hello.incarnation() > 0) {
         welcome(hello.incarnation());
         return;
@@ -278,7 +281,18 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
       check();
     }
 
+    private boolean refuseIfDeparted() {
+      boolean hasDeparted = world.turnover.hasDeparted(id);
+      if (hasDeparted) {
+        refuse(Frame.Remedy.OPERATOR, "it was removed from the fleet");
+      }
+      return hasDeparted;
+    }
+
     private void check() {
+      if (refuseIfDeparted()) {
+        return;
+      }
       if (isStale()) {
         close();
       }

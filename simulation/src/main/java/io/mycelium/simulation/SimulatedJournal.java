@@ -32,20 +32,26 @@ import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.audit.retention.Retained;
 import io.mycelium.testbed.LoggedEvent;
 import java.io.IOException;
 import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.pekko.persistence.SelectedSnapshot;
 
 /** The event store in memory, with the state that a replay gives for each entity. */
 final class SimulatedJournal {
@@ -88,8 +94,18 @@ final class SimulatedJournal {
           services,
           "Release",
           releases);
-  private final Map<String, List<Envelope>> events = new HashMap<>();
+
+  /** The rows of each entity, by sequence number. */
+  final NavigableMap<String, NavigableMap<Long, Row>> rows = new TreeMap<>();
+
+  final NavigableMap<Long, Row> feed = new TreeMap<>();
+  final Map<String, SelectedSnapshot> snapshots = new HashMap<>();
+  private final Set<String> removed = new HashSet<>();
   private final World world;
+  private long lastIndex;
+
+  /** An event with its index in the feed, and the true time at which it was stored. */
+  record Row(long index, long atMs, Envelope envelope) {}
 
   /** The failure of a call, which the entities must survive. */
   static final class StoreFault extends RuntimeException {
@@ -130,8 +146,41 @@ final class SimulatedJournal {
     this.world = world;
   }
 
-  List<Envelope> eventsOf(String persistenceId) {
-    return events.getOrDefault(persistenceId, List.of());
+  NavigableMap<Long, Row> rowsOf(String persistenceId) {
+    return rows.getOrDefault(persistenceId, Collections.emptyNavigableMap());
+  }
+
+  long highest(String persistenceId) {
+    return rows.containsKey(persistenceId) ? rowsOf(persistenceId).lastKey() : 0;
+  }
+
+  /** The events for a recovery, both ends included; fails if one was removed meanwhile. */
+  List<Envelope> events(String persistenceId, long from, long to) {
+    List<Envelope> found =
+        rowsOf(persistenceId).subMap(from, to + 1).values().stream().map(Row::envelope).toList();
+    if (found.size() <= to - from) {
+      throw new StoreFault("events of %s are removed".formatted(persistenceId));
+    }
+    return found;
+  }
+
+  boolean isOpen(String persistenceId) {
+    return replayOf(persistenceId)
+        .filter(replay -> replay.open.contains(Retained.nameOf(persistenceId)))
+        .isPresent();
+  }
+
+  /** Removes an entity whole. The {@link #log} keeps its events until its id is used again. */
+  void remove(String persistenceId) {
+    rowsOf(persistenceId).values().forEach(row -> feed.remove(row.index()));
+    rows.remove(persistenceId);
+    snapshots.remove(persistenceId);
+    replayOf(persistenceId).ifPresent(is -> is.states.remove(Retained.nameOf(persistenceId)));
+    removed.add(persistenceId);
+  }
+
+  private Optional<Replay<?, ?>> replayOf(String persistenceId) {
+    return Optional.ofNullable(replays.get(persistenceId.substring(0, persistenceId.indexOf('|'))));
   }
 
   /** Answers after the store's latency, or fails while the store is away. */
@@ -154,7 +203,7 @@ final class SimulatedJournal {
   /** Stores the events of one entity, all or none. */
   void append(List<Envelope> write) {
     String entity = write.getFirst().persistenceId();
-    if (write.getFirst().sequenceNr() != eventsOf(entity).size() + 1L) {
+    if (write.getFirst().sequenceNr() != highest(entity) + 1) {
       throw new StoreFault("a second writer of " + entity);
     }
     write.forEach(event -> failOn(Action.FAIL_WRITE, event.payload().type()));
@@ -176,14 +225,17 @@ final class SimulatedJournal {
 
   private void store(Envelope event) {
     String entity = event.persistenceId();
-    int separator = entity.indexOf('|');
-    events.computeIfAbsent(entity, _ -> new ArrayList<>()).add(event);
-    Optional.ofNullable(replays.get(entity.substring(0, separator)))
-        .ifPresent(replay -> replay.add(entity.substring(separator + 1), event.payload()));
+    if (removed.remove(entity)) {
+      log.removeIf(earlier -> earlier.entity().equals(entity));
+    }
+    Row row = new Row(++lastIndex, world.time.millis(), event);
+    rows.computeIfAbsent(entity, _ -> new TreeMap<>()).put(event.sequenceNr(), row);
+    feed.put(row.index(), row);
+    replayOf(entity).ifPresent(replay -> replay.add(Retained.nameOf(entity), event.payload()));
     try {
       LoggedEvent logged =
           new LoggedEvent(
-              log.size() + 1L,
+              row.index(),
               entity,
               event.sequenceNr(),
               event.payload().type(),
@@ -192,6 +244,10 @@ final class SimulatedJournal {
       world.story.stored(logged, event.digest());
       world.safety.stored(logged, event.writer());
       world.stores.stored(logged);
+      world.values.stored(logged);
+      world.secrets.stored(logged);
+      world.reuse.stored(logged);
+      world.bounds.stored(event);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -10,8 +10,10 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.SigningKey;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
@@ -25,7 +27,8 @@ final class SimulatedReleases implements Releases, FleetView.ReleaseView {
   static final List<String> COMPONENTS = List.of("app", "lib", "tool");
   static final long BYTES = 1_000;
 
-  static final SigningKey ROOT = rootKey();
+  static final SigningKey ROOT = SigningKey.generate(fixedRandom(1));
+  static final SigningKey NEXT_ROOT = SigningKey.generate(fixedRandom(2));
 
   /** The signed log, from which promotion takes only the fleet's id. */
   static final ReleaseLog LOG =
@@ -38,11 +41,12 @@ final class SimulatedReleases implements Releases, FleetView.ReleaseView {
     COMPONENTS.forEach(this::publish);
   }
 
-  private static SigningKey rootKey() {
+  /** A generator that gives the same bytes in every run. */
+  static SecureRandom fixedRandom(long seed) {
     try {
       SecureRandom fixed = SecureRandom.getInstance("SHA1PRNG");
-      fixed.setSeed(1);
-      return SigningKey.generate(fixed);
+      fixed.setSeed(seed);
+      return fixed;
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }
@@ -50,10 +54,20 @@ final class SimulatedReleases implements Releases, FleetView.ReleaseView {
 
   /** The root's delegation of a name, which is the same in every run. */
   static byte[] statement(String name) {
+    return statement(name, ROOT);
+  }
+
+  static byte[] statement(String name, SigningKey by) {
     return SignedStatement.sign(
-            new ReleaseStatement.Delegate(new NamePattern(name), ROOT.publicKeys()),
-            ROOT.id(),
-            ROOT)
+            new ReleaseStatement.Delegate(new NamePattern(name), ROOT.publicKeys()), ROOT.id(), by)
+        .cose();
+  }
+
+  /** The statement that makes {@link #NEXT_ROOT} the root. */
+  static byte[] rotation() {
+    KeyGroup next = KeyGroup.of(NEXT_ROOT.publicKeys());
+    return SignedStatement.sign(
+            new ReleaseStatement.Rotate(new RootOfTrust(2, next, next)), ROOT.id(), ROOT, NEXT_ROOT)
         .cose();
   }
 
@@ -92,6 +106,9 @@ final class SimulatedReleases implements Releases, FleetView.ReleaseView {
 
   @Override
   public Optional<FleetView.ReleaseFacts> resolve(ComponentId component, VersionRange range) {
+    if (SignedReleases.has(component)) {
+      return SignedReleases.REGISTRY.resolve(component, range);
+    }
     return newest(component, range)
         .map(
             found ->

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * The loaded components of one process. Their operations are {@code run-MS}, {@code fail-MS}, which
- * fails in the first two attempts, and {@link #ENDLESS}.
+ * fails in the first two attempts, and {@link #ENDLESS}. The result of each is its input.
  */
 final class SimulatedSlots implements Slots {
   static final String ENDLESS = "serve";
@@ -158,7 +158,7 @@ final class SimulatedSlots implements Slots {
                       listener.failed(Safety.NO_ROOM);
                     });
               } else {
-                end(holder, Safety.SUCCEEDS, () -> listener.succeeded(new byte[0]));
+                end(holder, Safety.SUCCEEDS, () -> listener.succeeded(call.input()));
               }
             });
       }

@@ -180,7 +180,12 @@ final class SimulatedWorker {
           Optional.ofNullable(lease)
               .ifPresent(held -> held.answered(sentMs * VirtualTime.MS, world.time.nanos()));
       case Frame.Refused refused when refused.remedy() == Frame.Remedy.RETRY -> session = null;
-      case Frame.Refused refused -> process.exit("is refused: " + refused.reason());
+      case Frame.Refused refused -> {
+        process.exit("is refused: " + refused.reason());
+        if (refused.remedy() == Frame.Remedy.OPERATOR) {
+          world.cluster.retire(process);
+        }
+      }
       case Frame.Drained(boolean now) -> drained = now;
       // A socket would have ended with a lost welcome.
       case Frame.Order order when open -> orders.order(order);

@@ -34,7 +34,12 @@ final class Simulation {
 
   static Result run(Scenario scenario) {
     World world = new World(scenario);
-    ScopedValue.where(World.CURRENT, world).run(() -> new Simulation(world).play(scenario));
+    try {
+      ScopedValue.where(World.CURRENT, world).run(() -> new Simulation(world).play(scenario));
+    } finally {
+      world.threads.close();
+      world.folders.close();
+    }
     return new Result(
         scenario,
         world.safety.violation(),
@@ -69,6 +74,11 @@ final class Simulation {
     await("all work is told to end", workload::finish, Liveness::notIdle);
     FinalChecks checks = new FinalChecks(world);
     await("the fleet is idle", checks::askInstances, Liveness::notEmpty);
+    if (scenario.steps().stream().anyMatch(step -> step.action() == Action.SEAL)) {
+      await("old events are removed", () -> world.sealing.start(0, _ -> {}), Liveness::notAnswered);
+      var _ = world.sharding.stopEntities(new Step(0, Action.PASSIVATE, "*", 1, 1));
+    }
+    await("all members read the secrets", world.secrets::readAll, Liveness::notAnswered);
     await(
         "all entities are compared with their replays", checks::askEntities, Liveness::notAnswered);
     if (isSound()) {

@@ -3,7 +3,9 @@ package io.mycelium.simulation;
 import io.mycelium.testbed.LoggedEvent;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -17,6 +19,9 @@ final class StoreChecks {
   private final Map<Write, Long> places = new HashMap<>();
 
   private final Map<String, Map<String, String>> contents = new TreeMap<>();
+
+  /** A copy may offer these tokens again, and a clock that is behind takes them. */
+  private final Set<String> expired = new HashSet<>();
 
   private record Write(String type, String name) {}
 
@@ -38,17 +43,27 @@ final class StoreChecks {
     String hash = event.text("sha256");
     switch (event.type()) {
       case "key-value.put" -> {
-        once(event, event.text("value"), event.number("version"));
-        once(event, event.text("key") + " " + event.number("version"), 0);
-        of(event).put(event.text("key"), event.text("value"));
+        if (!SecretRotation.isOfSecrets(event)) {
+          once(event, event.text("value"), event.number("version"));
+          of(event).put(event.text("key"), event.text("value"));
+        }
       }
+      case "key-value.deleted" -> of(event).remove(event.text("key"));
       case "token.created" -> {
+        world.safety.require(
+            expired.contains(hash) || !places.containsKey(new Write("token.revoked", hash)),
+            TokenCopies.INVARIANT,
+            () -> event.text("name") + " is valid again");
         once(event, hash, 0);
-        require(!places.containsKey(new Write("token.revoked", hash)), hash + " is valid again");
         of(event).put(hash, event.text("name"));
       }
       case "token.revoked" -> {
         once(event, hash, 0);
+        of(event).remove(hash);
+      }
+      case "token.expired" -> {
+        world.tokens.dropped(event.text("name"));
+        expired.add(hash);
         of(event).remove(hash);
       }
       case "release-log.appended" -> {
@@ -74,7 +89,7 @@ final class StoreChecks {
 
   private void once(LoggedEvent event, String name, long place) {
     require(
-        places.putIfAbsent(new Write(event.type(), name), place) == null,
+        places.putIfAbsent(new Write(event.type(), name), place) == null || expired.contains(name),
         "%s of %.40s is stored twice".formatted(event.type(), name));
   }
 

@@ -2,7 +2,6 @@ package io.mycelium.simulation;
 
 import io.mycelium.actors.event.Envelope;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,15 +53,9 @@ public final class StorePlugins {
         String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
       return FutureConverters.asScala(
           journal
-              .call(() -> journal.eventsOf(id))
+              .call(() -> journal.events(id, from, to))
               .thenAccept(
-                  events ->
-                      events.stream()
-                          .limit(to)
-                          .skip(from - 1)
-                          .limit(max)
-                          .map(Events::stored)
-                          .forEach(replay)));
+                  events -> events.stream().limit(max).map(Events::stored).forEach(replay)));
     }
 
     private static PersistentRepr stored(Envelope event) {
@@ -72,7 +65,7 @@ public final class StorePlugins {
 
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
-      return FutureConverters.asScala(journal.call(() -> (long) journal.eventsOf(id).size()));
+      return FutureConverters.asScala(journal.call(() -> journal.highest(id)));
     }
 
     @Override
@@ -83,7 +76,7 @@ public final class StorePlugins {
 
   /** The plug-in for snapshots, which keeps the last one of each entity. */
   public static final class Snapshots extends SnapshotStore {
-    private final Map<String, SelectedSnapshot> last = new HashMap<>();
+    private final Map<String, SelectedSnapshot> last = World.current().journal.snapshots;
 
     @Override
     public Future<Optional<SelectedSnapshot>> doLoadAsync(

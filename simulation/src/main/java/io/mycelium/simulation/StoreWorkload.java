@@ -8,9 +8,6 @@ import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.ItemPageCommand;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.keyvalue.KeyValueActor;
-import io.mycelium.actors.keyvalue.KeyValueCommand;
-import io.mycelium.actors.keyvalue.KeyValueEntry;
-import io.mycelium.actors.keyvalue.KeyValueReply;
 import io.mycelium.actors.keyvalue.KeyValueWatch;
 import io.mycelium.actors.keyvalue.KeyValueWriter;
 import io.mycelium.actors.release.ReleaseLogActor;
@@ -23,42 +20,49 @@ import io.mycelium.actors.token.TokenReply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** The requests to key-value stores, tokens, the release log, audit logs and item pages. */
 record StoreWorkload(World world) {
   /** The one key-value store; its keys are the names of the components. */
   static final String STORE = "app";
 
+  private static final int SWAPS = 12;
+
   /** Writes a key with the version that a read has given, in the name of a node that watches. */
   void put(Step step) {
+    write(step, step.number(), step.toString(), () -> {});
+  }
+
+  /** Two nodes compete for a key during the step; each third write deletes it. */
+  void swap(Step step) {
+    swap(step, 0, 0);
+    swap(step, 1, 0);
+  }
+
+  private void swap(Step step, int client, int round) {
+    if (round < SWAPS) {
+      write(
+          step,
+          step.number() + client,
+          (round + client) % 3 == 2 ? "" : "%s %d %d".formatted(step, client, round),
+          () -> world.time.afterMs(step.forMs() / SWAPS, () -> swap(step, client, round + 1)));
+    }
+  }
+
+  private void write(Step step, int member, String value, Runnable then) {
     List<NodeProcess> ready = world.cluster.ready();
     if (ready.isEmpty()) {
       return;
     }
-    NodeProcess node = ready.get(step.number() % ready.size());
+    NodeProcess node = ready.get(member % ready.size());
     KeyValueWriter writer = new KeyValueWriter(node.machine.id, node.incarnation.get());
     node.afterMs(0, () -> watch(node));
-    world.clients.<KeyValueCommand, KeyValueReply>ask(
-        KeyValueActor.KEY,
-        STORE,
-        to -> new KeyValueCommand.Get(step.subject(), to),
-        reply -> {
-          List<KeyValueEntry> found = ((KeyValueReply.Found) reply).entry();
-          put(step, found.isEmpty() ? 0 : found.getFirst().version(), writer);
-        });
-  }
-
-  private void put(Step step, long expected, KeyValueWriter writer) {
-    byte[] value = step.toString().getBytes(UTF_8);
-    world.clients.<KeyValueCommand, KeyValueReply>ask(
-        KeyValueActor.KEY,
-        STORE,
-        to -> new KeyValueCommand.Put(step.subject(), value, expected, writer, Workload.CAUSE, to),
-        reply -> {
-          if (reply instanceof KeyValueReply.Written(long version)) {
-            world.stores.acknowledged("key-value.put", StoreChecks.text(value), version);
-          }
-        });
+    world.values.get(
+        step.subject(),
+        version ->
+            world.values.write(step.subject(), value.getBytes(UTF_8), version, writer, then));
   }
 
   private static void watch(NodeProcess node) {
@@ -69,7 +73,10 @@ record StoreWorkload(World world) {
           KeyValueWatch.create(
               command -> node.tell(KeyValueActor.KEY, STORE, command),
               "",
-              entry -> seen.put(entry.key(), StoreChecks.text(entry.value()))));
+              entry ->
+                  seen.compute(
+                      entry.key(),
+                      (_, _) -> entry.deleted() ? null : StoreChecks.text(entry.value()))));
     }
   }
 
@@ -96,17 +103,57 @@ record StoreWorkload(World world) {
         });
   }
 
+  /** Appends a statement of the first root, which only its successor may keep out. */
   void statement(Step step) {
-    byte[] statement = SimulatedReleases.statement(step.subject() + step.number());
-    world.clients.<ReleaseLogCommand, ReleaseLogReply>ask(
+    append(SimulatedReleases.statement(step.subject() + step.number()), true, () -> {});
+  }
+
+  /** Replaces the root; then only the statements of the new one may count. */
+  void rotateRoot(Step step) {
+    String name = Workload.idOf(step);
+    append(
+        SimulatedReleases.rotation(),
+        false,
+        () -> {
+          append(SimulatedReleases.statement(name, SimulatedReleases.NEXT_ROOT), false, () -> {});
+          world.clients.<ReleaseLogCommand, ReleaseLogReply>ask(
+              ReleaseLogActor.KEY,
+              ReleaseLogActor.ID,
+              appending(SimulatedReleases.statement(name + "-late")),
+              reply ->
+                  world.safety.require(
+                      reply instanceof ReleaseLogReply.Refused,
+                      SecretRotation.INVARIANT,
+                      () -> "the release log takes a statement of the old root"));
+        });
+  }
+
+  private void append(byte[] statement, boolean isOfFirstRoot, Runnable then) {
+    world.clients.ask(
         ReleaseLogActor.KEY,
         ReleaseLogActor.ID,
-        to -> new ReleaseLogCommand.Append(statement, Workload.CAUSE, to),
-        reply ->
+        appending(statement),
+        reply -> {
+          if (reply instanceof ReleaseLogReply.Appended is) {
             world.stores.acknowledged(
-                "release-log.appended",
-                StoreChecks.text(statement),
-                reply instanceof ReleaseLogReply.Appended is ? is.index() : 0));
+                "release-log.appended", StoreChecks.text(statement), is.index());
+            then.run();
+          } else {
+            world.safety.require(
+                isOfFirstRoot
+                    && world
+                        .stores
+                        .contents("ReleaseLog|" + ReleaseLogActor.ID)
+                        .containsValue(StoreChecks.text(SimulatedReleases.rotation())),
+                SecretRotation.INVARIANT,
+                () -> "the release log refuses a statement of its root: " + reply);
+          }
+        });
+  }
+
+  private static Function<ActorRef<ReleaseLogReply>, ReleaseLogCommand> appending(
+      byte[] statement) {
+    return to -> new ReleaseLogCommand.Append(statement, Workload.CAUSE, to);
   }
 
   /** Appends up to three events at once, so that they share a write. */

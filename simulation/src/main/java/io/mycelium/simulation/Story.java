@@ -60,7 +60,7 @@ final class Story {
   /** The text with names in place of node ids, and short digests. */
   static String readable(String text) {
     String named = text.replace("\"", "");
-    for (int number = 1; number <= Scenario.MAX_NODES; number++) {
+    for (int number = 1; number <= Scenario.MAX_NODES + Machine.SPARE_KEYS; number++) {
       NodeId node = Machine.key(number).node();
       named = named.replace(node.value(), "n" + number).replace(node.shortForm(), "n" + number);
     }

@@ -36,11 +36,14 @@ import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -53,12 +56,16 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class Workload {
   static final Cause CAUSE = Cause.of("user", "request");
 
+  static final Principal ADMIN = new Principal("user", Role.ADMIN);
+  private static final int CANARY_ROUNDS = 5;
+  private static final long CANARY_PAUSE_MS = 20_000;
   private static final Submitter USER = new Submitter("user", "ADMIN", "first");
   private static final Submitter RETRY = new Submitter("user", "ADMIN", "retry");
 
   private final World world;
   private final Clients clients;
   private final StoreWorkload stores;
+  private boolean isFinishing;
 
   Workload(World world) {
     this.world = world;
@@ -150,6 +157,12 @@ final class Workload {
               FleetSupervisor.ID,
               to -> new FleetCommand.Promote(node(step), null, false, CAUSE, to),
               _ -> {});
+      default -> requestOther(step);
+    }
+  }
+
+  private void requestOther(Step step) {
+    switch (step.action()) {
       case PREHEAT -> preheat(step);
       case ROLLOUT -> new Rollouts(world).start(step);
       case STATEMENT -> stores.statement(step);
@@ -157,8 +170,47 @@ final class Workload {
       case TOKEN -> stores.token(step);
       case AUDIT -> stores.audit(step);
       case ITEM_PAGE -> stores.itemPage(step);
+      case SEAL -> atEnd(step, () -> world.sealing.start(step.number(), this::submitAgain));
+      case REUSE -> world.reuse.request(step);
+      case UPLOAD -> world.uploads.request(step);
+      case SECRET -> world.secrets.set(step);
+      case REPLACE_KEY -> world.secrets.replaceKey(step);
+      case ROTATE_ROOT -> stores.rotateRoot(step);
+      case CANARY -> new Rollouts(world).startSigned(step, () -> useWeb(step, 0));
+      case COPIED_TOKEN -> world.tokens.request(step);
+      case SWAP -> stores.swap(step);
       default -> throw new IllegalArgumentException(step + " is no request");
     }
+  }
+
+  /** Gives the id of a removed task to a new one, which must run. */
+  private void submitAgain(TaskState.Order removed) {
+    String id = removed.task().value();
+    submit(id, removed.body(), () -> awaitEnd(id));
+  }
+
+  /** Gives the canary and another node a task, and cancels those that wait for a lost node. */
+  private void useWeb(Step step, int round) {
+    if (round == CANARY_ROUNDS || isFinishing) {
+      return;
+    }
+    List<Machine> all = world.cluster.all();
+    for (Machine machine : List.of(all.getFirst(), all.get((step.number() + round) % all.size()))) {
+      String id = "%s-%d-%s".formatted(idOf(step), round, machine.name);
+      Work work =
+          new Work(
+              "run-500",
+              new byte[0],
+              new Work.Requirements(0, null, machine.id),
+              new Work.OnCutOff.Stop(),
+              Work.MAX_TIME_LIMIT);
+      Runnable cancel = () -> task(id, to -> new TaskCommand.Cancel(CAUSE, to), _ -> {});
+      submit(
+          id,
+          new NetworkTask.RunComponent(SignedReleases.WEB, VersionRange.ANY, work),
+          () -> world.time.afterMs(CANARY_PAUSE_MS, cancel));
+    }
+    world.time.afterMs(CANARY_PAUSE_MS, () -> useWeb(step, round + 1));
   }
 
   /** Resumes all nodes, since a late copy of a request may have drained one again. */
@@ -173,6 +225,7 @@ final class Workload {
 
   /** Ends the work that would go on forever. */
   void finish() {
+    isFinishing = true;
     for (String name : world.journal.services.open) {
       clients.<ServiceCommand, ServiceReply>ask(
           ServiceCommand.KEY, name, to -> new ServiceCommand.Remove(CAUSE, to), _ -> {});
@@ -188,9 +241,13 @@ final class Workload {
   }
 
   private void submit(String id, Step step, Work work, Runnable accepted) {
+    submit(id, body(step, work), accepted);
+  }
+
+  private void submit(String id, NetworkTask body, Runnable accepted) {
     task(
         id,
-        to -> new TaskCommand.Submit(body(step, work), CAUSE, to),
+        to -> new TaskCommand.Submit(body, CAUSE, to),
         reply -> {
           if (reply instanceof TaskReply.Accepted) {
             clients.acknowledged.put(id, "submitted");
@@ -330,7 +387,7 @@ final class Workload {
     return new NetworkTask.RunComponent(new ComponentId(step.subject()), VersionRange.ANY, work);
   }
 
-  private static Work work(String operation, Duration limit) {
+  static Work work(String operation, Duration limit) {
     return new Work(
         operation, new byte[0], Work.Requirements.NONE, new Work.OnCutOff.Stop(), limit);
   }

@@ -26,6 +26,16 @@ final class World {
   final Clients clients = new Clients(this);
   final Safety safety = new Safety(this);
   final StoreChecks stores = new StoreChecks(this);
+  final SimulatedThreads threads = new SimulatedThreads(this);
+  final ScratchFolders folders = new ScratchFolders();
+  final ValueChecks values = new ValueChecks(this);
+  final RolloutBounds bounds = new RolloutBounds(this);
+  final TokenCopies tokens = new TokenCopies(this);
+  final SecretRotation secrets = new SecretRotation(this);
+  final Sealing sealing = new Sealing(this);
+  final Reuse reuse = new Reuse(this);
+  final GroupUploads uploads = new GroupUploads(this);
+  final WorkerTurnover turnover = new WorkerTurnover(this);
   private @Nullable ActorSystem system;
 
   World(Scenario scenario) {

@@ -60,17 +60,66 @@ final class SimulationTest {
         .anyMatch(line -> line.matches(".*attempt [2-9] of job.* runs on n3"));
   }
 
-  /** Each once left a bundle on a disk. They are too long to keep as scenarios. */
+  /** Each once left a bundle on a disk, with the kinds of steps that there were then. */
   @ParameterizedTest
   @ValueSource(longs = {2650, 2727})
   void seed_ofAMendedBug_breaksNoInvariant(long seed) {
-    assertThat(Simulation.run(Scenario.of(seed)).violation()).isEmpty();
+    Scenario all = Scenario.of(seed);
+    List<Step> steps =
+        all.steps().stream().filter(is -> is.action().compareTo(Action.DROP_LINKS) <= 0).toList();
+
+    assertThat(Simulation.run(all.with(steps)).violation()).isEmpty();
+  }
+
+  @Test
+  void requests_withoutFaults_reachTheEffectsThatInvariantsJudge() {
+    Simulation.Result result =
+        Simulation.run(
+            Scenario.parse(
+                """
+                seed 1 nodes 3 workers 2
+                at 10000 job tool for 1000 x1
+                at 10000 canary * for 2 x1
+                at 10000 reuse * for 2 x1
+                at 10000 upload app for 1 x1
+                at 10000 secret app for 1 x1
+                at 10000 copied-token * for 20000 x2
+                at 10000 rotate-root * for 1 x1
+                at 10000 swap app for 5000 x1
+                at 16000 swap lib for 5000 x1
+                at 22000 swap tool for 5000 x1
+                at 28000 swap app for 5000 x1
+                at 34000 swap lib for 5000 x1
+                at 40000 swap tool for 5000 x1
+                at 46000 swap app for 5000 x1
+                at 52000 swap lib for 5000 x1
+                at 58000 swap tool for 5000 x1
+                at 20000 replace-key * for 1 x2
+                at 20000 replace-worker * for 5000 x1
+                at 150000 seal * for 1 x1
+                """));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(String.join("\n", result.story().lines()))
+        .contains(
+            "Release|web release.rollout-ended {stage:DONE",
+            " is reused",
+            "a group of files is stored",
+            "the key for secrets is replaced",
+            "token.revoked",
+            "token.expired",
+            "key-value.deleted",
+            "KeyValue|app gets a base",
+            "Task|job.job-10000.1 is removed from the journal",
+            "fleet.worker-forgotten {node:n5",
+            "Node|n5 is removed from the journal",
+            "Node|n6 node.started");
   }
 
   @Test
   void fixedSeeds_withEveryKindOfFault_breakNoInvariant() {
-    // Only workers have links.
-    Set<Action> injected = EnumSet.of(Action.DROP_LINKS);
+    // These need workers.
+    Set<Action> injected = EnumSet.of(Action.DROP_LINKS, Action.REPLACE_WORKER);
     Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4, false);
     for (int seed = 1; seed <= SEEDS; seed++) {
       Simulation.Result result = runs.next();

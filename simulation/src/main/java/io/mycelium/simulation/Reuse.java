@@ -1,0 +1,128 @@
+package io.mycelium.simulation;
+
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.step.StoredTask;
+import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.retention.Retained;
+import io.mycelium.node.api.actors.SharedTasks;
+import io.mycelium.node.api.actors.TaskSearch;
+import io.mycelium.testbed.LoggedEvent;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Asks for equal work through the product's search, and checks what that shares. */
+final class Reuse {
+  private static final String INVARIANT = "EQUAL_WORK_ONCE";
+  private static final long POLL_MS = 3_000;
+
+  private final World world;
+
+  /** The keys of which a task has left the journal; a search may count past the gap. */
+  private final Set<String> withGaps = new HashSet<>();
+
+  Reuse(World world) {
+    this.world = world;
+  }
+
+  /** Two members ask for one of three pieces of work at once. The third always fails. */
+  void request(Step step) {
+    int kind = step.number() % 3;
+    Work work =
+        Workload.work(kind == 2 ? "fail-1500" : "run-4000", Work.MAX_TIME_LIMIT)
+            .withInput(new byte[] {(byte) kind});
+    for (int asker = 0; asker < 2; asker++) {
+      String trace = Workload.idOf(step) + "-" + asker;
+      boolean cancels = step.forMs() % 8 == asker;
+      world.threads.onMember(
+          step.number() + asker, trace, node -> check(work, await(node, work, trace, cancels)));
+    }
+  }
+
+  private SharedTasks.Found await(NodeProcess node, Work work, String trace, boolean cancels) {
+    ComponentRegistry registry = SignedReleases.REGISTRY;
+    Recipe recipe =
+        new Recipe(
+            SignedReleases.STEP,
+            SignedReleases.VERSIONS.getFirst(),
+            Recipe.contentOf(registry.log().releases(SignedReleases.STEP)),
+            Recipe.digest(Map.of()),
+            List.of(),
+            false);
+    SharedTasks.Asker asker =
+        new SharedTasks.Asker(
+            Workload.ADMIN,
+            trace,
+            recipe,
+            new TreeMap<>(Map.of(Long.MIN_VALUE, recipe.settings())),
+            false);
+    TaskSearch search =
+        new TaskSearch(
+            world.threads.entities(node),
+            new SimulatedReader(world),
+            registry,
+            _ -> Optional.empty());
+    while (true) {
+      SharedTasks.Found found = search.obtain(asker, recipe.key(work, ""), work, _ -> {}, _ -> {});
+      if (found.launch().hasEnded()) {
+        return found;
+      }
+      if (cancels && found.isOwn()) {
+        world.clients.<TaskCommand, TaskReply>ask(
+            TaskActor.KEY,
+            found.task().value(),
+            to -> new TaskCommand.Cancel(Workload.CAUSE, to),
+            _ -> {});
+      }
+      world.threads.pause(POLL_MS);
+    }
+  }
+
+  /** A simulated operation returns its input. */
+  private void check(Work work, SharedTasks.Found found) {
+    StoredTask task = Objects.requireNonNull(found.events());
+    world.story.note(found.task() + (found.isOwn() ? " is its asker's own" : " is reused"));
+    world.safety.require(
+        task.hasSucceeded() ? Arrays.equals(task.result(), work.input()) : found.isOwn(),
+        INVARIANT,
+        () -> found.task() + " is reused, but has failed or done other work");
+  }
+
+  void removed(TaskId task) {
+    if (StepId.isOne(task)) {
+      withGaps.add(keyOf(task.value()));
+    }
+  }
+
+  void stored(LoggedEvent event) {
+    String task = Retained.nameOf(event.entity());
+    if (event.number() > 1 || !task.startsWith(StepId.PREFIX) || withGaps.contains(keyOf(task))) {
+      return;
+    }
+    world.journal.tasks.states.forEach(
+        (other, state) ->
+            world.safety.require(
+                other.equals(task)
+                    || !other.startsWith(keyOf(task))
+                    || (state instanceof TaskState.Ended end
+                        && end.outcome() != TaskState.Outcome.SUCCEEDED),
+                INVARIANT,
+                () -> "%s repeats the work of %s".formatted(task, other)));
+  }
+
+  private static String keyOf(String task) {
+    return task.substring(0, task.lastIndexOf('.'));
+  }
+}
