@@ -7,6 +7,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The rules by which {@link ReleaseLogActor} appends and reads statements. */
 final class ReleaseLogDecisions {
@@ -32,6 +33,12 @@ final class ReleaseLogDecisions {
               ("statement has %d bytes, the limit is %d: "
                       + "put small files of the bundle into one archive, or split the component")
                   .formatted(statement.length, SignedStatement.MAX_BYTES)));
+    }
+    // The log would refuse this repetition, because it no longer knows the old root's keys.
+    Optional<LogEntry> rotation = state.log().rotation().filter(entry -> entry.isOf(statement));
+    if (rotation.isPresent()) {
+      return new Verdict.Unchanged(
+          new ReleaseLogReply.Appended(rotation.get().index(), head(state.log()), false));
     }
     AppendResult result;
     try {

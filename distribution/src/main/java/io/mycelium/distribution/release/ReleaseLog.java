@@ -265,6 +265,12 @@ public final class ReleaseLog {
     return state.authority().root();
   }
 
+  /** The statement that has made the current root; empty under the first. */
+  public Optional<LogEntry> rotation() {
+    long index = state.authority().rotatedAt();
+    return index == 0 ? Optional.empty() : entriesFrom(index, 1).stream().findFirst();
+  }
+
   /** Which key may sign which names, after all statements. */
   public TrustView trust() {
     return state.authority().trust();
