@@ -54,7 +54,9 @@ final class GroupUploads {
     if (nodes.reachable().size() < copies) {
       return;
     }
-    filesOf(node, nodes).write(contents);
+    FleetFiles files = filesOf(node, nodes);
+    FileFolder folder = files.peers().folder();
+    files.keep(InlineFiles.store(folder, contents, folder.nowMs()));
     world.story.note("a group of files is stored");
     for (byte[] content : contents) {
       StoredFile file = InlineFiles.identify(content);
