@@ -76,7 +76,6 @@
               <includes>
                 <include>io/mycelium/persistence/cassandra/CassandraServer*</include>
                 <include>io/mycelium/persistence/postgres/PostgresServer*</include>
-                <include>io/mycelium/persistence/StoreContract*</include>
               </includes>
             </configuration>
           </execution>

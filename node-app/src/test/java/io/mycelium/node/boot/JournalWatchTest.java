@@ -9,13 +9,15 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.persistence.JournalStore;
-import io.mycelium.persistence.StoreContract;
+import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
 import io.mycelium.persistence.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,8 +37,13 @@ final class JournalWatchTest {
   }
 
   private static String append(JournalStore store, String id) {
-    return StoreContract.outcome(
-        store.events().append(StoreContract.events(id, 1, 1, id), Openness.OPENED));
+    List<NewEvent> events = List.of(NewEvent.foreign(id, 1, 4, "", new byte[1]));
+    try {
+      store.events().append(events, Openness.OPENED).join();
+      return "stored";
+    } catch (CompletionException e) {
+      return Objects.requireNonNull(e.getCause()).getClass().getSimpleName();
+    }
   }
 
   @Test
