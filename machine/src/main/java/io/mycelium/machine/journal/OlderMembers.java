@@ -38,6 +38,6 @@ record OlderMembers(FleetDirectory fleet, RemoteStore store) {
   private boolean isOlder(String id) {
     String start = Retained.NODE.latest(store.reader(), id).start();
     Version last = VersionGate.versionOf(start).map(Version::parse).orElse(VersionGate.FIRST);
-    return last.compareTo(OBEYS_MOVES) < 0;
+    return !start.isEmpty() && last.compareTo(OBEYS_MOVES) < 0;
   }
 }

@@ -3,7 +3,12 @@ package io.mycelium.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.event.Payload;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.journal.JournalLoss;
@@ -37,7 +42,14 @@ final class JournalWatchTest {
   }
 
   private static String append(JournalStore store, String id) {
-    List<NewEvent> events = List.of(NewEvent.foreign(id, 1, 4, "", new byte[1]));
+    Envelope first =
+        Audited.empty(id, "")
+            .seal(
+                new Payload("test.noted", 1, new byte[0]),
+                new HybridTime(1, 0),
+                1,
+                Cause.of("test", "note"));
+    List<NewEvent> events = List.of(NewEvent.sealed(first, "E"));
     try {
       store.events().append(events, Openness.OPENED).join();
       return "stored";
