@@ -88,6 +88,11 @@ final class RecoveryEndToEnd {
     ALL.forEach(this::lose);
     dropKeyspace();
     run("Everything is lost");
+    awaitOutput(
+        1,
+        "mycelium status",
+        said -> assertThat(said).contains("node-2 is lost", "node-4 is lost"));
+    done(1, "mycelium node remove node-2 --force\nmycelium node remove node-4 --force");
     awaitHealthy(1);
     done(1, SAMPLE);
   }
