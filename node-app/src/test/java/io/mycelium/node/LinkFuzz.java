@@ -129,7 +129,7 @@ public final class LinkFuzz {
     throw new AssertionError("a call is answered without its port");
   }
 
-  /** What the other end has sent, in pieces of at most {@code size} bytes. */
+  /** The bytes from the other end, in pieces of at most {@code size} bytes. */
   private record Received(ByteBuffer bytes, int size) implements Wire {
     @Override
     public int read(ByteBuffer target) {

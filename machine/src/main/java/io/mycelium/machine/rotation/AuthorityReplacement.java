@@ -78,9 +78,9 @@ public final class AuthorityReplacement {
   public enum Draft {
     /** There is none. An earlier draft keeps its key unless the root signs. */
     NONE,
-    /** It is written now, and takes the place of an earlier draft. */
+    /** The draft is written now, and takes the place of an earlier draft. */
     NEW,
-    /** It exists, and its key is kept. */
+    /** The draft exists, and its key is kept. */
     WRITTEN
   }
 
