@@ -17,6 +17,7 @@ import java.util.Map;
 /** The steps that must be refused: changed bytes, an unknown signer, a peer with corrupt data. */
 final class Attacks {
   private static final String SERVICES = "network-services";
+  private static final int MAX_RELEASES = 4;
 
   private final Shell shell;
   private final MainJob.Places places;
@@ -69,19 +70,34 @@ final class Attacks {
     return PreparedComponents.folder(places.home(), SERVICES);
   }
 
-  /** Publishes a second release, lets the first node fetch it, and changes a bit on its disk. */
+  /**
+   * Lets node-2 fetch a release whose copy on node-1 is corrupt. If node-1 is slow to answer,
+   * node-2 rightly takes the release from the source and learns nothing, so the next one is tried.
+   */
   Map<String, Object> lyingPeer() throws IOException {
+    String liar = shell.node("node-1").id();
+    Payloads.Evidence evidence = fetchedBeside(liar, 1);
+    for (int next = 2; next <= MAX_RELEASES && evidence.verdict().equals("allowed"); next++) {
+      evidence = fetchedBeside(liar, next);
+    }
+    StepFailedException.require(
+        evidence.verdict().contains("peer:" + liar),
+        "the verdict does not name the corrupt peer: " + evidence);
+    Map<String, Object> figures = new LinkedHashMap<>();
+    figures.put("liar", liar.substring(0, 12));
+    evidence.sources().forEach(share -> figures.put(share.label(), share.transferredBytes()));
+    return figures;
+  }
+
+  /** Publishes a release, and changes a bit of it on node-1 while node-2 fetches it. */
+  private Payloads.Evidence fetchedBeside(String liar, int patches) throws IOException {
     PreparedBundle original = PreparedBundle.read(prepared());
-    Version published = original.declaration().version();
+    Version first = original.declaration().version();
     String version =
-        new Version(published.major(), published.minor(), published.patch() + 1, "").toString();
+        new Version(first.major(), first.minor(), first.patch() + patches, "").toString();
     Path bundle = changedRelease(original, version);
     shell.run("release", "publish", bundle.toString(), "--key", file("publisher.key").toString());
-    String liar = shell.node("node-1").id();
-    String victim = shell.node("node-2").id();
-    String before = MainJob.holdings(shell, "node-2", "node-1");
     use("node-1", version);
-    MainJob.awaitGossip(shell, "node-1", before);
     Payloads.Evidence cached = evidence(liar, version);
     Path content =
         places
@@ -95,15 +111,9 @@ final class Attacks {
     try (Closeable _ = flipped(content, Files.size(content) / 2)) {
       use("node-2", version);
     }
-    Payloads.Evidence evidence = evidence(victim, version);
-    String verdict = evidence.verdict();
-    shell.say("verdict of node-2: " + verdict);
-    StepFailedException.require(
-        verdict.contains("peer:" + liar), "the verdict does not name the corrupt peer: " + verdict);
-    Map<String, Object> figures = new LinkedHashMap<>();
-    figures.put("liar", liar.substring(0, 12));
-    evidence.sources().forEach(share -> figures.put(share.label(), share.transferredBytes()));
-    return figures;
+    Payloads.Evidence evidence = evidence(shell.node("node-2").id(), version);
+    shell.say("verdict of node-2: " + evidence.verdict());
+    return evidence;
   }
 
   private void use(String node, String version) {
@@ -133,7 +143,7 @@ final class Attacks {
 
   /** A release of the same component with one more file, so that it has a root of its own. */
   private Path changedRelease(PreparedBundle original, String version) throws IOException {
-    Path folder = Files.createDirectory(file("changed"));
+    Path folder = Files.createDirectory(file(version));
     original.write(folder);
     Path declaration = folder.resolve(PreparedBundle.DECLARATION);
     ObjectNode declared = (ObjectNode) Json.readObject(Files.readAllBytes(declaration), "it");
@@ -141,7 +151,7 @@ final class Attacks {
     Files.writeString(declaration, Json.write(declared));
     Files.writeString(
         folder.resolve(PreparedBundle.CONTENT).resolve("CHANGES"), version + " changes nothing.\n");
-    Path bundle = file("changed.bundle");
+    Path bundle = file(version + ".bundle");
     shell.run(
         "bundle",
         "create",
