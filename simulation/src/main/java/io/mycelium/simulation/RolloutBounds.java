@@ -120,7 +120,7 @@ final class RolloutBounds {
     }
   }
 
-  /** A node that has got no rules since its start takes the newest version. */
+  /** Without rules, a node grants no lease, and its choice only compares loaded versions. */
   void chosen(NodeId node, Releases.Release release, PolicyCache.Heard heard) {
     Course course = courses.get(release.component().value());
     long sinceMs = heard.fresh() ? world.time.millis() - FRESH_MS : 0;

@@ -58,6 +58,7 @@ public final class ComponentActor
   private final ReportDecisions reporting;
   private final NodeRegistration node;
   private final EarlyRequests early;
+  private final Runnable wake;
   private final Backlog backlog;
   private final LoadCauses loadCauses = new LoadCauses();
   private long busyAtNanos;
@@ -73,6 +74,7 @@ public final class ComponentActor
     this.settings = settings;
     this.ports = ports;
     this.self = context.getSelf();
+    this.wake = () -> self.tell(new ComponentCommand.Sweep());
     this.shard = shard;
     Deferring deferring = new Deferring(ports.clock()::millis, ports.nanos());
     this.leasing =
@@ -248,8 +250,8 @@ public final class ComponentActor
     if (!draft.state().registered() || !node.isReconciled()) {
       return keepEarly(draft.state(), acquire);
     }
-    if (ports.releases().awaits(id.component(), this::wake)) {
-      early.keep(acquire);
+    if (ports.releases().awaits(id.component(), wake)) {
+      early.keep(acquire, "waiting for the update rules");
       return Decision.none();
     }
     LeaseRequest request =
@@ -278,15 +280,11 @@ public final class ComponentActor
         new PreheatReply.Refused("instance %s is not ready yet".formatted(id), true));
   }
 
-  private void wake() {
-    self.tell(new ComponentCommand.Sweep());
-  }
-
   private Decision<ComponentEvent, ComponentState> keepEarly(
       ComponentState state, ComponentCommand.Acquire acquire) {
-    early.keep(acquire);
+    early.keep(acquire, "waiting for the node");
     // Starts the lookup of the update rules, so that it overlaps with the wait for the node.
-    var _ = ports.releases().awaits(id.component(), this::wake);
+    var _ = ports.releases().awaits(id.component(), wake);
     return node.reconcile(state);
   }
 

@@ -6,7 +6,8 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Lease requests that arrived before the instance had its registration and the agent's inventory.
+ * Lease requests that arrived before the instance had its registration, the agent's inventory and
+ * the update rules.
  */
 final class EarlyRequests {
   private final ComponentId component;
@@ -21,9 +22,9 @@ final class EarlyRequests {
   }
 
   /** Keeps a request, and tells its sender to wait. */
-  void keep(ComponentCommand.Acquire acquire) {
+  void keep(ComponentCommand.Acquire acquire, String phase) {
     requests.add(acquire);
-    acquire.replyTo().tell(LeaseReply.Preparing.of(asked(acquire), "waiting for the node"));
+    acquire.replyTo().tell(LeaseReply.Preparing.of(asked(acquire), phase));
   }
 
   private LeaseReply.Asked asked(ComponentCommand.Acquire acquire) {

@@ -45,7 +45,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
   private final ComponentRegistry registry;
   private final PolicyCache policies;
   private final Map<Asked, Answer> answers = new ConcurrentHashMap<>();
-  private final Set<ComponentId> awaited = ConcurrentHashMap.newKeySet();
+  private final Map<ComponentId, Runnable> awaited = new ConcurrentHashMap<>();
 
   private record Asked(ComponentId component, Version version) {}
 
@@ -229,20 +229,17 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
         "the update rules of %s are still being fetched".formatted(new TreeSet<>(components)));
   }
 
-  /**
-   * Whether the first update rules are still awaited; the listeners are called when they arrive.
-   */
+  /** Whether the update rules are still awaited; the listeners are called when they arrive. */
   private boolean awaits(ComponentId component) {
-    boolean isFirst = awaited.add(component);
-    boolean awaits =
-        policies.awaits(
+    Runnable heard =
+        awaited.computeIfAbsent(
             component,
-            () -> {
-              if (isFirst) {
-                awaited.remove(component);
-                registry.changed();
-              }
-            });
+            _ ->
+                () -> {
+                  awaited.remove(component);
+                  registry.changed();
+                });
+    boolean awaits = policies.awaits(component, heard);
     if (!awaits) {
       awaited.remove(component);
     }

@@ -6,10 +6,11 @@ import io.mycelium.actors.version.SeenEvidence;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +25,8 @@ public final class PolicyCache {
   /** How old an answer may be before the entity is asked again. */
   public static final Duration ASK_EVERY = Duration.ofSeconds(5);
 
-  /** The age from which cached rules no longer cause an update. */
+  /** The age from which cached rules cause no update, and new leases wait for an answer. */
   public static final Duration MAX_AGE = Duration.ofSeconds(60);
-
-  /** How long to wait for an answer when the cache has none, or only an old one. */
-  public static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
@@ -47,13 +45,11 @@ public final class PolicyCache {
 
   private static final class Entry {
     private @Nullable UpdateRules rules;
-    private boolean wanted;
-    private long wantedSince;
     private List<SeenEvidence> evidence = List.of();
     private long askedAt;
     private long heardAt;
     private boolean asking;
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
 
     Entry(long now) {
       askedAt = now - ASK_EVERY.toNanos();
@@ -87,17 +83,16 @@ public final class PolicyCache {
   }
 
   /**
-   * Whether to wait for the rules: there is no recent answer, and the wait has lasted less than
-   * {@link #FIRST_ANSWER}. Without it, a node that has not used a component for long would apply
-   * outdated rules.
+   * Whether to wait for the rules, because there is no recent answer. The wait has no limit, or a
+   * node would run a version that a pin forbids. A call repeats a question that has failed.
    *
-   * @param heard called once the answer is here, on another thread; must not block
+   * @param heard called once the answer is here, on another thread; must not block. A caller that
+   *     asks repeatedly must give the same object.
    */
   public boolean awaits(ComponentId component, Runnable heard) {
     Entry entry = entry(component);
     synchronized (this) {
-      long now = nanos.getAsLong();
-      boolean awaits = !entry.isFresh(now) && now - entry.wantedSince < FIRST_ANSWER.toNanos();
+      boolean awaits = !entry.isFresh(nanos.getAsLong());
       if (awaits) {
         entry.waiting.add(heard);
       }
@@ -112,10 +107,6 @@ public final class PolicyCache {
       entry = entries.computeIfAbsent(component, ignored -> new Entry(now));
       if (entries.size() > MAX_COMPONENTS) {
         entries.remove(entries.keySet().iterator().next());
-      }
-      if (!entry.wanted && !entry.isFresh(now)) {
-        entry.wanted = true;
-        entry.wantedSince = now;
       }
       if (entry.asking || now - entry.askedAt < ASK_EVERY.toNanos()) {
         return entry;
@@ -146,7 +137,6 @@ public final class PolicyCache {
       }
       entry.rules = state.rules();
       entry.heardAt = nanos.getAsLong();
-      entry.wanted = false;
       hear(entry, state.counting());
       waiting = List.copyOf(entry.waiting);
       entry.waiting.clear();

@@ -34,16 +34,24 @@ class PolicyCacheTest {
   }
 
   @Test
-  void firstQuestion_thatNobodyAnswers_isWaitedForNoLongerThanTheLimit() {
-    assertThat(cache.awaits(HELLO, () -> {})).isTrue();
-    nanos.addAndGet(PolicyCache.FIRST_ANSWER.toNanos());
+  void firstQuestion_thatNobodyAnswers_isWaitedForUntilThePinIsKnown() {
+    AtomicInteger called = new AtomicInteger();
+    Runnable wake = called::incrementAndGet;
+    for (int i = 0; i < 100; i++) {
+      assertThat(cache.awaits(HELLO, wake)).isTrue();
+      nanos.addAndGet(PolicyCache.MAX_AGE.toNanos());
+      entities.sent().getLast().answer().completeExceptionally(new TimeoutException());
+    }
+    assertThat(cache.awaits(HELLO, wake)).isTrue();
 
-    assertThat(cache.awaits(HELLO, () -> {})).isFalse();
-    assertThat(cache.rules(HELLO)).isEqualTo(new PolicyCache.Heard(UpdateRules.NONE, false));
+    Owners.answer(entities, HELLO, PINNED);
+
+    assertThat(called).as("one call for each that waits").hasValue(1);
+    assertThat(cache.awaits(HELLO, wake)).isFalse();
   }
 
   @Test
-  void answerThatIsTooOld_isWaitedForLikeTheFirst_andOnlyOnceWhileNobodyAnswers() {
+  void answerThatIsTooOld_isWaitedForLikeTheFirst() {
     cache.rules(HELLO);
     Owners.answer(entities, HELLO, PINNED);
     nanos.addAndGet(PolicyCache.MAX_AGE.toNanos());
@@ -53,10 +61,8 @@ class PolicyCacheTest {
     AtomicInteger called = new AtomicInteger();
     entities.sent().getLast().answer().completeExceptionally(new TimeoutException());
     assertThat(cache.awaits(HELLO, called::incrementAndGet)).isTrue();
-    nanos.addAndGet(PolicyCache.FIRST_ANSWER.toNanos());
-    assertThat(cache.awaits(HELLO, () -> {})).isFalse();
     nanos.addAndGet(PolicyCache.MAX_AGE.toNanos());
-    assertThat(cache.awaits(HELLO, () -> {})).isFalse();
+    assertThat(cache.awaits(HELLO, () -> {})).as("a pin may have been set since").isTrue();
 
     Owners.answer(entities, HELLO, UpdateRules.NONE);
     assertThat(called).hasValue(1);

@@ -216,7 +216,7 @@ class NeedsByRulesTest {
   }
 
   @Test
-  void need_whoseRulesNobodyHasHeard_isWaitedFor_atMostForTheFirstAnswer() {
+  void need_whoseRulesNobodyHasHeard_isWaitedFor_howeverLongTheAnswerTakes() {
     PolicedReleaseView view = view(published("*"));
 
     assertThat(besides(view, node(1)))
@@ -224,8 +224,9 @@ class NeedsByRulesTest {
     Owners.answer(owners, SHOP, UpdateRules.NONE);
     assertThat(besides(view, node(1)))
         .containsExactly("the update rules of [acme.store] are still being fetched");
-    nanos.addAndGet(PolicyCache.FIRST_ANSWER.toNanos());
-    assertThat(besides(view, node(1))).containsExactly("acme.store 2.1.0");
+    nanos.addAndGet(PolicyCache.MAX_AGE.toNanos());
+    assertThat(besides(view, node(1)))
+        .containsExactly("the update rules of [acme.store] are still being fetched");
     Owners.answer(owners, STORE, patchAt("1.0.0"));
     assertThat(besides(view, node(1))).containsExactly("acme.store 1.0.0");
   }

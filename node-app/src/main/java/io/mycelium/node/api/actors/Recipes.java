@@ -48,6 +48,7 @@ record Recipes(
   /** Has no pin of its own, and is no canary. */
   private static final NodeId ANY_NODE = new NodeId("0".repeat(Digest.HEX_LENGTH));
 
+  private static final Duration RULES_LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(2);
 
   /** The recipe of the release that a new task with this range would run. */
@@ -121,7 +122,8 @@ record Recipes(
     // A cache of its own, since a pin that was set a moment ago must count.
     PolicyCache rules = new PolicyCache(context.entities(), System::nanoTime);
     PolicedReleaseView view = new PolicedReleaseView(registry, rules);
-    while (!Thread.currentThread().isInterrupted()) {
+    Deadline limit = Deadline.after(RULES_LIMIT);
+    while (!limit.isOver() && !Thread.currentThread().isInterrupted()) {
       if (!rules.awaits(component, () -> {})) {
         FleetView.ReleaseFacts own = view.takenOn(ANY_NODE, newest, range);
         switch (view.besides(ANY_NODE, own)) {
@@ -137,7 +139,10 @@ record Recipes(
       }
       Deadline.pauseUnlessInterrupted(POLL);
     }
-    throw new ApiException(ApiError.UNAVAILABLE, "interrupted");
+    throw new ApiException(
+        ApiError.UNAVAILABLE,
+        "the update rules for %s did not arrive within %d s; try again"
+            .formatted(component, RULES_LIMIT.toSeconds()));
   }
 
   private ApiException unreleased(ComponentId component, VersionRange range) {
