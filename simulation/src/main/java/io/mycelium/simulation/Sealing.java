@@ -1,6 +1,7 @@
 package io.mycelium.simulation;
 
 import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.task.TaskActor;
@@ -90,6 +91,8 @@ final class Sealing implements EventRemoval {
       new FinalChecks(world).checkItems(name, world.journal.jobs.of(name));
     } else if (Retained.is(TaskActor.KEY, id)) {
       removeTask(((TaskState.Known) world.journal.tasks.of(name)).order());
+    } else if (Retained.is(ItemPageActor.KEY, id)) {
+      world.stores.pageRemoved(id);
     }
     bases.remove(id);
     world.journal.remove(id);

@@ -80,6 +80,11 @@ final class StoreChecks {
     }
   }
 
+  /** The same items can be stored again once their page is removed. */
+  void pageRemoved(String entity) {
+    places.remove(new Write("job.item-page", entity));
+  }
+
   /** A client was told that the write is stored at this place; 0 for one without a place. */
   void acknowledged(String type, String name, long place) {
     require(
