@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * path has a {@link ToolProvider} named {@code mycelium}, which then runs the short ones faster.
  */
 public final class Verbs {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  /** A command that waits for a new start-up cache takes minutes longer. */
+  private static final Duration LIMIT =
+      Duration.ofMinutes("wait".equals(System.getenv("MYCELIUM_STARTUP_CACHE")) ? 10 : 3);
+
   private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle", "init");
   private static final Optional<ToolProvider> IN_PROCESS = ToolProvider.findFirst("mycelium");
 
