@@ -87,7 +87,7 @@ final class NodeBoot implements AgentPort {
 
   void start() {
     EntityTypes.register(process, this);
-    if (!world.cluster.workers.isEmpty()) {
+    if (!world.cluster.workers.isEmpty() || !world.cluster.vanished.isEmpty()) {
       process.gateway.start();
     }
     untilAnswered(
