@@ -72,7 +72,7 @@ final class EmbeddedFounderEndToEnd {
     first.done("backup", backup);
     first.done("down");
     second.done("restore", backup);
-    assertThat(second.refused("up", "--detach")).contains("last ran on Cassandra");
+    assertThat(second.refused("up", "--detach")).contains("last ran on PostgreSQL or Cassandra");
     first.done(
         "restore", backup, "--journal", CassandraServer.shared().newJournal(), "--journal-only");
     first.done("up", "--detach");
