@@ -50,12 +50,16 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
 
   /**
    * Logs, outputs, and the files of Raft and of the store grow with the work, so they are counted
-   * apart.
+   * apart. One unpacked slot of each component is left out, since it may be loaded or not.
    */
   private static final String OF_A_DISK =
       """
       find "$1/" -type f -printf '%k %P\\n' >"$2" 2>/dev/null || true
-      awk '{ kind = /cassandra\\/data\\// ? "journal" : /cassandra\\/|\\/pg_wal\\// ? "commit log" : /postgres\\/data\\// ? "journal" : /\\/raft\\// ? "Raft" : /\\.log|\\/logs\\// ? "logs" : /\\/nodes\\/[^\\/]*\\/files\\// ? "outputs" : "files"
+      awk 'match($0, /\\/unpacked\\/[^\\/]*-[0-9]+\\//) {
+        slot = name = substr($0, RSTART, RLENGTH); sub(/[0-9]+\\/$/, "", name)
+        if (!(name in first)) first[name] = slot
+        if (first[name] == slot) next }
+        { kind = /cassandra\\/data\\// ? "journal" : /cassandra\\/|\\/pg_wal\\// ? "commit log" : /postgres\\/data\\// ? "journal" : /\\/raft\\// ? "Raft" : /\\.log|\\/logs\\// ? "logs" : /\\/nodes\\/[^\\/]*\\/files\\// ? "outputs" : "files"
         sum[kind] += $1 } END { for (kind in sum) print kind " KiB=" sum[kind] }' "$2"
       """;
 
