@@ -250,12 +250,13 @@ public final class ComponentActor
     if (!draft.state().registered() || !node.isReconciled()) {
       return keepEarly(draft.state(), acquire);
     }
-    if (ports.releases().awaits(id.component(), wake)) {
+    LeaseRequest request =
+        new LeaseRequest(acquire.range(), asked, acquire.incarnation(), acquire.suspicion());
+    if (ports.releases().awaits(id.component(), wake)
+        && LeaseDecisions.heldAlready(draft, request).isEmpty()) {
       early.keep(acquire, "waiting for the update rules");
       return Decision.none();
     }
-    LeaseRequest request =
-        new LeaseRequest(acquire.range(), asked, acquire.incarnation(), acquire.suspicion());
     LeaseVerdict verdict = leasing.acquire(draft, request, ports.clock().millis());
     if (verdict instanceof LeaseVerdict.Await(long generation)) {
       loadCauses.awaited(generation, causeOf(acquire));

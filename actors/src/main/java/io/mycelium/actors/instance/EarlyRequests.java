@@ -21,8 +21,9 @@ final class EarlyRequests {
     return requests.size();
   }
 
-  /** Keeps a request, and tells its sender to wait. */
+  /** Keeps a request in place of its holder's earlier one, and tells its sender to wait. */
   void keep(ComponentCommand.Acquire acquire, String phase) {
+    requests.removeIf(kept -> kept.holder().equals(acquire.holder()));
     requests.add(acquire);
     acquire.replyTo().tell(LeaseReply.Preparing.of(asked(acquire), phase));
   }

@@ -133,7 +133,8 @@ final class LeaseDecisions {
     LoadDecisions.unloadDrained(draft);
   }
 
-  private static Optional<LeaseVerdict> heldAlready(PendingEvents draft, LeaseRequest request) {
+  /** The grant of a lease that the holder has, and that suits its request. */
+  static Optional<LeaseVerdict> heldAlready(PendingEvents draft, LeaseRequest request) {
     return draft.state().leasesOf(request.holder().task()).stream()
         .filter(lease -> lease.holder().equals(request.holder()))
         .filter(lease -> request.range().contains(lease.version()))

@@ -21,6 +21,7 @@ final class FakeReleases implements Releases {
   final List<String> seen = new CopyOnWriteArrayList<>();
 
   boolean servesData;
+  volatile boolean lacksRules;
 
   private long index;
   private @Nullable Version pin;
@@ -98,5 +99,10 @@ final class FakeReleases implements Releases {
   @Override
   public boolean servesData(ComponentId component) {
     return servesData;
+  }
+
+  @Override
+  public boolean awaits(ComponentId component, Runnable known) {
+    return lacksRules;
   }
 }
