@@ -33,6 +33,7 @@ final class RunnerAttempt {
   private boolean givenBack;
   private @Nullable Health health;
   private Duration stopping = Duration.ZERO;
+  private Duration ended = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
   RunnerAttempt(RunnerCommand.Start start) {
@@ -70,6 +71,12 @@ final class RunnerAttempt {
   Duration stoppingAfter(Duration more) {
     stopping = cancelled ? stopping.plus(more) : stopping;
     return stopping;
+  }
+
+  /** Adds this time to that since the attempt's end, and returns the sum. */
+  Duration endedFor(Duration more) {
+    ended = ended.plus(more);
+    return ended;
   }
 
   /** Records that the attempt runs, with the handle that stops it. */

@@ -42,6 +42,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   /** The most outcomes that are kept. */
   public static final int MAX_OUTCOMES = 1_024;
 
+  /** How long an outcome is kept. After sealing, its id may name a new task. */
+  private static final Duration MAX_OUTCOME_AGE = Duration.ofDays(1);
+
   /** How often progress and log lines are forwarded to the lease holder. */
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
@@ -313,6 +316,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       }
       settings.renew().accept(attempt.lease());
     }
+    ended
+        .values()
+        .removeIf(
+            attempt -> attempt.endedFor(settings.renewInterval()).compareTo(MAX_OUTCOME_AGE) > 0);
   }
 
   private void cancel(LeaseHolder holder) {

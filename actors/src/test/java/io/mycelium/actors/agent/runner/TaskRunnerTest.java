@@ -27,6 +27,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TaskRunnerTest {
@@ -42,7 +43,12 @@ class TaskRunnerTest {
       KIT.createTestProbe(TaskRunner.FailedAttempt.class);
   private final TestProbe<RunnerReport> holder = KIT.createTestProbe(RunnerReport.class);
   private final AtomicReference<ActorRef<TaskRunner.Message>> self = new AtomicReference<>();
-  private final ActorRef<RunnerCommand> runner = runner();
+  private final ActorRef<RunnerCommand> runner = runner(Duration.ofSeconds(5));
+
+  @AfterEach
+  void finishRunner() {
+    Objects.requireNonNull(self.get()).tell(new TaskRunner.Finish());
+  }
 
   @AfterAll
   static void stop() {
@@ -86,6 +92,29 @@ class TaskRunnerTest {
     holder.expectMessageClass(RunnerReport.Cancelled.class);
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Cancelled.class);
+  }
+
+  @Test
+  void start_ofAnIdThatEndedADayAgo_runsAgain() {
+    finishRunner();
+    Duration tick = Duration.ofHours(13);
+    ActorRef<RunnerCommand> slow = runner(tick);
+    RunnerCommand start = order(lease(1, GENERATION, INCARNATION));
+    slow.tell(start);
+    slow.tell(start);
+    holder.expectMessageClass(RunnerReport.Progress.class);
+    slot.listener(1).succeeded(new byte[0]);
+    holder.expectMessageClass(RunnerReport.Succeeded.class);
+
+    TIME.timePasses(tick);
+    slow.tell(start);
+    holder.expectMessageClass(RunnerReport.Succeeded.class);
+
+    TIME.timePasses(tick);
+    slow.tell(start);
+    slow.tell(start);
+    holder.expectMessageClass(RunnerReport.Progress.class);
+    assertThat(slot.started).hasValue(2);
   }
 
   @Test
@@ -354,7 +383,7 @@ class TaskRunnerTest {
     assertThat(holder.expectMessageClass(RunnerReport.Progress.class).queued()).isTrue();
   }
 
-  private ActorRef<RunnerCommand> runner() {
+  private ActorRef<RunnerCommand> runner(Duration renewInterval) {
     CompletableFuture<ActorRef<RunnerCommand>> orders = new CompletableFuture<>();
     self.set(
         KIT.spawn(
@@ -362,7 +391,7 @@ class TaskRunnerTest {
                 new TaskRunner.Settings(
                     GENERATION,
                     () -> INCARNATION,
-                    Duration.ofSeconds(5),
+                    renewInterval,
                     lease -> renewals.ref().tell(lease),
                     failures.ref()::tell),
                 slot,
