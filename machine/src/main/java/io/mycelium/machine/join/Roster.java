@@ -107,7 +107,7 @@ public final class Roster {
 
   /** The names, by id, of the members that have not started since a migration or a restore. */
   public Map<String, String> absent(List<FleetMember> listed) {
-    Map<String, String> absent = RecordCopies.members(store);
+    Map<String, String> absent = RecordCopies.earlierMembers(store);
     listed.forEach(each -> absent.remove(each.id()));
     absent.values().removeAll(listed.stream().map(FleetMember::name).toList());
     absent.keySet().removeIf(revoked);
@@ -304,7 +304,7 @@ public final class Roster {
     for (List<FleetMember> members = recent(); ; members = all()) {
       // An absent member could never start again if a new one were given its name.
       String name =
-          nameFor(worker || !wanted.isEmpty() ? members : withAbsent(members), wanted, id, worker);
+          nameFor(worker && wanted.isEmpty() ? members : withAbsent(members), wanted, id, worker);
       Records.Read<FleetMember> read = records.get(name).orElse(null);
       FleetMember reserved =
           terms.apply(new FleetMember(name, id, "", "", false, false, worker, ""));

@@ -75,12 +75,17 @@ public final class RecordCopies {
         .forEach(kind -> copy(source.all(kind), target, kind));
   }
 
+  /** The names of the members at the time of the last copy, by their ids, in a new map. */
+  public static Map<String, String> earlierMembers(SharedRecords store) {
+    return new TreeMap<>(store.all(EARLIER_MEMBERS));
+  }
+
   /**
    * The names of the members by their ids, also of those that have not started since the journal
    * was copied. Some of the latter may have been revoked.
    */
   public static Map<String, String> members(SharedRecords store) {
-    Map<String, String> members = new TreeMap<>(store.all(EARLIER_MEMBERS));
+    Map<String, String> members = earlierMembers(store);
     for (String text : store.all(ROSTER).values()) {
       JsonNode node = entry(text);
       if (node.path("worker").asBoolean() || node.path("removed").asBoolean()) {

@@ -1,6 +1,7 @@
 package io.mycelium.machine.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
@@ -8,6 +9,7 @@ import io.mycelium.machine.identity.NodeNameFiles;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,10 @@ final class AbsentMembersTest {
 
     assertThat(NodeNameFiles.read(fleet.root()).nameOfId()).containsEntry("b", "node-2").hasSize(2);
     assertThat(roster.reserve("", "new", false, false).name()).isEqualTo("node-3");
+    for (boolean worker : List.of(false, true)) {
+      assertThatThrownBy(() -> roster.reserve("node-2", "other", worker, false))
+          .hasMessageContaining("node remove b");
+    }
     roster.register(new FleetMember("node-2", "b", "", "", false, false));
     assertThat(roster.absent(roster.all())).isEmpty();
   }
