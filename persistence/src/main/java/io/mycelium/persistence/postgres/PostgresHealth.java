@@ -6,18 +6,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Judges whether PostgreSQL's settings can lose acknowledged events. */
+/** Judges whether PostgreSQL's settings refuse writes, or can lose acknowledged events. */
 final class PostgresHealth {
   private static final String COMMIT = "synchronous_commit";
   private static final String STANDBYS = "synchronous_standby_names";
+  private static final String READ_ONLY = "default_transaction_read_only";
 
   /** The settings that {@link #judge} needs. */
-  static final List<String> SETTINGS = List.of("fsync", "full_page_writes", COMMIT, STANDBYS);
+  static final List<String> SETTINGS =
+      List.of("fsync", "full_page_writes", COMMIT, STANDBYS, READ_ONLY);
 
   private PostgresHealth() {}
 
   /** Judges the settings of the primary, and whether a standby confirms its commits. */
   static Health judge(String address, Map<String, String> settings, boolean followed) {
+    if ("on".equals(settings.get(READ_ONLY))) {
+      return new Health(
+          false,
+          false,
+          "%s refuses writes, since %s is on; turn it off, or free space if your provider has set it for a full disk"
+              .formatted(address, READ_ONLY));
+    }
     String commit = settings.getOrDefault(COMMIT, "");
     boolean named = !settings.getOrDefault(STANDBYS, "").isEmpty();
     if (named && !followed && !Set.of("off", "local").contains(commit)) {

@@ -119,10 +119,20 @@ final class PostgresUrlTest {
   void health_namesEachSettingThatCanLoseCommits(String name, String value, String says) {
     Map<String, String> settings = new HashMap<>();
     PostgresHealth.SETTINGS.forEach(each -> settings.put(each, "on"));
+    settings.put("default_transaction_read_only", "off");
     assertThat(PostgresHealth.judge("db", settings, true).durable()).isTrue();
     settings.put(name, value);
 
     assertThat(PostgresHealth.judge("db", settings, true))
         .matches(health -> health.usable() && !health.durable() && health.text().contains(says));
+  }
+
+  @Test
+  void health_ofAReadOnlyPrimary_isUnusable() {
+    String name = "default_transaction_read_only";
+
+    assertThat(PostgresHealth.SETTINGS).contains(name);
+    assertThat(PostgresHealth.judge("db", Map.of(name, "on"), true))
+        .matches(health -> !health.usable() && health.text().contains(name));
   }
 }
