@@ -50,6 +50,7 @@ class FleetTest(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enter(tempfile.TemporaryDirectory())).resolve()
         self.enter(mock.patch.dict(os.environ, {"HOME": str(self.work)}, clear=True))
+        self.enter(mock.patch("pwd.getpwuid")).return_value.pw_dir = str(self.work)
         # With timeout=0 or patience=0, a client gives up on a node that stalls for one probe.
         self.probe_for(LIMIT)
         self.enter(mock.patch("mycelium._connections._CONNECT_SECONDS", LIMIT))

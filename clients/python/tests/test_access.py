@@ -45,6 +45,7 @@ class AccessTest(FleetTest):
                 self.assertEqual(self.submitter(variables, **arguments), expected)
 
     def test_default_folders_and_a_machine_that_has_joined(self):
+        os.environ["HOME"] = str(self.work / "ignored-by-commands")
         with self.raises(RefusedError, "no-fleet", "mycelium up", "mycelium login"):
             Fleet()
         home = self.write(".mycelium/fleet/root.pub", (DATA / "root.pub").read_bytes()).parent

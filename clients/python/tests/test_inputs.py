@@ -43,3 +43,8 @@ class InputTest(unittest.TestCase):
     def test_tilde_is_the_home_folder(self):
         with mock.patch.dict(os.environ, HOME=str(self.top)):
             self.assertEqual(task_inputs("~/a.txt"), {"a.txt": self.top / "a.txt"})
+
+    def test_name_of_a_file_is_no_glob(self):
+        file = self.top / "[a].txt"
+        file.touch()
+        self.assertEqual(job_inputs(file), {"[a].txt": file})

@@ -33,9 +33,9 @@ def choose(
     """The first that is given counts: a context, a URL, a directory, MYCELIUM_CONTEXT, the
     current context, the default directory.
     """
-    contexts = _Contexts(Path(_variable("CONFIG") or Path.home() / ".config" / "mycelium"))
+    contexts = _Contexts(Path(_variable("CONFIG") or _home() / ".config" / "mycelium"))
     data = data or _variable("DATA")
-    directory = Directory(Path(data or Path.home() / ".mycelium" / "fleet").absolute())
+    directory = Directory(Path(data or _home() / ".mycelium" / "fleet").absolute())
     # MYCELIUM_URL must not send the token of a named context to another server.
     if not urls and _variable("URL") and (context or _LOCAL).lower() == _LOCAL:
         urls = [_variable("URL")]
@@ -66,6 +66,16 @@ def choose(
         trust = Trust(directory.ca_digest(), or_system=True)
     shown = ", ".join(map(str, given)) or (stored["name"] if stored else str(directory.root))
     return Access(shown, nodes, token.checked(), trust)
+
+
+def _home() -> Path:
+    """Commands take the account's home folder, and $HOME only if the user has no account."""
+    try:
+        import pwd  # noqa: PLC0415
+
+        return Path(pwd.getpwuid(os.getuid()).pw_dir)
+    except (ImportError, KeyError):
+        return Path.home()
 
 
 def _variable(name: str) -> str:

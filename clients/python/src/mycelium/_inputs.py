@@ -46,7 +46,9 @@ def task_inputs(paths: Paths) -> dict[str, Path]:
 def job_inputs(each: Paths) -> dict[str, Path]:
     """The files by their paths from the glob's fixed part, or from the folder that has them all."""
     if isinstance(each, str | os.PathLike):
-        return _checked(_matching(os.fspath(each)))
+        if not local_path(each).is_file():
+            return _checked(_matching(os.fspath(each)))
+        each = [each]
     files = [_absolute(file) for file in islice(each, MAX_FILES + 1)]
     if not files:
         raise RefusedError("the job has no files; give at least one")
