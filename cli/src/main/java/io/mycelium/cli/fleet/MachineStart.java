@@ -3,6 +3,7 @@ package io.mycelium.cli.fleet;
 import io.mycelium.cli.journal.AcceptRestoreCommand;
 import io.mycelium.cli.journal.StoppedNodes;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
 import io.mycelium.machine.identity.FleetMember;
@@ -48,7 +49,7 @@ final class MachineStart {
         && JournalSetup.current(data).isEmpty()
         && Machine.of(data).filter(last -> !last.embedded()).isPresent()) {
       throw new RefusedException(
-          "this machine last ran on PostgreSQL or Cassandra, and has the embedded H2 journal now; move the journal with 'mycelium journal migrate --to ADDRESS', or return a restored machine to its running fleet with 'mycelium restore FILE --journal ADDRESS' into a new directory");
+          "this machine last ran on PostgreSQL or Cassandra, and has the embedded H2 journal now; move the journal with 'mycelium journal migrate --to ADDRESS', keep it with '--to embedded' if this was the only member, or return a restored machine to its running fleet with 'mycelium restore FILE --journal ADDRESS' into a new directory");
     }
   }
 
@@ -82,15 +83,34 @@ final class MachineStart {
     return true;
   }
 
-  /** Switches to an address to which the journal was migrated or restored, and says so. */
+  /**
+   * Switches to an address to which the journal was migrated, or restored after a loss, and says
+   * so.
+   */
   static Optional<String> follow(Path data, String journal) {
     if (!movesToRestored(data, journal)) {
       return Optional.empty();
     }
+    if (JournalMigration.hasLeft(data)) {
+      return Optional.of(JournalMigration.run(data, journal, _ -> {}));
+    }
+    JournalLocation current = JournalSetup.current(data).orElseThrow();
+    if (answersWithJournal(data, current)) {
+      String copy = JournalLocation.quoted(JournalSetup.settings(data, journal));
+      throw new RefusedException(
+          "%s is a restored copy, and %s still has this fleet's journal; start without --journal, or give up the later events with 'mycelium journal accept-restore --journal %s'"
+              .formatted(copy, current, copy));
+    }
     return Optional.of(
-        JournalMigration.hasLeft(data)
-            ? JournalMigration.run(data, journal, _ -> {})
-            : StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal, false)));
+        StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal, false)));
+  }
+
+  private static boolean answersWithJournal(Path data, JournalLocation store) {
+    try {
+      return JournalSetup.holdsJournalOf(FleetDirectory.open(data).orElseThrow(), store);
+    } catch (WardenException gone) {
+      return false;
+    }
   }
 
   /** Whether an address is a new one, and has a copy of this fleet's journal. */

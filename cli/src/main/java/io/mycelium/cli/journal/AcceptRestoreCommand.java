@@ -8,6 +8,7 @@ import io.mycelium.machine.backup.JournalRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMove;
+import io.mycelium.machine.journal.JournalReturn;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.persistence.JournalLocation;
@@ -81,7 +82,7 @@ public final class AcceptRestoreCommand extends FleetCommand {
       throw new RefusedException(
           "the warden serves the embedded journal; run 'mycelium down' first");
     }
-    admitNodes(data, location, reopen);
+    String further = admitNodes(here, location, reopen);
     try {
       JournalRestore.accept(here, location);
       if (JournalFiles.exist(here.journal())) {
@@ -90,21 +91,27 @@ public final class AcceptRestoreCommand extends FleetCommand {
     } catch (IOException e) {
       throw unchanged(data, e);
     }
-    return "this machine accepts the restored journal at " + location;
+    return "this machine accepts the restored journal at " + location + further;
   }
 
-  /** Removes the records that keep nodes off the store. */
-  private static void admitNodes(Path data, JournalLocation location, boolean reopen) {
-    try (JournalStore store = JournalSetup.open(data, location)) {
+  /** Removes the records that keep nodes off the store; returns the further steps. */
+  private static String admitNodes(FleetDirectory here, JournalLocation location, boolean reopen) {
+    try (JournalStore store = JournalSetup.open(here.root(), location)) {
       Optional<String> moved = JournalMove.refusal(store.records());
-      if (reopen) {
-        JournalMove.undo(store.records());
-      } else if (moved.isPresent()) {
+      if (moved.isPresent() && !reopen) {
         throw new RefusedException(
             "%s. To go back to %s, stop all members and add --reopen"
                 .formatted(moved.get(), location));
       }
       JournalLoss.accept(store.records());
+      if (moved.isEmpty()) {
+        return "";
+      }
+      JournalLocation used = JournalSetup.current(here.root()).orElse(location);
+      return "; on each other member, run 'mycelium journal accept-restore --journal %s'%s"
+          .formatted(
+              JournalLocation.quoted(location),
+              new JournalReturn(here, location, used).reopen(store.records()));
     } catch (JournalUnavailableException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -55,7 +55,11 @@ public final class JournalMigration {
 
   /** Whether the store of this machine answers, and says that a migration leaves or has left it. */
   public static boolean hasLeft(Path root) {
-    try (RemoteStore store = JournalSetup.open(root, JournalSetup.current(root).orElseThrow())) {
+    return hasLeft(root, JournalSetup.current(root).orElseThrow());
+  }
+
+  private static boolean hasLeft(Path root, JournalLocation location) {
+    try (RemoteStore store = JournalSetup.open(root, location)) {
       return JournalMove.refusal(store.records()).isPresent();
     } catch (JournalUnavailableException gone) {
       return false;
@@ -83,11 +87,12 @@ public final class JournalMigration {
         return fromEmbedded(space, target);
       }
       try (RemoteStore source = JournalSetup.open(fleet.root(), current)) {
-        LeftStore left = new LeftStore(fleet, source, progress);
+        LeftStore left =
+            new LeftStore(fleet, source, new JournalReturn(fleet, current, target), progress);
         if (current.isAt(target)) {
-          left.stay();
+          String warnings = left.stay();
           retireEmbedded();
-          return "the journal is at %s already".formatted(target);
+          return "the journal is at %s already%s".formatted(target, warnings);
         }
         if (JournalSetup.holdsJournalOf(fleet, target) && left.hasMovedTo(target)) {
           switchTo(target);
@@ -109,6 +114,11 @@ public final class JournalMigration {
     Optional<JournalSpace.Owner> owner = space.inspect();
     String word = target.kind().space();
     if (owner.equals(Optional.of(new JournalSpace.Owner(fleet.fleet(), true)))) {
+      if (hasLeft(fleet.root(), target)) {
+        throw new WardenException(
+            "%s holds an outdated journal of this fleet; choose an empty %s, or give up the later events with 'mycelium journal accept-restore --journal %s --reopen'"
+                .formatted(target, word, JournalLocation.quoted(target)));
+      }
       throw new WardenException(
           "%s holds this fleet's journal already; choose an empty %s, or return a machine to that journal with 'mycelium restore FILE --journal %s' into a new directory"
               .formatted(target, word, JournalLocation.quoted(target)));
@@ -212,11 +222,15 @@ public final class JournalMigration {
   private String toEmbedded() {
     JournalLocation current = JournalSetup.current(fleet.root()).orElse(null);
     if (current == null) {
-      return "the journal is the embedded one already";
+      return Machine.of(fleet.root())
+          .filter(machine -> !machine.embedded())
+          .map(this::keepRestored)
+          .orElse("the journal is the embedded one already");
     }
     Path scratch = fleet.root().resolve("migration.journal");
     try (RemoteStore source = JournalSetup.open(fleet.root(), current)) {
-      LeftStore left = new LeftStore(fleet, source, progress);
+      LeftStore left =
+          new LeftStore(fleet, source, new JournalReturn(fleet, current, current), progress);
       left.requireOnlyMember();
       FileTree.delete(scratch);
       String copied = left.leave(EMBEDDED, () -> copyInto(scratch, source), () -> {});
@@ -231,6 +245,20 @@ public final class JournalMigration {
     } catch (IOException e) {
       throw unchangeable(e);
     }
+  }
+
+  /** Lets a machine whose backup came from a database run on the restored embedded journal. */
+  private String keepRestored(Machine machine) {
+    try (FleetStore store = FleetStore.open(fleet.root())) {
+      // A backup of version 0.2.0 lists no members.
+      if (RecordCopies.members(store.records()).isEmpty()
+          || !LeftStore.otherMembers(fleet, store.records()).isEmpty()) {
+        throw new WardenException(
+            "the backup does not show this machine as the only member, so the fleet needs a database; move the journal with 'mycelium journal migrate --to ADDRESS'");
+      }
+    }
+    machine.withEmbedded(true).write(fleet.root());
+    return "this machine now uses the restored embedded journal; never start its original again";
   }
 
   private WardenException unchangeable(IOException cause) {

@@ -19,13 +19,14 @@ import java.util.UUID;
  * @param by the node of the machine that copies
  * @param done whether the copy is complete, so that the fleet runs on it; PostgreSQL then refuses
  *     appends
- * @param head the store's last index when the copy began
+ * @param head the store's last index when the copy began; -1 if the store was given up
  */
 public record JournalMove(String attempt, String to, String by, boolean done, long head) {
   /** The kind of the records that keep nodes off a store. They are not copied. */
   static final String KIND = "journal";
 
   private static final String NAME = "move";
+  private static final long NOT_COPIED = -1;
   private static final JournalMove NONE = new JournalMove("", "", "", false, 0);
 
   /** Why no node may run on this store, if its journal is moving or has moved. */
@@ -39,15 +40,16 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
     return Optional.of(read(records)).filter(JournalMove::done).map(JournalMove::refusal);
   }
 
-  /** Lets nodes run on this store again, though its journal has moved. */
-  public static void undo(SharedRecords records) {
-    JournalMove move = read(records);
-    if (!move.to().isEmpty()) {
-      move.callOff(records);
-    }
+  /** Whether the fleet has gone to a store that is no copy of this one. */
+  boolean givenUp() {
+    return head == NOT_COPIED;
   }
 
   String refusal() {
+    if (givenUp()) {
+      return "this copy of the journal was given up for %s; if this machine has used it, run 'mycelium down' and 'mycelium journal accept-restore --journal %s', with the newest address if the journal has moved since"
+          .formatted(to, JournalLocation.quoted(to));
+    }
     if (done && to.equals(JournalMigration.EMBEDDED)) {
       return "the journal was moved from this address to the embedded journal of %s; if that was interrupted, repeat 'mycelium journal migrate' there. Other members can follow once it is in a database again"
           .formatted(by);
@@ -79,9 +81,14 @@ public record JournalMove(String attempt, String to, String by, boolean done, lo
     return change(records, target, machine, false, lastIndex);
   }
 
-  /** Closes the store, and returns that state. */
-  JournalMove finish(SharedRecords records) {
-    return change(records, to, by, true, head);
+  /** Closes the store. */
+  void finish(SharedRecords records) {
+    var _ = change(records, to, by, true, head);
+  }
+
+  /** Closes the store in favour of one that may lack its events. */
+  void giveUp(SharedRecords records, String kept) {
+    var _ = change(records, kept, "", true, NOT_COPIED);
   }
 
   void callOff(SharedRecords records) {

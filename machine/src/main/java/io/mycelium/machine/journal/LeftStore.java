@@ -18,18 +18,15 @@ import java.util.function.Supplier;
 /**
  * The store outside of the fleet that a migration leaves, and which other machines may still use.
  */
-record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progress) {
+record LeftStore(
+    FleetDirectory fleet, RemoteStore store, JournalReturn back, Consumer<String> progress) {
   /** More than two of the periods in which running members rewrite the cluster's record. */
   private static final Duration SILENCE = Duration.ofSeconds(5);
 
-  /** Calls an interrupted migration off. */
-  void stay() {
-    JournalMove.outdated(store.records())
-        .ifPresent(
-            why -> {
-              throw new WardenException(why);
-            });
-    JournalMove.undo(store.records());
+  /** Calls an interrupted migration off; returns the warnings of {@link JournalReturn#reopen}. */
+  String stay() {
+    JournalMove.outdated(store.records()).ifPresent(LeftStore::refuse);
+    return back.reopen(store.records());
   }
 
   /**
@@ -37,15 +34,23 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
    * that was interrupted just after that.
    */
   boolean hasMovedTo(JournalLocation target) {
-    JournalMove move = JournalMove.read(store.records());
-    if (!move.done() && !move.to().isEmpty() && !move.by().equals(self())) {
+    JournalMove move;
+    try {
+      move = JournalMove.read(store.records());
+    } catch (JournalUnavailableException e) {
+      throw new WardenException(
+          "%s. If it was deleted after a migration, run 'mycelium journal accept-restore --journal %s'"
+              .formatted(e.getMessage(), JournalLocation.quoted(target)),
+          e);
+    }
+    if (move.givenUp() || (!move.done() && !move.to().isEmpty() && !move.by().equals(self()))) {
       throw new WardenException(move.refusal());
     }
     if (!move.done() && !move.to().equals(target.toString())) {
       return false;
     }
     try (RemoteStore copy = JournalSetup.open(fleet.root(), target)) {
-      if (copy.head() < move.head()) {
+      if (copy.head() < move.head() || JournalMove.read(copy.records()).givenUp()) {
         throw new WardenException(
             "%s has an older journal of this fleet; %s".formatted(target, move.refusal()));
       }
@@ -62,27 +67,36 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
 
   /** Closes the store, unless a member that was cut off has written to it since the copy. */
   private void close(JournalMove move) {
-    JournalMove closed = move.finish(store.records());
+    move.finish(store.records());
     if (store.head() != move.head()) {
-      closed.callOff(store.records());
+      String warnings = back.reopen(store.records());
       throw new WardenException(
-          "a member has written to the journal since it was copied, so the fleet keeps it; run 'mycelium down' on every member, and migrate into another empty keyspace or schema");
+          "a member has written to the journal since it was copied, so the fleet keeps it; run 'mycelium down' on every member, and migrate into another empty keyspace or schema"
+              + warnings);
     }
+  }
+
+  private static void refuse(String why) {
+    throw new WardenException(why);
   }
 
   private String self() {
     return String.join(", ", fleet.nodeNames());
   }
 
+  /** The names and ids of the members on other machines. */
+  static List<String> otherMembers(FleetDirectory fleet, SharedRecords records) {
+    RevokedNodes revoked = RevokedNodes.open(fleet.revoked());
+    return RecordCopies.members(records).entrySet().stream()
+        .filter(member -> !fleet.nodeNames().contains(member.getValue()))
+        .filter(member -> !revoked.has(new NodeId(member.getKey())))
+        .map(member -> "%s (%s)".formatted(member.getValue(), member.getKey()))
+        .toList();
+  }
+
   /** Refuses a fleet that has members on other machines. */
   void requireOnlyMember() {
-    RevokedNodes revoked = RevokedNodes.open(fleet.revoked());
-    List<String> others =
-        RecordCopies.members(store.records()).entrySet().stream()
-            .filter(member -> !fleet.nodeNames().contains(member.getValue()))
-            .filter(member -> !revoked.has(new NodeId(member.getKey())))
-            .map(member -> "%s (%s)".formatted(member.getValue(), member.getKey()))
-            .toList();
+    List<String> others = otherMembers(fleet, store.records());
     if (!others.isEmpty()) {
       throw new WardenException(
           "the embedded journal serves the members of one machine, but the fleet also has %s; first remove them with 'mycelium node remove ID'"
@@ -105,6 +119,8 @@ record LeftStore(FleetDirectory fleet, RemoteStore store, Consumer<String> progr
     if (!found.to().isEmpty() && !repeats) {
       throw new WardenException(found.refusal());
     }
+    // The copy would not have this record, and so hide the loss.
+    JournalLoss.refusal(records).ifPresent(LeftStore::refuse);
     JournalMove move = found.begin(records, target, self(), store.head());
     String copied;
     try {

@@ -11,12 +11,14 @@ import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.cli.journal.AcceptRestoreCommand;
+import io.mycelium.distribution.SparePorts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.journal.JournalStart;
@@ -100,6 +102,12 @@ final class MigrationFaultsTest {
     assertThat(JournalSetup.current(root)).contains(PostgresServer.settings(address));
   }
 
+  private void assertGivenUp(String address) {
+    assertThatThrownBy(() -> write(address, "split")).hasMessageContaining("a migration has left");
+    assertThatThrownBy(() -> JournalStart.prepare(root, address, () -> {}))
+        .hasMessageContainingAll("given up", "accept-restore");
+  }
+
   /** Makes this directory that of a member which has missed the migration. */
   private void stayAt(String address) {
     PostgresServer.settings(address).write(FleetStore.connectionFile(fleet));
@@ -142,6 +150,8 @@ final class MigrationFaultsTest {
     write(first, "later");
     assertThatThrownBy(() -> migrate(third)).hasMessageContaining("the fleet keeps it");
 
+    assertGivenUp(second);
+    assertGivenUp(third);
     JournalStart.prepare(root, null, () -> {});
     assertUses(first);
     assertThat(ids()).containsExactly("Test|late", "Test|later");
@@ -161,6 +171,65 @@ final class MigrationFaultsTest {
     assertThat(AcceptRestoreCommand.accept(root, null, true)).contains("accepts");
     JournalStart.prepare(root, null, () -> {});
     write(first, "back");
+  }
+
+  @Test
+  void reopen_closesAllSuccessors_andTheirMembersCanFollow() {
+    String third = postgres.newAddress();
+    List.of(first, second, third).forEach(this::migrate);
+    write(third, "newest");
+    stayAt(first);
+
+    assertThat(AcceptRestoreCommand.accept(root, null, true)).contains("each other member");
+
+    assertGivenUp(third);
+    stayAt(third);
+    assertThatThrownBy(() -> migrate(first)).hasMessageContaining("accept-restore");
+    assertThat(AcceptRestoreCommand.accept(root, first, false)).contains("accepts");
+    write(first, "back");
+
+    assertThat(AcceptRestoreCommand.accept(root, third, true)).contains("accepts");
+    assertGivenUp(first);
+    assertThat(ids()).containsExactly("Test|newest");
+  }
+
+  @Test
+  void reopen_whileTheSuccessorIsAway_namesIt() {
+    migrate(first);
+    migrate(second);
+    stayAt("postgresql://fleet:secret@127.0.0.1:%d/away".formatted(SparePorts.next()));
+
+    assertThat(AcceptRestoreCommand.accept(root, first, true))
+        .contains("/away could not be closed")
+        .doesNotContain("secret");
+    write(first, "back");
+  }
+
+  @Test
+  void copy_ofAMigrationThatIsCalledOff_isClosed_alsoToAMemberThatFollowsALaterOne() {
+    migrate(first);
+    crashBeforeTheSwitchTo(second);
+
+    assertThat(migrate(first)).contains("already");
+
+    assertGivenUp(second);
+    migrate(postgres.newAddress());
+    stayAt(first);
+    assertThatThrownBy(() -> migrate(second)).hasMessageContaining("an older journal");
+  }
+
+  @Test
+  void migration_ofAStoreThatHasLostAnEvent_waitsUntilThatIsAccepted() {
+    migrate(first);
+    try (JournalStore store = PostgresServer.open(first)) {
+      JournalLoss.announce(store.records(), 7);
+    }
+
+    assertThatThrownBy(() -> migrate(second)).hasMessageContaining("has lost event 7");
+    assertThatThrownBy(() -> migrate("embedded")).hasMessageContaining("has lost event 7");
+
+    assertThat(AcceptRestoreCommand.accept(root, null, false)).contains("accepts");
+    assertThat(migrate(second)).contains("verified");
   }
 
   @Test
@@ -186,7 +255,7 @@ final class MigrationFaultsTest {
     stayAt(first);
     new Machine("127.0.0.1", "", "", "").write(root);
     Path node = fleet.node("node-1");
-    FleetMember.writeCopy(node, List.of(member("node-1", fleet.identity("node-1").nodeId())));
+    FleetMember.writeCopy(node, List.of(self()));
 
     assertThat(MachineStart.follow(root, first)).isEmpty();
     assertThat(MachineStart.follow(root, second).orElseThrow()).contains("now uses");
@@ -195,5 +264,58 @@ final class MigrationFaultsTest {
     assertThat(FleetMember.readCopy(node)).isEmpty();
     assertThat(node.resolve("before-restore")).doesNotExist();
     assertThat(MachineStart.follow(root, first)).isEmpty();
+  }
+
+  /** A restore drill leaves such a copy: complete, open, and without members. */
+  private void runOnFirstBesideACopyInSecond() {
+    crashBeforeTheSwitchTo(second);
+    migrate(first);
+    new Machine("127.0.0.1", "", "", "").write(root);
+    FleetMember.writeCopy(fleet.node("node-1"), List.of(self()));
+  }
+
+  private FleetMember self() {
+    return member("node-1", fleet.identity("node-1").nodeId());
+  }
+
+  @Test
+  void up_withARestoredCopy_takesItOnlyIfTheJournalIsGone() {
+    runOnFirstBesideACopyInSecond();
+
+    assertThatThrownBy(() -> MachineStart.follow(root, second))
+        .hasMessageContainingAll("still has", "accept-restore");
+    assertUses(first);
+
+    stayAt(postgres.newAddress());
+    assertThat(MachineStart.follow(root, second).orElseThrow()).contains("accepts");
+  }
+
+  @Test
+  void refusals_nameTheWayBack_andTheWayOnFromADeletedStore() {
+    migrate(first);
+    migrate(second);
+    assertThatThrownBy(() -> migrate(first)).hasMessageContaining("--reopen");
+
+    stayAt(postgres.newAddress());
+    assertThatThrownBy(() -> migrate(second)).hasMessageContaining("accept-restore --journal");
+    assertThat(AcceptRestoreCommand.accept(root, second, false)).contains("accepts");
+  }
+
+  @Test
+  void toEmbedded_afterARestoreWithoutADatabase_letsTheOnlyMemberStart() throws IOException {
+    new Machine("127.0.0.1", "", "", "").write(root);
+    assertThatThrownBy(() -> migrate("embedded")).hasMessageContaining("--to ADDRESS");
+    String other = "b".repeat(64);
+    try (FleetStore store = FleetStore.open(root)) {
+      store.records().addAll("earlier-member", Map.of(self().id(), "node-1", other, "node-2"));
+    }
+    assertThatThrownBy(() -> migrate("embedded")).hasMessageContaining("--to ADDRESS");
+    RevokedNodes.install(fleet.revoked(), Map.of(other, "removed"));
+    assertThatThrownBy(() -> MachineStart.requireOwnJournal(root, null))
+        .hasMessageContaining("--to embedded");
+
+    assertThat(migrate("embedded")).contains("now uses");
+
+    MachineStart.requireOwnJournal(root, null);
   }
 }
