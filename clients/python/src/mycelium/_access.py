@@ -71,7 +71,7 @@ def choose(
 def _home() -> Path:
     """Commands take the account's home folder, and $HOME only if the user has no account."""
     try:
-        import pwd  # noqa: PLC0415
+        import pwd
 
         return Path(pwd.getpwuid(os.getuid()).pw_dir)
     except (ImportError, KeyError):
