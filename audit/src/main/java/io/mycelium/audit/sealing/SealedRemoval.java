@@ -14,6 +14,7 @@ import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.task.TaskActor;
@@ -124,11 +125,18 @@ public final class SealedRemoval {
         Retained.FLEET.upTo(journal, supervisor, Long.MAX_VALUE).state().nodes().keySet().stream()
             .map(NodeId::value)
             .collect(Collectors.toSet());
-    Predicate<Span> hasDeparted =
-        span ->
-            Retained.nodeOf(span.last().persistenceId()).filter(not(nodes::contains)).isPresent();
-    removed += store.remove(spans.values().stream().filter(hasDeparted).map(Span::last).toList());
-    spans.values().stream().filter(hasDeparted.negate()).forEach(this::trim);
+    Map<Boolean, List<Span>> byDeparture =
+        spans.values().stream().collect(Collectors.partitioningBy(it -> hasDeparted(it, nodes)));
+    removed +=
+        store.remove(byDeparture.getOrDefault(true, List.of()).stream().map(Span::last).toList());
+    byDeparture.getOrDefault(false, List.of()).forEach(this::trim);
+  }
+
+  /** Until the loss of a node is sealed, its instances may still have to end their leases. */
+  private boolean hasDeparted(Span span, Set<String> nodes) {
+    return Retained.nodeOf(span.last().persistenceId())
+        .filter(node -> !nodes.contains(node) && !isInUse(Retained.prefixOf(NodeActor.KEY) + node))
+        .isPresent();
   }
 
   private void trim(Span span) {
