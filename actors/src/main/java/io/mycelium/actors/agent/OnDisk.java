@@ -22,8 +22,7 @@ record OnDisk(
   void report(AgentCommand.Inventory order, SlotTable slots) {
     ended.ifPresent(order.replyTo()::tell);
     slots.reportMayDefer(order.component(), order.replyTo());
-    order
-        .replyTo()
-        .tell(new AgentReport.InventoryIs(slots.working(order.component()), holdings, roots));
+    List<AgentReport.LoadedSlot> loaded = slots.working(order.component());
+    order.replyTo().tell(new AgentReport.InventoryIs(loaded, holdings, roots, order.writer()));
   }
 }

@@ -139,8 +139,10 @@ public sealed interface AgentReport extends ComponentCommand {
    * @param holdings the bundles that the node can attribute to the component; after a start it may
    *     not have read the release log yet
    * @param roots the roots of all complete bundles, of any component
+   * @param writer that of the order; 0 from a node of version 0.2.0
    */
-  record InventoryIs(List<LoadedSlot> loaded, List<Holding> holdings, Set<Digest> roots)
+  record InventoryIs(
+      List<LoadedSlot> loaded, List<Holding> holdings, Set<Digest> roots, long writer)
       implements AgentReport {
     /** Copies the lists; a node of an earlier build names only its holdings. */
     public InventoryIs {
@@ -151,7 +153,7 @@ public sealed interface AgentReport extends ComponentCommand {
 
     /** The inventory of a disk that has no other bundles. */
     public InventoryIs(List<LoadedSlot> loaded, List<Holding> holdings) {
-      this(loaded, holdings, rootsOf(holdings));
+      this(loaded, holdings, rootsOf(holdings), 0);
     }
 
     private static Set<Digest> rootsOf(List<Holding> holdings) {

@@ -229,6 +229,8 @@ public final class ComponentActor
       case ComponentCommand.Sweep() -> sweep(draft);
       case ComponentCommand.Stop() -> stop();
       case AgentReport.InventoryIs inventory -> node.inventory(draft, inventory);
+      // The awaited inventory may be older than this report. The load is ordered again after it.
+      case AgentReport.Loaded _ when !node.isReconciled() -> Decision.none();
       case AgentReport report -> {
         Consumer<ComponentState> then = reporting.heard(draft, report);
         yield effects.persist(draft).thenRun(then);

@@ -183,7 +183,9 @@ final class NodeRegistration {
   Decision<ComponentEvent, ComponentState> inventory(
       PendingEvents draft, AgentReport.InventoryIs inventory) {
     long present = ports.hands().incarnation();
-    if (reconciled || !draft.state().registered() || present < 1) {
+    // The answer to an earlier recovery may lack a slot that has been loaded since.
+    boolean isOutdated = inventory.writer() != 0 && inventory.writer() != writer.getAsLong();
+    if (reconciled || isOutdated || !draft.state().registered() || present < 1) {
       return Decision.none();
     }
     if (present > draft.state().incarnation()) {

@@ -91,7 +91,7 @@ class ListedTest {
     entity.runCommand(
         new AgentReport.InventoryIs(List.of(), List.of(new AgentReport.Holding(ONE, root, 10))));
     entity.restart();
-    entity.runCommand(new AgentReport.InventoryIs(List.of(), List.of(), Set.of(root)));
+    entity.runCommand(new AgentReport.InventoryIs(List.of(), List.of(), Set.of(root), 0));
     assertThat(phase()).isEqualTo(Bundle.Phase.CACHED);
 
     entity.restart();

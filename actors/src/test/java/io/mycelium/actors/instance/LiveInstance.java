@@ -173,6 +173,10 @@ final class LiveInstance {
     tell(new ComponentCommand.Sweep());
   }
 
+  void restart() {
+    entity.restart();
+  }
+
   /** The entity starts anew; its slots work on, and the disk has the bundles of these versions. */
   void restartsWith(String... versions) {
     entity.restart();

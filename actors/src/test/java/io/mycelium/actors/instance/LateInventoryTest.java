@@ -1,0 +1,59 @@
+package io.mycelium.actors.instance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.AuditedKit;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An inventory from before a load does not end the loaded slot. */
+class LateInventoryTest {
+  private static final ActorTestKit ACTORS = AuditedKit.system();
+
+  private final LiveInstance instance = new LiveInstance(ACTORS);
+
+  @AfterAll
+  static void stopActors() {
+    ACTORS.shutdownTestKit();
+  }
+
+  @BeforeEach
+  void orderALoad() {
+    instance.publish("1.0.0");
+    instance.acquire("t-1", 1);
+  }
+
+  @Test
+  void inventory_forAnEarlierRecovery_isIgnored() {
+    instance.works();
+    AgentReport earlier = emptyInventory();
+    instance.restart();
+
+    instance.tell(earlier);
+    assertThat(instance.lost).isEmpty();
+
+    instance.tell(emptyInventory());
+    assertThat(instance.lost).containsExactly("t-1: generation 1 is not on the node");
+  }
+
+  @Test
+  void inventory_overtakenByTheReportOfALoad_leadsToAnotherOrder() {
+    instance.restart();
+    instance.works();
+
+    instance.tell(emptyInventory());
+    assertThat(instance.hands.orders(AgentCommand.Ensure.class)).hasSize(2);
+
+    instance.works();
+    assertThat(instance.last().phase()).isEqualTo(Slot.Phase.ACTIVE);
+  }
+
+  private AgentReport emptyInventory() {
+    long writer = instance.hands.orders(AgentCommand.Inventory.class).getLast().writer();
+    return new AgentReport.InventoryIs(List.of(), List.of(), Set.of(), writer);
+  }
+}
