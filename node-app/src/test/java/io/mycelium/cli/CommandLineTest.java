@@ -424,6 +424,8 @@ final class CommandLineTest {
         .isEqualTo("node-3 is held; 'mycelium node-process release node-3' lets it run");
     var removed = new WardenState.NodeState("a", "held", ProcessMark.NONE, null, "removed", 0);
     assertThat(DoctorCommand.standing(removed, true)).isEqualTo("a is held: removed");
+    assertThat(DoctorCommand.standing(removed, false))
+        .endsWith("removed; once that is solved, 'mycelium node-process release a' lets it run");
   }
 
   @Test

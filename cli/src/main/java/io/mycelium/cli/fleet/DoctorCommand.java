@@ -374,8 +374,9 @@ public final class DoctorCommand extends FleetCommand {
                 node.name(),
                 node.phase(),
                 node.problem().isEmpty() ? "" : ": " + withAdvice(node.problem()));
+    String when = node.problem().isEmpty() ? "" : "once that is solved, ";
     return node.isHeld() && (!worker || node.problem().isEmpty())
-        ? "%s; 'mycelium node-process release %s' lets it run".formatted(why, node.name())
+        ? "%s; %s'mycelium node-process release %s' lets it run".formatted(why, when, node.name())
         : why;
   }
 
