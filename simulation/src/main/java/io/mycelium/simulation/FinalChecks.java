@@ -44,6 +44,7 @@ import io.mycelium.actors.token.TokenHash;
 import io.mycelium.actors.token.TokenReply;
 import io.mycelium.api.TaskId;
 import io.mycelium.testbed.Checker;
+import io.mycelium.testbed.LoggedEvent;
 import io.mycelium.testbed.Observation;
 import java.util.List;
 import java.util.Map;
@@ -198,9 +199,12 @@ final class FinalChecks {
   }
 
   void checkLog() {
-    Observation fleet =
-        new Observation(journal.log, world.clients.acknowledged, Map.of(), live, Map.of());
+    // An instance that sealing has removed counts nothing; its leases ended with its node.
+    List<LoggedEvent> kept =
+        journal.log.stream().filter(event -> journal.highest(event.entity()) > 0).toList();
     for (Checker checker : SHARED) {
+      List<LoggedEvent> log = checker == Checker.REFERENCE_COUNTS ? kept : journal.log;
+      var fleet = new Observation(log, world.clients.acknowledged, Map.of(), live, Map.of());
       checker.violations(fleet).stream()
           .sorted()
           .forEach(detail -> world.safety.broken(new Violation(checker.name(), detail)));

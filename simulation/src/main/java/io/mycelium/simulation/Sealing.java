@@ -1,11 +1,13 @@
 package io.mycelium.simulation;
 
 import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.sealing.SealedRemoval;
@@ -94,8 +96,16 @@ final class Sealing implements EventRemoval {
     } else if (Retained.is(ItemPageActor.KEY, id)) {
       world.stores.pageRemoved(id);
     }
+    world.safety.require(
+        Retained.nodeOf(id).filter(this::isInFleet).isEmpty(),
+        "NEEDED_STAYS",
+        () -> id + " is removed while its node is in the fleet");
     bases.remove(id);
     world.journal.remove(id);
+  }
+
+  private boolean isInFleet(String node) {
+    return world.journal.fleet.of(FleetSupervisor.ID).nodes().containsKey(new NodeId(node));
   }
 
   private void removeTask(TaskState.Order order) {
