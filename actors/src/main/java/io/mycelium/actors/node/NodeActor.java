@@ -174,12 +174,16 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
     }
   }
 
-  /** A lost node may never return, and its next start recovers the drain. */
+  /** The entity may go on in another process, and this one would not learn of a resumption. */
   @Override
   protected void stopped(NodeState state) {
-    if (state.lost()) {
-      drains.set(node, false);
-    }
+    drains.set(node, false);
+  }
+
+  /** An entity that is stopped while it waits for its restart gets no signal. */
+  @Override
+  protected void restarting() {
+    drains.set(node, false);
   }
 
   private void tellOfStart(NodeState state) {
