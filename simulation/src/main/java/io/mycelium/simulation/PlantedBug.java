@@ -93,7 +93,7 @@ enum PlantedBug {
               "--no-shrink",
               "--seed=" + seed,
               "--minutes=" + minutes,
-              "--workers=" + (bug == REMOVED_WORKER_STAYS_LISTED));
+              "--workers=" + bug.needsWorkers());
       boolean isFound = output.stream().anyMatch(line -> line.contains(" breaks "));
       found += isFound ? 1 : 0;
       print.accept(bug + (isFound ? ": found" : ": NOT FOUND"));
@@ -103,6 +103,10 @@ enum PlantedBug {
     }
     print.accept("%d of %d planted bugs were found.".formatted(found, values().length));
     return found == values().length;
+  }
+
+  private boolean needsWorkers() {
+    return this == REMOVED_WORKER_STAYS_LISTED || this == LOST_NODE_GRANTS_LEASES;
   }
 
   /** Compiles the edited source into a folder. */
