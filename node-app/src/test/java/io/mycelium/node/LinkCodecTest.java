@@ -78,6 +78,15 @@ final class LinkCodecTest {
                     CallbackRef.nobody()));
   }
 
+  @Test
+  void value_whoseTypeIsNamedByBytes_isRefused() {
+    byte[] arrayOfEmptyBytes = {(byte) 0x81, 0x40};
+
+    assertThatThrownBy(() -> LinkCodec.read(arrayOfEmptyBytes, RunnerReport.class))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("2 bytes are no RunnerReport");
+  }
+
   private static Object read(String json, Class<?> type) throws IOException {
     byte[] bytes = CBOR.writeValueAsBytes(Json.MAPPER.readTree(json));
     return LinkCodec.readComplete(bytes, type, CallbackRef.nobody());

@@ -126,7 +126,7 @@ public final class LinkCodec {
         return value;
       }
       throw new IOException("it is null");
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       // The parser's message may quote a secret.
       throw new IllegalArgumentException(
           "%d bytes are no %s of this version (%s)"
