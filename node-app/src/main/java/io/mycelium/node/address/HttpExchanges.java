@@ -16,6 +16,7 @@ import org.eclipse.jetty.http.HttpVersion;
 final class HttpExchanges {
   private static final int MAX_HEAD_BYTES = 32 << 10;
   private static final int MAX_PIPELINED = 256;
+  private static final char DELETE = 0x7f;
 
   /** For each unanswered request, whether its method is HEAD. */
   private final Deque<Boolean> unanswered = new ArrayDeque<>();
@@ -117,6 +118,8 @@ final class HttpExchanges {
       following &=
           version == HttpVersion.HTTP_1_1
               && !method.equals("CONNECT")
+              // Jetty refuses this character only if the request's line arrives in pieces.
+              && uri.indexOf(DELETE) < 0
               && unanswered.size() <= MAX_PIPELINED;
     }
   }

@@ -1,5 +1,6 @@
 package io.mycelium.node.address;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -75,5 +77,14 @@ final class HttpExchangesTest {
       }
     }
     return states;
+  }
+
+  @Test
+  void request_withDeleteInItsTarget_endsTheFollowingAlsoIfItIsNotCut() {
+    HttpExchanges whole = new HttpExchanges();
+    whole.fromClient("GET /\177 HTTP/1.1\r\nHost: example\r\n\r\n".getBytes(ISO_8859_1));
+    whole.fromReplica("HTTP/1.1 204 No Content\r\n\r\n".getBytes(ISO_8859_1));
+
+    assertThat(whole.isBetweenRequests()).isFalse();
   }
 }
