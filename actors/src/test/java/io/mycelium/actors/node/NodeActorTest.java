@@ -166,6 +166,33 @@ class NodeActorTest {
   }
 
   @Test
+  void drain_whileTheEntityCannotRecover_isForgottenInItsProcess() {
+    start("p1");
+    drain(true);
+    TestProbe<NodeReply> replies = ACTORS.createTestProbe();
+    Drains ofProcess = new Drains();
+    var entity =
+        ACTORS.spawn(
+            NodeActor.create(
+                NODE,
+                new ShardedInstances(NODE, entities),
+                ofProcess,
+                InstantSource.fixed(Instant.EPOCH)));
+    replies.awaitAssert(() -> assertThat(ofProcess.holds(NODE)).isTrue());
+    try {
+      node.persistenceTestKit().failNextNOps(Integer.MAX_VALUE);
+
+      entity.tell(new NodeCommand.SetDrained(false, CAUSE, replies.ref()));
+
+      replies.awaitAssert(() -> assertThat(ofProcess.holds(NODE)).isFalse());
+    } finally {
+      ACTORS.stop(entity);
+      node.persistenceTestKit().resetPolicy();
+    }
+    assertThat(node.restart().state().state().drained()).isTrue();
+  }
+
+  @Test
   void registration_beforeTheFirstStart_isRefused() {
     node.runCommand(new NodeCommand.Register(SEARCH));
 
