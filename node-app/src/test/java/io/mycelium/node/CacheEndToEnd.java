@@ -78,7 +78,7 @@ final class CacheEndToEnd {
         "bundle", "create", prepared.toString(), "--key", key, "-o", bundle, "--retention", "1h");
     program.done("release", "delegate", component, temp.resolve("publisher.pub").toString());
     assertThat(program.done("release", "publish", bundle, "--key", key))
-        .contains("release policy %s manual".formatted(component));
+        .contains("Each node uses %s from its next task.".formatted(VERSION));
   }
 
   private void use(String component) throws Exception {
