@@ -184,7 +184,7 @@ final class CopyKeeper implements Runnable {
       throws IOException, InterruptedException {
     replaced.keep(blocks);
     String doubt =
-        "a rebuild has replaced blocks on %s by ones that had no checksums; 'mycelium volume recover %s --from %s --put-back %d' undoes that"
+        "a rebuild has replaced blocks on %s by ones that no checksum proves, as after a power loss during writes; 'mycelium volume recover %s --from %s --put-back %d' undoes that"
             .formatted(node, volume.name(), storage.self(), replaced.number());
     for (long offset : blocks.keySet()) {
       if (!known().damage().doubt().text().equals(doubt) && !primary.disk().isProven(offset)) {

@@ -54,7 +54,6 @@ public record ChecksumFiles(VolumeFiles files) {
     }
     install(label.id());
     Optional<Checksums> made = existing(label, true);
-    made.filter(_ -> found.isEmpty()).ifPresent(Checksums::markNew);
     if (wasDamaged) {
       files.log().warn("%s was damaged, and is made anew".formatted(of(label.id())));
       made.ifPresent(Checksums::countRestored);

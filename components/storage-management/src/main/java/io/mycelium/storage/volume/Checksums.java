@@ -45,7 +45,6 @@ public final class Checksums implements Closeable {
   private final AtomicLong failures = new AtomicLong();
   private volatile ChecksumHeader header;
   private volatile BitSet unknown;
-  private volatile boolean isNew;
 
   /** The last label that has reached the copy for certain. */
   private ChecksumHeader.Stamp written;
@@ -174,17 +173,9 @@ public final class Checksums implements Closeable {
     return secondEntry == sum || secondEntry == ~sum;
   }
 
-  /** Notes that the copy had no checksums before this file was opened. */
-  public void markNew() {
-    isNew = true;
-  }
-
-  /**
-   * Whether a checked page may have been damaged while the copy had no checksums. A page that was
-   * adopted after a crash does not count: it was most likely being written.
-   */
+  /** Whether a checked page may have been damaged before it got its checksum. */
   public boolean isAdopted(long offset) throws IOException {
-    return isNew && entries(1, offset, 1)[0] == ~entries(0, offset, 1)[0];
+    return entries(1, offset, 1)[0] == ~entries(0, offset, 1)[0];
   }
 
   /** The marked ones of these pages. */

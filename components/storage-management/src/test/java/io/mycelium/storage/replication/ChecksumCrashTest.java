@@ -199,7 +199,7 @@ class ChecksumCrashTest {
   }
 
   @Test
-  void adoptedPage_raisesNoDoubtAfterACrash_butInNewChecksumsUntilItIsWritten() throws Exception {
+  void damage_inARegionThatWasDirtyAtACrash_isNotProven_untilItIsWritten() throws Exception {
     Request write =
         new Request(
             Nbd.WRITE,
@@ -215,8 +215,6 @@ class ChecksumCrashTest {
 
     assertThat(failing(copy).stream()).isEmpty();
     assertThat(reopened.takeRestored()).isZero();
-    assertThat(copy.isProven(START)).isTrue();
-    reopened.markNew();
     assertThat(copy.isProven(START)).isFalse();
     assertThat(copy.isProven(START + PAGE)).isTrue();
     var _ = copy.execute(write);
