@@ -36,7 +36,7 @@ public final class JournalLoss {
   /** The loss of an event that {@code witness} has seen, with its remedies. */
   public static String describe(String index, String witness) {
     return ("the journal has lost event %s, which %s has seen: a standby that lacked it was promoted, or the database was restored;"
-            + " put the server that has it back and start the node, or go on without it after 'mycelium journal accept-restore' on this machine")
+            + " go on without it after 'mycelium journal accept-restore' on this machine, or, unless other members have written on since, put the server that has it back and start the node")
         .formatted(index, witness);
   }
 }
