@@ -64,6 +64,7 @@ public final class FileFolder {
   private final Path root;
   private final InstantSource clock;
   private final FileQuota quota;
+  private final FileDeletions deletions;
   private final FreshlyVerified fresh;
   private final boolean forcesGroups;
   private final String draftPrefix = "drafts/" + UUID.randomUUID() + "-";
@@ -75,6 +76,7 @@ public final class FileFolder {
     this.root = root;
     this.clock = clock;
     this.quota = new FileQuota(root, limits, freeSpace);
+    this.deletions = new FileDeletions(root);
     this.fresh = new FreshlyVerified(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
     try {
       FileTree.delete(root.resolve("drafts"));
@@ -234,6 +236,7 @@ public final class FileFolder {
   private synchronized void place(Verified verified) throws IOException {
     StoredFile file = verified.copy().file();
     Optional<FileCopy> before = find(file.digest());
+    deletions.forget(file.digest());
     AtomicFile.rename(verified.draft(), path(file.digest()));
     quota.added(file.sizeBytes());
     before.ifPresent(
@@ -414,6 +417,19 @@ public final class FileFolder {
     }
   }
 
+  /** Call it before the files that were last kept up to this time are removed. */
+  public void noteExpiry(long oldestMs) {
+    deletions.expire(oldestMs, nowMs());
+  }
+
+  /** Like {@link #remove}, for a copy that has not expired and that the fleet can do without. */
+  public synchronized void removeSurplus(FileCopy listed) {
+    remove(listed);
+    if (attributes(listed.file().digest()).isEmpty()) {
+      deletions.note(listed.file().digest(), nowMs());
+    }
+  }
+
   /** Deletes a copy, unless it is in use or was renewed since it was listed. */
   public synchronized void remove(FileCopy listed) {
     Digest digest = listed.file().digest();
@@ -433,7 +449,12 @@ public final class FileFolder {
   public synchronized void erase(Digest digest, long untilMs) {
     try {
       Optional<BasicFileAttributes> now = attributes(digest);
-      if (now.isPresent() && now.get().lastModifiedTime().toMillis() <= untilMs) {
+      if (now.isPresent() && now.get().lastModifiedTime().toMillis() > untilMs) {
+        return;
+      }
+      // Also without a copy, since the backups may keep one that this node has lost.
+      deletions.note(digest, nowMs());
+      if (now.isPresent()) {
         delete(digest, now.get().size());
         DurableFile.force(path(digest).resolveSibling(""));
       }

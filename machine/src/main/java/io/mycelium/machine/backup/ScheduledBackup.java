@@ -142,6 +142,8 @@ public final class ScheduledBackup {
     check();
     requireOwner(owner);
     Path file = folder.commit(time, lacks.isEmpty() && components.hasAll());
+    // These files are in the backup, so no older one has to stay for them.
+    shared.vanishedFiles().ifPresent(lacks::add);
     LastBackup.record(fleet.root(), time);
     components.recordUnsaved();
     return new Taken(

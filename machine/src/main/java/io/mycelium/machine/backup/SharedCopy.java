@@ -54,6 +54,9 @@ final class SharedCopy {
   /** The sealed files of which neither this machine nor the folder has a copy. */
   private final List<Path> elsewhere = new ArrayList<>();
 
+  /** The stored files that are gone before their time, for which it lists an earlier copy. */
+  private long vanishedFiles;
+
   private long listed;
   private long copied;
   private long copiedBytes;
@@ -85,24 +88,43 @@ final class SharedCopy {
   void writeTo(OutputStream list, boolean storedFiles, Supplier<List<Path>> absentArchives)
       throws IOException {
     for (Path file : FleetBackup.unchanging(fleet)) {
-      add(file, null, list);
+      var _ = add(file, null, list);
     }
     for (Path archive : absentArchives.get()) {
       addAbsent(archive, list);
     }
-    for (String node : storedFiles ? fleet.nodeNames() : List.<String>of()) {
+    if (storedFiles) {
+      addStored(list);
+    }
+    shared.force();
+  }
+
+  private void addStored(OutputStream list) throws IOException {
+    VanishedFiles vanished = new VanishedFiles(fleet);
+    for (String node : fleet.nodeNames()) {
       Path files = new NodeFolders(fleet.node(node)).files();
       for (int group = 0; group < FileFolder.GROUPS; group++) {
         for (Path file :
             ComponentArchives.list(files.resolve(HexFormat.of().toHexDigits((byte) group)))) {
           String name = String.valueOf(file.getFileName());
-          if (DIGEST.matcher(name).matches()) {
-            add(file, new Digest(name), list);
+          if (DIGEST.matcher(name).matches() && add(file, new Digest(name), list)) {
+            vanished.found(new Digest(name));
           }
         }
       }
     }
-    shared.force();
+    for (Path last : folder.backups().stream().limit(1).toList()) {
+      vanished.forEach(
+          last,
+          entry -> {
+            if (shared.check(entry, isScrubbed(entry.digest()))) {
+              write(entry, list);
+              vanishedFiles++;
+            } else {
+              lost.add(fleet.root().resolve(entry.name()));
+            }
+          });
+    }
   }
 
   /**
@@ -140,17 +162,20 @@ final class SharedCopy {
     }
   }
 
-  private void add(Path file, @Nullable Digest named, OutputStream list) throws IOException {
+  /** Returns whether the file was still there. */
+  private boolean add(Path file, @Nullable Digest named, OutputStream list) throws IOException {
     try {
       Optional<SharedEntry> entry = share(file, named);
       if (entry.isPresent()) {
         write(entry.get(), list);
       }
+      return true;
     } catch (NoSuchFileException e) {
       // A file may expire, or be erased or withdrawn, during the backup.
       if (Files.exists(file)) {
         throw e;
       }
+      return false;
     }
   }
 
@@ -247,7 +272,7 @@ final class SharedCopy {
     return HexFormat.fromHexDigits(digest.hex(), 0, 2) % SCRUB_PARTS == scrubbed;
   }
 
-  /** The omissions of the files that are damaged on each node of this machine that has them. */
+  /** The omissions of the files of which no node of this machine has a good copy any more. */
   List<String> omissions() {
     List<String> omissions = new ArrayList<>();
     if (!lost.isEmpty()) {
@@ -260,6 +285,16 @@ final class SharedCopy {
               .formatted(replaced.size(), first.getKey(), first.getValue()));
     }
     return omissions;
+  }
+
+  /** The report of the stored files that only the backups still have for this machine. */
+  Optional<String> vanishedFiles() {
+    return Optional.of(vanishedFiles)
+        .filter(count -> count > 0)
+        .map(
+            count ->
+                "new copies of %d stored files that this machine has lost, and has earlier ones until they expire: restore it into an empty folder and copy nodes/NODE/files from there into the stopped node, or give them up: set the schedule with --no-files, and then with --files again"
+                    .formatted(count));
   }
 
   /** The omission of the sealed files that this machine does not have yet, or no longer. */

@@ -155,7 +155,8 @@ record SharedFolder(Path root) {
     }
   }
 
-  private static long key(String hex) {
+  /** The first eight bytes of a digest. */
+  static long key(String hex) {
     return HexFormat.fromHexDigitsToLong(hex, 0, KEY_DIGITS);
   }
 }

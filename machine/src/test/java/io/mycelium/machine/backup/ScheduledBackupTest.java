@@ -8,6 +8,8 @@ import io.mycelium.actors.schedule.CronLine;
 import io.mycelium.audit.proof.SealEvent;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FinishedFiles;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -129,6 +131,18 @@ final class ScheduledBackupTest {
     return write("nodes/%s/files/%s/%s".formatted(node, hex.substring(0, 2), hex), text);
   }
 
+  private FileFolder filesOf(String node) {
+    return new FileFolder(
+        fleet.node(node).resolve("files"),
+        new FileLimits(1 << 20, 0, Duration.ofDays(14), Duration.ZERO),
+        _ -> Long.MAX_VALUE,
+        InstantSource.fixed(NOW));
+  }
+
+  private void erase(String node, String text) {
+    filesOf(node).erase(digest(text), Long.MAX_VALUE);
+  }
+
   private static Digest digest(String text) {
     return Digest.of(text.getBytes(StandardCharsets.UTF_8));
   }
@@ -181,10 +195,10 @@ final class ScheduledBackupTest {
   @Test
   void oldBackups_leaveWithTheirFiles_butNothingThatIsTheOperators() throws Exception {
     BackupPlan plan = set(fleet, 1, false);
-    Path wanted = store("node-1", "wanted");
+    store("node-1", "wanted");
     Path pinned = Files.copy(run(fleet).file(), plan.place().resolve("before-upgrade"));
-    Files.delete(wanted);
-    Path erased = store("node-1", "erased");
+    erase("node-1", "wanted");
+    store("node-1", "erased");
     Path lost = write("archive/lost", "still in the log");
     Path expired = write("archive/expired", "no longer in the log");
     run(fleet);
@@ -196,7 +210,7 @@ final class ScheduledBackupTest {
             Files.writeString(plan.place().resolve("mine.backup"), "mine"),
             Files.writeString(shared(plan, "erased").resolveSibling("notes"), "mine"),
             pinned);
-    Files.delete(erased);
+    erase("node-1", "erased");
 
     Path last = run(fleet).file();
 
@@ -206,6 +220,40 @@ final class ScheduledBackupTest {
     assertThat(shared(plan, "still in the log")).exists();
     assertThat(shared(plan, "wanted")).exists();
     assertThat(foreign).allMatch(Files::exists);
+  }
+
+  @Test
+  void storedFiles_thatVanish_stayInEachBackup_untilTheyReturnAreErasedOrExpire() throws Exception {
+    BackupPlan plan = set(fleet, 1, false);
+    List<String> texts = List.of("returns", "erased", "expires", "on another node");
+    for (String text : texts) {
+      Files.setLastModifiedTime(store("node-1", text), FileTime.from(NOW));
+    }
+    store("node-2", "on another node");
+    run(fleet);
+    FileTree.delete(fleet.node("node-1").resolve("files"));
+    filesOf("node-1").noteExpiry(NOW.minusSeconds(1).toEpochMilli());
+
+    run(fleet);
+    ScheduledBackup.Taken third = run(fleet);
+
+    assertThat(backups(plan)).containsExactly(third.file());
+    Path restored = temp.resolve("restored");
+    FleetRestore.into(third.file(), restored, _ -> {});
+    assertThat(FinishedFiles.below(restored.resolve("nodes/node-1/files")))
+        .map(Files::readString)
+        .containsExactlyInAnyOrder("returns", "erased", "expires");
+    assertThat(health(fleet).lacks()).contains("3 stored files that this machine has lost");
+
+    store("node-1", "returns");
+    erase("node-1", "erased");
+    assertThat(run(fleet).lacks()).singleElement().asString().contains("1 stored files");
+
+    filesOf("node-1").noteExpiry(NOW.toEpochMilli());
+    assertThat(run(fleet).lacks()).isEmpty();
+    assertThat(texts)
+        .filteredOn(text -> Files.exists(shared(plan, text)))
+        .containsExactly("returns", "on another node");
   }
 
   @Test

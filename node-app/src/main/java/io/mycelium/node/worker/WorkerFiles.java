@@ -224,6 +224,7 @@ public final class WorkerFiles implements FileStore {
 
   /** Deletes the files that were last stored or fetched before this time. Blocks. */
   public void expire(Instant oldest) {
+    folder.noteExpiry(oldest.toEpochMilli());
     delete(copy -> copy.keptAtMs() <= oldest.toEpochMilli());
     unsent.removeIf(digest -> folder.find(digest).isEmpty());
   }

@@ -117,7 +117,7 @@ public final class FileKeeper {
         IntStream.range(0, FileFolder.GROUPS).allMatch(group -> folder.list(group).isEmpty())
             ? Optional.empty()
             : needed.get();
-    long oldestMs = settled.ago(limits.retention()).toEpochMilli();
+    long oldestMs = beginExpiry();
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
       List<FileCopy> own = folder.list(group);
@@ -138,6 +138,13 @@ public final class FileKeeper {
               .count();
     }
     return failed;
+  }
+
+  /** Returns the latest start of a retention that is over, and records it for the backups. */
+  private long beginExpiry() {
+    long oldestMs = settled.ago(limits.retention()).toEpochMilli();
+    folder.noteExpiry(oldestMs);
+    return oldestMs;
   }
 
   private FilePeers.Survey survey(List<FileCopy> own) {
@@ -193,13 +200,13 @@ public final class FileKeeper {
       uploads.dropIdle(IDLE_UPLOAD);
       Optional<Set<Digest>> open = needed.get();
       FileNodes nodes = peers.nodes().get();
-      long oldestMs = settled.ago(limits.retention()).toEpochMilli();
+      long oldestMs = beginExpiry();
       for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {
         List<FileCopy> own = folder.list(group);
         FilePeers.Survey survey = survey(own);
         for (FileCopy copy : own) {
           if (nodes.isSurplus(copy.file().digest(), survey.holders(copy.file()))) {
-            folder.remove(copy);
+            folder.removeSurplus(copy);
           } else {
             var _ = retained(copy, survey, open, oldestMs);
           }

@@ -1,0 +1,93 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.Digest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The record of the stored files that a node may have deleted on purpose, by which a backup tells
+ * them from lost ones. It consists of empty files in the folder {@code deleted}: the modification
+ * time of {@code expired} is the latest start of a retention that has ended, and each other file
+ * stands for one that was deleted earlier than that.
+ *
+ * <p>No deletion waits for this record. Without it, a backup only keeps a file for longer.
+ *
+ * @param root the root of the node's {@link FileFolder}
+ */
+public record FileDeletions(Path root) {
+  private static final Logger LOG = LoggerFactory.getLogger(FileDeletions.class);
+  private static final int NAME_DIGITS = 32;
+
+  private Path folder() {
+    return root.resolve("deleted");
+  }
+
+  private Path expired() {
+    return folder().resolve("expired");
+  }
+
+  private Path path(Digest digest) {
+    return folder().resolve(digest.hex().substring(0, NAME_DIGITS));
+  }
+
+  /** Records that a file is deleted before its retention ends. */
+  void note(Digest digest, long nowMs) {
+    try {
+      touch(path(digest), nowMs);
+    } catch (IOException e) {
+      LOG.warn("backups may keep the deleted file {} until it expires: {}", digest, e.toString());
+    }
+  }
+
+  /** Records that a file is stored again. */
+  void forget(Digest digest) throws IOException {
+    Files.deleteIfExists(path(digest));
+  }
+
+  /** Records that the files which were last kept up to {@code oldestMs} may be deleted. */
+  void expire(long oldestMs, long nowMs) {
+    try {
+      // A longer retention brings no file back, so the time only moves back if it can't be right.
+      long beforeMs = modifiedMs(expired());
+      boolean isWrong = beforeMs > nowMs - FileLimits.MIN_RETENTION.toMillis();
+      touch(expired(), isWrong ? oldestMs : Math.max(beforeMs, oldestMs));
+      try (Stream<Path> notes = Files.list(folder())) {
+        for (Path note : (Iterable<Path>) notes::iterator) {
+          if (!note.equals(expired()) && modifiedMs(note) <= oldestMs) {
+            Files.deleteIfExists(note);
+          }
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("backups may keep expired files: {}", e.toString());
+    }
+  }
+
+  /** Whether the node may have deleted a file whose retention began at this time or later. */
+  public boolean explains(Digest digest, long keptAtMs) throws IOException {
+    return Files.exists(path(digest)) || keptAtMs <= modifiedMs(expired());
+  }
+
+  private void touch(Path file, long timeMs) throws IOException {
+    if (Files.notExists(file)) {
+      Files.createDirectories(folder());
+      Files.write(file, new byte[0]);
+    }
+    Files.setLastModifiedTime(file, FileTime.fromMillis(Math.max(0, timeMs)));
+  }
+
+  private static long modifiedMs(Path file) throws IOException {
+    try {
+      return Files.getLastModifiedTime(file).toMillis();
+    } catch (NoSuchFileException _) {
+      return Long.MIN_VALUE;
+    }
+  }
+}
