@@ -15,27 +15,18 @@ import java.util.TreeMap;
 record Footprint(List<Long> processes, Map<String, Long> amounts) {
   /** By how much an amount may grow in a part, by the end of its name. */
   private static final Map<String, Long> MARGINS =
-      Map.of(
-          "heap KiB",
-          8_192L,
-          "resident KiB",
-          98_304L,
-          "threads",
-          16L,
-          "descriptors",
-          16L,
-          "files KiB",
-          1_024L,
-          "logs KiB",
-          4_096L,
-          "outputs KiB",
-          1_024L,
-          "Raft KiB",
-          8_192L,
-          "journal KiB",
-          32_768L,
-          "commit log KiB",
-          32_768L);
+      Map.ofEntries(
+          Map.entry("heap KiB", 8_192L),
+          Map.entry("resident KiB", 98_304L),
+          Map.entry("threads", 16L),
+          Map.entry("descriptors", 16L),
+          Map.entry("files KiB", 1_024L),
+          Map.entry("logs KiB", 4_096L),
+          Map.entry("outputs KiB", 1_024L),
+          Map.entry("views KiB", 16_384L),
+          Map.entry("Raft KiB", 8_192L),
+          Map.entry("journal KiB", 32_768L),
+          Map.entry("commit log KiB", 32_768L));
 
   /** The histogram follows a full collection. It is kept, because it explains a growth. */
   private static final String OF_A_JVM =
@@ -49,8 +40,9 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
       """;
 
   /**
-   * Logs, outputs, and the files of Raft and of the store grow with the work, so they are counted
-   * apart. One unpacked slot of each component is left out, since it may be loaded or not.
+   * Logs, outputs, saved views, and the files of Raft and of the store grow with the work, so they
+   * are counted apart. One unpacked slot of each component is left out, since it may be loaded or
+   * not.
    */
   private static final String OF_A_DISK =
       """
@@ -59,7 +51,7 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
         slot = name = substr($0, RSTART, RLENGTH); sub(/[0-9]+\\/$/, "", name)
         if (!(name in first)) first[name] = slot
         if (first[name] == slot) next }
-        { kind = /cassandra\\/data\\// ? "journal" : /cassandra\\/|\\/pg_wal\\// ? "commit log" : /postgres\\/data\\// ? "journal" : /\\/raft\\// ? "Raft" : /\\.log|\\/logs\\// ? "logs" : /\\/nodes\\/[^\\/]*\\/files\\// ? "outputs" : "files"
+        { kind = /cassandra\\/data\\// ? "journal" : /cassandra\\/|\\/pg_wal\\// ? "commit log" : /postgres\\/data\\// ? "journal" : /\\/raft\\// ? "Raft" : /\\.log|\\/logs\\// ? "logs" : /\\/nodes\\/[^\\/]*\\/files\\// ? "outputs" : /\\/(tasks|timeline|audit)\\.cache/ ? "views" : "files"
         sum[kind] += $1 } END { for (kind in sum) print kind " KiB=" sum[kind] }' "$2"
       """;
 
