@@ -192,11 +192,18 @@ final class TaskRun implements TaskContext, RunningTask {
 
   @Override
   public boolean cancelled() {
-    return cancelled.getCount() == 0;
+    if (cancelled.getCount() > 0) {
+      return false;
+    }
+    // INVARIANT: cancel holds this lock until it has interrupted the thread. A later interrupt
+    // would hit the component's clean-up.
+    synchronized (this) {
+      return true;
+    }
   }
 
   @Override
   public boolean awaitCancelled(Duration atMost) throws InterruptedException {
-    return cancelled.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
+    return cancelled.await(atMost.toNanos(), TimeUnit.NANOSECONDS) && cancelled();
   }
 }
