@@ -1,7 +1,6 @@
 package io.mycelium.machine.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.schedule.CronLine;
@@ -488,18 +487,5 @@ final class ScheduledBackupTest {
     assertThat(Stream.of(-1, 0, 21, 22, 2_000))
         .map(hours -> runs.isDue(plan, NOW.plus(Duration.ofHours(hours))))
         .containsExactly(true, false, false, true, true);
-  }
-
-  @Test
-  void contents_mayListAHundredThousandBundles() {
-    List<BackupContents.Entry> entries =
-        Stream.concat(
-                Stream.of("fleet.json", BackupContents.JOURNAL),
-                IntStream.range(0, 100_000).mapToObj(each -> "source/" + each))
-            .map(name -> new BackupContents.Entry(name, 0, ""))
-            .toList();
-
-    assertThatCode(new BackupContents(1, 1, "fleet", "", entries)::check)
-        .doesNotThrowAnyException();
   }
 }

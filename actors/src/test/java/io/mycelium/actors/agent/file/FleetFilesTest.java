@@ -11,7 +11,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
-import io.mycelium.distribution.file.FileDeletions;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
@@ -388,62 +387,6 @@ final class FleetFilesTest {
     assertThat(refusals)
         .hasSize(2)
         .allMatch(message -> message.contains("raise mycelium.files.max-bytes"));
-  }
-
-  @Test
-  void deletions_explainSurplusAndExpiredCopies_andDoNotPileUp() throws IOException {
-    List<Node> nodes =
-        Stream.of("a", "b", "c").map(name -> fleet.start(name, "host", 4096)).toList();
-    StoredFile file = keep(nodes.getFirst(), bytes(9));
-    nodes.forEach(node -> node.files.fetch(file, Progress.NONE));
-    long keptAtMs = nodes.getFirst().folder.nowMs();
-    fleet.after(FileFolder.IN_USE.multipliedBy(2));
-
-    nodes.forEach(node -> node.keeper.makeRoom(() -> false));
-
-    assertThat(fleet.holders(file)).hasSize(2);
-    for (Node node : nodes) {
-      assertThat(new FileDeletions(node.directory).explains(file.digest(), keptAtMs))
-          .isNotEqualTo(node.has(file));
-    }
-    fleet.after(FileFleet.RETENTION);
-    for (Node node : nodes) {
-      assertThat(new FileDeletions(node.directory).explains(file.digest(), keptAtMs)).isTrue();
-      assertThat(node.directory.resolve("deleted").toFile().list()).containsExactly("expired");
-    }
-  }
-
-  @Test
-  void deletions_keepTheirExpiryUnderALongerRetention_butNotOneOfAWrongClock() throws IOException {
-    Node node = fleet.start("a");
-    FileDeletions deletions = new FileDeletions(node.directory);
-    Digest digest = nameOf(bytes(9)).digest();
-    long nowMs = node.folder.nowMs();
-    long dayMs = Duration.ofDays(1).toMillis();
-    node.folder.noteExpiry(nowMs - dayMs);
-    node.folder.noteExpiry(nowMs - 9 * dayMs);
-    assertThat(deletions.explains(digest, nowMs - dayMs)).isTrue();
-
-    fleet.after(Duration.ofDays(200));
-    fleet.after(Duration.ofDays(-200));
-
-    assertThat(deletions.explains(digest, nowMs)).isFalse();
-  }
-
-  @Test
-  void deletions_explainAnErasedFile_untilItIsStoredAgain() throws IOException {
-    Node node = fleet.start("a");
-    FileDeletions deletions = new FileDeletions(node.directory);
-    byte[] content = bytes(9);
-    Digest digest = keep(node, content).digest();
-    long nowMs = node.folder.nowMs();
-
-    node.folder.erase(digest, nowMs - 1);
-    assertThat(deletions.explains(digest, nowMs)).as("stored after the erasure").isFalse();
-    node.folder.erase(digest, nowMs);
-    assertThat(deletions.explains(digest, nowMs)).isTrue();
-    keep(node, content);
-    assertThat(deletions.explains(digest, nowMs)).isFalse();
   }
 
   @Test

@@ -1,0 +1,104 @@
+package io.mycelium.actors.agent.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.agent.file.FileFleet.Node;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileDeletions;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.StoredFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FileDeletionsTest {
+  private static final ActorTestKit ACTORS = ActorTestKit.create();
+
+  private final Path temp;
+  private final FileFleet fleet;
+
+  FileDeletionsTest(@TempDir Path temp) {
+    this.temp = temp;
+    this.fleet = new FileFleet(ACTORS, temp);
+  }
+
+  @AfterEach
+  void stopNodes() {
+    fleet.close();
+  }
+
+  @AfterAll
+  static void stopActors() {
+    ACTORS.shutdownTestKit();
+  }
+
+  private StoredFile keep(Node node) throws IOException {
+    StoredFile file = node.files.add(Files.writeString(temp.resolve("output"), "output"));
+    node.files.keep(List.of(file));
+    return file;
+  }
+
+  @Test
+  void deletions_explainSurplusAndExpiredCopies_andDoNotPileUp() throws IOException {
+    List<Node> nodes =
+        Stream.of("a", "b", "c").map(name -> fleet.start(name, "host", 4096)).toList();
+    StoredFile file = keep(nodes.getFirst());
+    nodes.forEach(node -> node.files.fetch(file, Progress.NONE));
+    long keptAtMs = nodes.getFirst().folder.nowMs();
+    fleet.after(FileFolder.IN_USE.multipliedBy(2));
+
+    nodes.forEach(node -> node.keeper.makeRoom(() -> false));
+
+    assertThat(fleet.holders(file)).hasSize(2);
+    for (Node node : nodes) {
+      assertThat(new FileDeletions(node.directory).explains(file.digest(), keptAtMs))
+          .isNotEqualTo(node.has(file));
+    }
+    fleet.after(FileFleet.RETENTION);
+    for (Node node : nodes) {
+      assertThat(new FileDeletions(node.directory).explains(file.digest(), keptAtMs)).isTrue();
+      assertThat(node.directory.resolve("deleted").toFile().list()).containsExactly("expired");
+    }
+  }
+
+  @Test
+  void deletions_keepTheirExpiryUnderALongerRetention_butNotOneOfAWrongClock() throws IOException {
+    Node node = fleet.start("a");
+    FileDeletions deletions = new FileDeletions(node.directory);
+    Digest digest = Digest.of(new byte[1]);
+    long nowMs = node.folder.nowMs();
+    long dayMs = Duration.ofDays(1).toMillis();
+    node.folder.noteExpiry(nowMs - dayMs);
+    node.folder.noteExpiry(nowMs - 9 * dayMs);
+    assertThat(deletions.explains(digest, nowMs - dayMs)).isTrue();
+
+    fleet.after(Duration.ofDays(200));
+    fleet.after(Duration.ofDays(-200));
+
+    assertThat(deletions.explains(digest, nowMs)).isFalse();
+  }
+
+  @Test
+  void deletions_explainAnErasedFile_untilItIsStoredAgain() throws IOException {
+    Node node = fleet.start("a");
+    FileDeletions deletions = new FileDeletions(node.directory);
+    Digest digest = keep(node).digest();
+    long nowMs = node.folder.nowMs();
+
+    node.folder.erase(digest, nowMs - 1);
+    assertThat(deletions.explains(digest, nowMs)).as("stored after the erasure").isFalse();
+    node.folder.erase(digest, nowMs);
+    assertThat(deletions.explains(digest, nowMs)).isTrue();
+    keep(node);
+    assertThat(deletions.explains(digest, nowMs)).isFalse();
+  }
+}
