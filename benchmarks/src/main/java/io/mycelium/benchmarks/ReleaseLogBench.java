@@ -62,11 +62,12 @@ final class ReleaseLogBench implements Callable<Integer> {
     PreparedBundle empty = EmptyBundle.in(options.home()).prepared();
     ReleaseStatement delegation =
         new ReleaseStatement.Delegate(NamePattern.ALL, publisher.publicKeys());
-    ReleaseLog log =
-        ReleaseLog.rootedIn(root.publicKeys())
-            .replayed(SignedStatement.sign(delegation, root.id(), root));
     Path folder = Files.createTempDirectory("mycelium-release-log");
     StatementStore store = StatementStore.open(folder);
+    // The store writes a statement only if it has all earlier ones.
+    ReleaseLog log =
+        ReleaseLog.rootedIn(root.publicKeys())
+            .replayed(SignedStatement.sign(delegation, root.id(), root), store);
     long heapBefore = usedHeap();
     long bytes = 0;
     long nanos = 0;
