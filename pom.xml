@@ -524,6 +524,14 @@
       <activation><property><name>test</name></property></activation>
       <properties><test.tags>any() | none()</test.tags></properties>
     </profile>
+    <!-- For scripts/lint-java, which asks for the jars of the linters. -->
+    <profile>
+      <id>linters</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+      </dependencies>
+    </profile>
     <!-- For ./mycelium lint. It has classes of its own, since Maven does not compile again for other options. -->
     <profile>
       <id>lint</id>

@@ -76,12 +76,13 @@ final class LauncherTest {
 
   @Test
   void lint_thatLacksAProgramOrDoesNotExist_saysWhatToDo() throws Exception {
-    FakeCheckout.script(temp.resolve("tools/mvn"), "echo \"maven $*\"");
+    FakeCheckout.script(
+        temp.resolve("tools/mvn"), "echo linter.jar >build/linters; echo 'Maven home: /maven'");
 
     assertThat(checkout.refused("lint")).contains("apt-get install shellcheck", "lint java");
     assertThat(checkout.refused("lint", "python")).contains("ruff or mypy is missing");
     assertThat(checkout.refused("lint", "jav")).contains("no linter 'jav'");
-    assertThat(checkout.done("lint", "java")).contains("-Plint");
+    assertThat(checkout.done("lint", "java")).contains("-Plint", "-cp /maven/boot/*:linter.jar");
   }
 
   @Test
