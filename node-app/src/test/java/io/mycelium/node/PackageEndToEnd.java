@@ -192,6 +192,11 @@ final class PackageEndToEnd {
     assertThat(shell.done(onWorker("status", "-o", "yaml"))).contains("worker");
     assertThat(shell.done(onWorker("doctor"))).contains("this worker reaches " + address);
     shell.done(onWorker("down"));
+    assertThat(shell.done(onWorker("journal", "accept-restore"))).contains("this worker accepts");
+    assertThat(shell.refused(onWorker("journal", "migrate")))
+        .contains("install " + CORE.getFileName());
+    assertThat(shell.refused(command(worker.resolve("bin/mycelium"), "journal", "accept-restore")))
+        .contains("install " + CORE.getFileName());
     assertThat(Files.readString(temp.resolve("home/worker/warden.log")))
         .doesNotContain("NoClassDefFoundError");
     assertThat(Files.readString(temp.resolve("home/worker/nodes/worker-1/node.log")))

@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.backup.JournalRestore;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.join.WorkerArchive;
 import io.mycelium.machine.journal.JournalLoss;
 import io.mycelium.machine.journal.JournalMove;
 import io.mycelium.machine.journal.JournalReturn;
@@ -45,6 +46,9 @@ public final class AcceptRestoreCommand extends FleetCommand {
   @Override
   public Integer call() {
     Path data = fleet.data();
+    if (!DirectoryAccess.open(data).isWorker()) {
+      WorkerArchive.refuseMember(data);
+    }
     String done = StoppedNodes.during(data, () -> accept(data, journal, reopen));
     Resource made = new Resource(data.toString(), Map.of("result", done));
     return done(made, done);
