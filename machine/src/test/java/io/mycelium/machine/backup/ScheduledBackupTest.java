@@ -246,7 +246,14 @@ final class ScheduledBackupTest {
 
     store("node-1", "returns");
     erase("node-1", "erased");
-    assertThat(run(fleet).lacks()).singleElement().asString().contains("1 stored files");
+    assertThat(run(fleet).lacks())
+        .singleElement()
+        .asString()
+        .contains("1 stored files", "restore that new backup");
+    FleetRestore.into(backups(plan).getFirst(), temp.resolve("new"), _ -> {});
+    assertThat(FinishedFiles.below(temp.resolve("new/nodes/node-1/files")))
+        .map(Files::readString)
+        .containsExactlyInAnyOrder("returns", "expires");
 
     filesOf("node-1").noteExpiry(NOW.toEpochMilli());
     assertThat(run(fleet).lacks()).isEmpty();
