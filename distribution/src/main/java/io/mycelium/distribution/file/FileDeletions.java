@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * The record of the stored files that a node may have deleted on purpose, by which a backup tells
  * them from lost ones. It consists of empty files in the folder {@code deleted}: the modification
  * time of {@code expired} is the latest start of a retention that has ended, and each other file
- * stands for one that was deleted earlier than that.
+ * stands for one that was deleted earlier than that. A file {@code DIGEST.damaged} stands for a
+ * damaged copy, and explains no absence.
  *
  * <p>No deletion waits for this record. Without it, a backup only keeps a file for longer.
  *
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public record FileDeletions(Path root) {
   private static final Logger LOG = LoggerFactory.getLogger(FileDeletions.class);
   private static final int NAME_DIGITS = 32;
+  private static final String DAMAGED = ".damaged";
 
   private Path folder() {
     return root.resolve("deleted");
@@ -41,6 +44,7 @@ public record FileDeletions(Path root) {
   void note(Digest digest, long nowMs) {
     try {
       touch(path(digest), nowMs);
+      Files.deleteIfExists(damage(digest));
     } catch (IOException e) {
       LOG.warn("backups may keep the deleted file {} until it expires: {}", digest, e.toString());
     }
@@ -49,6 +53,32 @@ public record FileDeletions(Path root) {
   /** Records that a file is stored again. */
   void forget(Digest digest) throws IOException {
     Files.deleteIfExists(path(digest));
+    Files.deleteIfExists(damage(digest));
+  }
+
+  private Path damage(Digest digest) {
+    return folder().resolve(digest.hex() + DAMAGED);
+  }
+
+  /** Records that a copy is damaged, until the file is stored again, is erased or expires. */
+  void noteDamage(Digest digest, long keptAtMs) {
+    try {
+      touch(damage(digest), keptAtMs);
+    } catch (IOException e) {
+      LOG.warn("the damage of file {} can't be recorded: {}", digest, e.toString());
+    }
+  }
+
+  /** The files whose copies were deleted for their damage. */
+  List<Digest> damaged() {
+    return Stream.ofNullable(folder().toFile().list())
+        .flatMap(Stream::of)
+        .filter(name -> name.endsWith(DAMAGED))
+        .map(name -> name.replace(DAMAGED, ""))
+        .filter(FileFolder.NAME.asMatchPredicate())
+        .sorted()
+        .map(Digest::new)
+        .toList();
   }
 
   /** Records that the files which were last kept up to {@code oldestMs} may be deleted. */

@@ -59,7 +59,7 @@ public final class FileFolder {
   private static final int MAX_HELD_BYTES = 2 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(FileFolder.class);
-  private static final Pattern NAME = Pattern.compile("[0-9a-f]{64}");
+  static final Pattern NAME = Pattern.compile("[0-9a-f]{64}");
 
   private final Path root;
   private final InstantSource clock;
@@ -386,7 +386,13 @@ public final class FileFolder {
     }
     LOG.warn("this node's copy of file {} is damaged, and is deleted", digest);
     delete(digest, read.size());
+    deletions.noteDamage(digest, read.lastModifiedTime().toMillis());
     return false;
+  }
+
+  /** The files of which this node has deleted a damaged copy that it should still have. */
+  public List<Digest> damaged() {
+    return deletions.damaged();
   }
 
   /** The digests of a file's chunks, one after the other; none if the node lacks the file. */

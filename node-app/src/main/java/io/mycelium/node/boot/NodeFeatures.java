@@ -95,7 +95,9 @@ final class NodeFeatures implements AutoCloseable {
                 transport,
                 DataPlane.copiesOnMembers(context),
                 () -> FileWiring.nodes(context, cluster),
-                () -> FileWiring.names(context)));
+                () ->
+                    FileWiring.memberNames(
+                        context, id -> roster.flatMap(known -> known.find(id)))));
     FleetFiles store = agent.files().fleet();
     this.files = new FileWiring(context, agent.files());
     this.logs = new RelayedLogs(agent.logs(), store, NodeRelay.of(context), InstantSource.system());

@@ -95,8 +95,11 @@ final class ProblemWiring {
                         queue.get().maxWaiting(),
                         features.taskMetrics.waitingInputBytes(),
                         queue.get().maxInputBytes()),
-                    Stream.concat(
-                            proof.sealingProblems().stream(), features.gateway.problems().stream())
+                    Stream.of(
+                            proof.sealingProblems(),
+                            features.gateway.problems(),
+                            CopyProblems.ofLostFiles(context.self().name(), features.files.lost()))
+                        .flatMap(List::stream)
                         .toList()),
             clock);
     this.board =

@@ -57,7 +57,7 @@ public final class ErasureWiring {
     Supplier<SealedJournal> sealed = () -> journals.log().withSealed(Instant.MAX);
     Targets targets =
         new Targets(new EntityEvents(archived), plans, keys, new Namesakes(archived, sealed));
-    Supplier<Set<NodeId>> known = () -> store.peers().names().get().keySet();
+    Supplier<Set<NodeId>> known = () -> FileWiring.names(context).keySet();
     Function<String, ErasureLog> logs =
         who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
     FileEraser deleter =

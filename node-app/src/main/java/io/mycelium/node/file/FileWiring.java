@@ -14,6 +14,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.node.api.http.FileRoutes;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Wires a member's stored files to their keeper, the other members and the API. */
@@ -115,6 +117,16 @@ public final class FileWiring {
     return names;
   }
 
+  /** The same without the workers, which keep no files for others. */
+  public static Map<NodeId, String> memberNames(
+      NodeContext context, Function<String, Optional<FleetMember>> roster) {
+    Map<NodeId, String> names = names(context);
+    names
+        .keySet()
+        .removeIf(node -> roster.apply(node.value()).filter(FleetMember::worker).isPresent());
+    return names;
+  }
+
   /** The files of open work and of the sealed log; empty while the journal is away. Blocks. */
   public Optional<Set<Digest>> needed() {
     return needed.get();
@@ -148,6 +160,11 @@ public final class FileWiring {
   /** How many files are on this node only, since no other node takes them. */
   public long singleCopies() {
     return keeper.singleCopies();
+  }
+
+  /** See {@link FileKeeper#lost}. */
+  public List<Digest> lost() {
+    return keeper.lost();
   }
 
   /** Starts to answer other nodes, and to look after the files of this one. */

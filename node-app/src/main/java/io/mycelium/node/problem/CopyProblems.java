@@ -1,5 +1,7 @@
 package io.mycelium.node.problem;
 
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.routes.ViewsApi;
 import java.time.Duration;
@@ -57,6 +59,21 @@ public final class CopyProblems {
                 "files/" + member,
                 "%d files of tasks are on this node only".formatted(single),
                 "start the members that are down, or give the others room: free their disks, or run 'mycelium config set files.max-bytes SIZE'"));
+  }
+
+  /** The problem of a member that has found the last copies of these files damaged. */
+  public static List<Problem> ofLostFiles(String member, List<Digest> lost) {
+    return lost.isEmpty()
+        ? List.of()
+        : List.of(
+            Finding.of(
+                    ProblemCode.COPIES_MISSING,
+                    "damaged-files/" + member,
+                    "%d files of tasks were damaged, and no running member has a copy, such as %s"
+                        .formatted(lost.size(), lost.getFirst().hex()),
+                    "start the members that are down, upload the files again, or run their tasks again ('mycelium audit why file DIGEST' names one); to give them up, delete nodes/%s/files/deleted/*.damaged"
+                        .formatted(member))
+                .problem());
   }
 
   /** The problem of a volume. */

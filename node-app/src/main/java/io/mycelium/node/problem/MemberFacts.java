@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param releasesWait whether it does not use the newest statements of the release log
  * @param alarm whether the event log does not extend what it has signed
  * @param singleCopies the files of tasks that it has, and that no second node takes
- * @param problems the problems of sealing and of promoting workers that it has found
+ * @param problems the problems of sealing, of promoting workers and of damaged files
  */
 public record MemberFacts(
     Instant time,

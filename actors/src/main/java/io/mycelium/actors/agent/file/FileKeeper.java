@@ -61,7 +61,9 @@ public final class FileKeeper {
   private @Nullable FileNodes seen;
   private long dueMs = Long.MAX_VALUE;
   private long passedMs;
+  private long lossesCheckedMs;
   private volatile long singleCopies;
+  private volatile List<Digest> lost = List.of();
 
   /**
    * A keeper.
@@ -104,6 +106,17 @@ public final class FileKeeper {
       }
       dueMs = folder.nowMs() + (failed > 0 ? RETRY_AFTER : PASS_EVERY).toMillis();
     }
+    if (Math.abs(folder.nowMs() - lossesCheckedMs) >= RETRY_AFTER.toMillis()) {
+      lossesCheckedMs = folder.nowMs();
+      List<Digest> damaged = folder.damaged();
+      FilePeers.Survey survey = peers.survey(damaged, false, FilePeers.ANSWER_LIMIT);
+      lost = damaged.stream().filter(digest -> survey.latest(digest).isEmpty()).toList();
+    }
+  }
+
+  /** The files whose copy on this node was damaged, and that no running member has. */
+  public List<Digest> lost() {
+    return lost;
   }
 
   /** How many files the last pass has left on this node only, since no other node took them. */

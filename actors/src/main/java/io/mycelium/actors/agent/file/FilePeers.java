@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folder the files of this node
  * @param nodes the nodes that run now
- * @param names the names of all nodes that are not removed, running or not
+ * @param names the names of all members that are not removed, running or not
  * @param budgets the budget for downloads from a node, if it has one
  */
 public record FilePeers(
@@ -141,7 +141,7 @@ public record FilePeers(
     return silent.isEmpty()
         ? new FileStoreException(
             Reason.ABSENT,
-            "no node has file %s%s: it was never uploaded, its retention is over, or the fleet was restored from a backup without it; upload it again, or run its task again"
+            "no node has file %s%s: it was never uploaded, its retention is over, its copies are lost, or the fleet was restored from a backup without it; upload it again, or run its task again"
                 .formatted(
                     digest,
                     survey

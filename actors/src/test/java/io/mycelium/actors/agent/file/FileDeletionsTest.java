@@ -11,6 +11,7 @@ import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FileDeletionsTest {
   private static final ActorTestKit ACTORS = ActorTestKit.create();
@@ -85,6 +88,31 @@ final class FileDeletionsTest {
     fleet.after(Duration.ofDays(-200));
 
     assertThat(deletions.explains(digest, nowMs)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stored", "erased", "expired", "on another node"})
+  void damagedLastCopy_isListedAsLost_untilTheFileIs(String end) throws IOException {
+    Node node = fleet.start("a");
+    Digest digest = keep(node).digest();
+    Path copy = node.folder.open(digest).orElseThrow();
+    FileTime keptAt = Files.getLastModifiedTime(copy);
+    Files.delete(copy);
+    Files.setLastModifiedTime(Files.writeString(copy, "OUTPUT"), keptAt);
+
+    node.keeper.scrub(Long.MAX_VALUE);
+    fleet.after(Duration.ofMinutes(1));
+
+    assertThat(node.keeper.lost()).containsExactly(digest);
+    assertThat(new FileDeletions(node.directory).explains(digest, keptAt.toMillis())).isFalse();
+    switch (end) {
+      case "stored" -> keep(node);
+      case "erased" -> node.folder.erase(digest, node.folder.nowMs());
+      case "expired" -> fleet.after(FileFleet.RETENTION);
+      default -> fleet.start("b").files.add(temp.resolve("output"));
+    }
+    fleet.after(Duration.ofMinutes(1));
+    assertThat(node.keeper.lost()).isEmpty();
   }
 
   @Test
