@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -262,6 +263,30 @@ final class PipelinesEndToEnd {
   }
 
   @Test
+  void endedJob_keepsItsOwnTasks_whenALaterJobRunsThemAgain() throws IOException {
+    publish(
+        "again",
+        "{memory: 16 MiB, operations: {main: {command: [sh, -c, 'echo $MYCELIUM_TASK; echo again >$MYCELIUM_OUTPUTS/same']}},");
+    write("one", "1\n");
+    List<String> said = new ArrayList<>();
+    for (int day = 1; day <= 3; day++) {
+      write("same", "again\n");
+      for (Path copy : copies(work.resolve("same"))) {
+        Files.delete(copy);
+      }
+      said.add(done("run again main --each-line WORK/one --reuse --job day-" + day));
+    }
+
+    for (int day = 1; day <= 3; day++) {
+      String task = tasksOf("again").get(day - 1);
+      done("job output day-%d --output-dir WORK/day-%d".formatted(day, day));
+      assertThat(work.resolve("day-%d/line-1/stdout".formatted(day))).hasContent(task);
+      assertThat(done("job items day-" + day)).contains(task);
+    }
+    assertThat(said).allMatch(each -> each.contains("(1 ran, 0 reused)"));
+  }
+
+  @Test
   void task_thatCanNotBePlaced_holdsUpNoEqualWork() {
     publish("placed");
     done("task submit --component placed --operation stamp --reuse --where gpu=none");
@@ -336,7 +361,7 @@ final class PipelinesEndToEnd {
   }
 
   @Test
-  void worker_runsStepsButNoRunner_andItsResultsEndWithItsRevocation() {
+  void worker_runsStepsButNoRunner_andItsResultsEndWithItsRevocation() throws IOException {
     write("trusted/component.yaml", "component: trusted\n" + OPERATIONS);
     try (WorkerFleet other = new WorkerFleet()) {
       Verbs far = other.verbs();
@@ -346,7 +371,13 @@ final class PipelinesEndToEnd {
       far.done(words("publish WORK/trusted"));
       write("far.yaml", "steps: {a: {run: trusted/stamp, options: {node: %s}}}".formatted(worker));
 
-      assertThat(far.done(words("pipelines run WORK/far.yaml"))).contains("a: 1 ran");
+      assertThat(far.done(words("pipelines run WORK/far.yaml --output-dir WORK/far")))
+          .contains("a: 1 ran");
+      String digest = Digest.of(Files.readAllBytes(work.resolve("far/stamp"))).hex();
+      Files.delete(other.directory().resolve("nodes/node-1/files", digest.substring(0, 2), digest));
+      assertThat(far.done(words("pipelines run WORK/far.yaml")))
+          .as("a worker is not a keeper of files that fails to answer")
+          .contains("a: 1 ran (the earlier outputs have expired");
       assertThat(far.refused(words("run pipelines check --timeout 3s --on " + worker)))
           .contains("a worker runs no component that runs steps");
       assertThat(far.done(words("run trusted stamp --reuse"))).contains("so nothing ran");

@@ -2,6 +2,7 @@ package io.mycelium.actors.job;
 
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Processors;
+import io.mycelium.actors.task.StepId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,8 @@ final class JobDecisions {
   /** As many programs as 100 nodes run by default. */
   private static final int MAX_WIDTH = 6_400;
 
-  /** The most failures that fit into one event; further ones wait for the next. */
-  private static final int MAX_FAILURES = 1_000;
+  /** The most failures and steps that fit into one event; further ones wait for the next. */
+  private static final int MAX_DETAILS = 1_000;
 
   private JobDecisions() {}
 
@@ -62,6 +63,7 @@ final class JobDecisions {
   static List<JobEvent> collect(JobState state, Map<Integer, Launch> known) {
     List<Integer> succeeded = new ArrayList<>();
     List<JobEvent.Failure> failed = new ArrayList<>();
+    List<JobEvent.Step> steps = new ArrayList<>();
     int reused = 0;
     for (int item : state.items().open()) {
       Launch launch = known.getOrDefault(item, Launch.OPEN);
@@ -71,14 +73,20 @@ final class JobDecisions {
         case FAILED -> failed.add(new JobEvent.Failure(item, launch.reason()));
         case OPEN, DELAYED -> {}
       }
-      if (failed.size() == MAX_FAILURES) {
+      int number = launch.shared() == null ? 1 : StepId.numberOf(launch.shared().task());
+      if (launch.hasEnded() && number > 1) {
+        steps.add(new JobEvent.Step(item, number));
+      }
+      if (failed.size() + steps.size() >= MAX_DETAILS) {
         break;
       }
     }
     if (succeeded.isEmpty() && failed.isEmpty()) {
       return List.of();
     }
-    JobEvent ended = new JobEvent.ItemsEnded(succeeded, failed, reused == 0 ? null : reused);
+    JobEvent ended =
+        new JobEvent.ItemsEnded(
+            succeeded, failed, reused == 0 ? null : reused, steps.isEmpty() ? null : steps);
     return state.after(ended).isOpen() ? List.of(ended) : List.of(ended, new JobEvent.Ended());
   }
 

@@ -23,18 +23,23 @@ public sealed interface JobEvent {
    * Open items have ended, and the next ones take their places.
    *
    * @param reused how many of them have succeeded by a task of other work; null for none
+   * @param steps those whose task is not the first of its key; null for none
    */
   @EventType(name = "job.items-ended", version = 2, baseVersion = 1)
-  record ItemsEnded(List<Integer> succeeded, List<Failure> failed, @Added @Nullable Integer reused)
+  record ItemsEnded(
+      List<Integer> succeeded,
+      List<Failure> failed,
+      @Added @Nullable Integer reused,
+      @Added @Nullable List<Step> steps)
       implements JobEvent, Extensible {
     /** Ends without reuse. */
     public ItemsEnded(List<Integer> succeeded, List<Failure> failed) {
-      this(succeeded, failed, null);
+      this(succeeded, failed, null, null);
     }
 
     @Override
     public boolean usesAddedFields() {
-      return reused != null;
+      return reused != null || steps != null;
     }
   }
 
@@ -53,6 +58,9 @@ public sealed interface JobEvent {
   /** The items that have not succeeded run again. */
   @EventType(name = "job.retried", openness = Openness.OPENED)
   record Retried(Submitter by) implements JobEvent {}
+
+  /** An item that reuses work, and the N of its task {@code step.KEY.N}. */
+  record Step(int item, int number) {}
 
   /** Why an item has not succeeded. */
   record Failure(int item, String reason) {}

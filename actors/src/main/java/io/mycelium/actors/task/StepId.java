@@ -22,6 +22,11 @@ public final class StepId {
     return new TaskId(PREFIX + key.hex().substring(0, KEY_DIGITS) + "." + number);
   }
 
+  /** The N of an id of this form. */
+  public static int numberOf(TaskId task) {
+    return Integer.parseInt(task.value().substring(task.value().lastIndexOf('.') + 1));
+  }
+
   /** Whether an id has this form. */
   public static boolean isOne(TaskId task) {
     return task.value().startsWith(PREFIX) && ID.matcher(task.value()).matches();

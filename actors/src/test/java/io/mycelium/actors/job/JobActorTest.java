@@ -189,7 +189,9 @@ final class JobActorTest {
             new JobEvent.Ended(),
             new JobEvent.Resized(400),
             new JobEvent.Retried(Jobs.ADA)));
-    Golden.verify(JobActor.EVENTS, new JobEvent.ItemsEnded(List.of(0, 1), List.of(), 1));
+    Golden.verify(
+        JobActor.EVENTS,
+        new JobEvent.ItemsEnded(List.of(0, 1), List.of(), 1, List.of(new JobEvent.Step(1, 2))));
     Golden.verify(JobActor.STATES, state);
     Golden.verify(ItemPageActor.EVENTS, PAGE);
     Golden.verify(ItemPageActor.EVENTS, new ItemPage(PAGE.items(), "random"));

@@ -22,7 +22,7 @@ final class JobSentences {
       case JobEvent.Submitted(var plan, _, _) ->
           "%s submitted job %s: %s%s."
               .formatted(who, name, work(plan), plan.recipe() == null ? "" : ", with reuse");
-      case JobEvent.ItemsEnded(_, var failed, _) ->
+      case JobEvent.ItemsEnded(_, var failed, _, _) ->
           failed.stream()
                   .limit(MAX_FAILURES)
                   .map(

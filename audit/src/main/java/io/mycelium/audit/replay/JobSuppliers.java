@@ -3,16 +3,17 @@ package io.mycelium.audit.replay;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.ItemSteps;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
-import io.mycelium.actors.task.StepId;
 import io.mycelium.audit.replay.GivenFiles.Giver;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.TracedTask.Awaited;
 import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.StoredRow;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ final class JobSuppliers {
   private final Lineage lineage;
   private final History history;
   private final Map<String, Optional<Giver>> givers = new HashMap<>();
+  private final Map<String, ItemSteps> steps = new HashMap<>();
 
   JobSuppliers(Lineage lineage, History history) {
     this.lineage = lineage;
@@ -87,7 +89,9 @@ final class JobSuppliers {
   private void reach(Awaited job, JobPlan plan, int index, ItemPage.Item item) {
     JobName name = new JobName(job.name());
     if (plan.recipe() != null) {
-      lineage.reach(latest(plan.keyOf(item.task(plan.template())), job.index()), 0);
+      Digest key = plan.keyOf(item.task(plan.template()));
+      ItemSteps ended = steps.computeIfAbsent(job.name(), _ -> readSteps(job.name(), plan));
+      lineage.reach(lineage.task(ended.task(index, key).value()), 0);
       return;
     }
     TracedTask batch = plan.batch() > 1 ? lineage.task(name.batch(plan, index).value()) : null;
@@ -101,15 +105,12 @@ final class JobSuppliers {
     }
   }
 
-  /** The last task with a key that had succeeded before an index, or else an absent one. */
-  private TracedTask latest(Digest key, long index) {
-    TracedTask latest = null;
-    for (int number = 1; ; number++) {
-      TracedTask task = lineage.task(StepId.of(key, number).value());
-      if (task.isAbsent()) {
-        return latest == null ? task : latest;
-      }
-      latest = task.precedes(0, index) ? task : latest;
-    }
+  private ItemSteps readSteps(String job, JobPlan plan) {
+    ItemSteps read = new ItemSteps(plan);
+    history.chain(
+        Kind.prefixOf(JobActor.KEY) + job,
+        Instant.MAX,
+        (_, envelope) -> read.add(JobActor.EVENTS.decode(envelope.payload())));
+    return read;
   }
 }

@@ -26,6 +26,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.AuditApi.Explanation;
 import io.mycelium.fleet.routes.AuditApi.LineageTasks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -175,7 +176,7 @@ final class LineageTest {
   }
 
   @Test
-  void all_afterJobWithReuse_findsTheTasksByTheirKeys() {
+  void all_afterJobWithReuse_findsTheTasksThatTheJobRecorded() {
     Recipe recipe =
         new Recipe(
             FileJournal.BOOKS,
@@ -186,17 +187,19 @@ final class LineageTest {
             false);
     JobPlan plan = log.job("j", Scheduling.NONE, recipe, ITEMS);
     log.job("j", new JobEvent.ItemsEnded(List.of(0), List.of(new JobEvent.Failure(1, "no"))));
-    List<String> ids =
-        ITEMS.stream()
-            .map(item -> StepId.of(plan.keyOf(item.task(plan.template())), 1).value())
-            .toList();
-    for (int i = 0; i < ids.size(); i++) {
-      log.submit(
-          ids.get(i),
-          new Cause("ada", "step", null, "job.j 0123"),
-          ITEMS.get(i).task(plan.template()));
-      log.succeed(ids.get(i), Integer.toString(5 + i), List.of());
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < ITEMS.size(); i++) {
+      var task = ITEMS.get(i).task(plan.template());
+      ids.add(StepId.of(plan.keyOf(task), i + 1).value());
+      for (int number = 1; number <= 3; number++) {
+        String id = StepId.of(plan.keyOf(task), number).value();
+        log.submit(id, new Cause("ada", "step", null, "job.j 0123"), task);
+        log.succeed(id, Integer.toString(5 + i), List.of());
+      }
     }
+    log.job(
+        "j",
+        new JobEvent.ItemsEnded(List.of(1), List.of(), null, List.of(new JobEvent.Step(1, 2))));
     merge();
 
     Explanation why = why(TOTAL, true);

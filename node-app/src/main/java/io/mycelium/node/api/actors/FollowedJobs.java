@@ -141,7 +141,7 @@ public final class FollowedJobs implements AwaitedJobs {
             .or(
                 () ->
                     stored
-                        .find(stored.ofItem(name, job, item, reader))
+                        .find(jobs.itemTasks().of(name, job, item, reader))
                         .map(task -> passedOn(task.outputs(), resultOf(task, item), files)))
             .orElseThrow(
                 () ->

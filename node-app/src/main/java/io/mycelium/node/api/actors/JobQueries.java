@@ -37,7 +37,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
-record JobQueries(EntityClient asking, JournalReader journal, PlanKeys keys, JobIndex index)
+record JobQueries(
+    EntityClient asking, JournalReader journal, PlanKeys keys, JobIndex index, ItemTasks itemTasks)
     implements Listing {
   private static final int ASKED_AT_ONCE = 8;
   private static final int LISTED_ITEMS = 500;
@@ -51,7 +52,8 @@ record JobQueries(EntityClient asking, JournalReader journal, PlanKeys keys, Job
         asking,
         context.journal(),
         PlanKeys.of(KeyRecords.of(context)),
-        new JobIndex(asking.names(JobActor.KEY)));
+        new JobIndex(asking.names(JobActor.KEY)),
+        new ItemTasks(context.journal()));
   }
 
   /** A reader of a plan's items for one request. */
@@ -185,7 +187,7 @@ record JobQueries(EntityClient asking, JournalReader journal, PlanKeys keys, Job
   }
 
   private JobItemFacts item(JobName name, JobState job, int item, PlainItems reader) {
-    TaskId task = new StoredTasks(journal).ofItem(name, job, item, reader);
+    TaskId task = itemTasks.of(name, job, item, reader);
     return new JobItemFacts(
         reader.name(item),
         task.value(),

@@ -82,7 +82,6 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
 
   private Optional<Resource> describe(
       JobName name, JobState job, int item, BatchedItems batched, PlainItems reader) {
-    StoredTasks stored = new StoredTasks(jobs.journal());
     return job.statusOf(item) == JobState.Status.SUCCEEDED
         ? batched
             .succeeded(name, job.plan(), item)
@@ -90,7 +89,7 @@ record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
             .or(
                 () ->
                     tasks.describe(
-                        ResourceKind.TASKS, stored.ofItem(name, job, item, reader).value()))
+                        ResourceKind.TASKS, jobs.itemTasks().of(name, job, item, reader).value()))
         : Optional.empty();
   }
 

@@ -120,11 +120,9 @@ public final class PlannedFiles {
           new EntityNames(journal, JobActor.KEY)
               .replay(name.value(), JobActor.EVENTS, JobState.EMPTY);
       PlainItems reader = new PlainItems(job.plan(), new ItemReader(journal), keys);
+      ItemTasks tasks = new ItemTasks(journal);
       IntStream.range(0, state.items().reached())
-          .forEach(
-              item ->
-                  add.accept(
-                      outputsOf(new StoredTasks(journal).ofItem(name, state, item, reader))));
+          .forEach(item -> add.accept(outputsOf(tasks.of(name, state, item, reader))));
       if (job.plan().batch() > 1) {
         IntStream.iterate(0, item -> item < job.plan().items(), item -> item + job.plan().batch())
             .forEach(item -> add.accept(outputsOf(name.batch(job.plan(), item))));

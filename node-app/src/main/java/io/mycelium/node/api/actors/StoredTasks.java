@@ -1,8 +1,6 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
@@ -34,24 +32,13 @@ record StoredTasks(JournalReader journal) {
     return PersistenceId.of(TaskActor.KEY.name(), task.value()).id();
   }
 
-  /**
-   * The task of an item of a job. If the job reuses work, that is the latest task with the item's
-   * key, and for an item that has succeeded the latest that has.
-   */
-  TaskId ofItem(JobName name, JobState job, int item, PlainItems reader) {
-    if (job.plan().recipe() == null || reader.isErased(item)) {
-      return name.task(item);
-    }
-    Digest key = job.plan().keyOf(reader.task(item));
-    boolean hasSucceeded = job.statusOf(item) == JobState.Status.SUCCEEDED;
-    TaskId latest = StepId.of(key, 1);
+  /** The latest task with a key, or else the id of the first. */
+  TaskId latest(Digest key) {
     for (int number = 1; ; number++) {
-      TaskId id = StepId.of(key, number);
-      Optional<StoredTask> task = find(id);
-      if (task.isEmpty() && !isArchived(id)) {
-        return latest;
+      TaskId next = StepId.of(key, number + 1);
+      if (find(next).isEmpty() && !isArchived(next)) {
+        return StepId.of(key, number);
       }
-      latest = !hasSucceeded || task.map(StoredTask::hasSucceeded).orElse(true) ? id : latest;
     }
   }
 }

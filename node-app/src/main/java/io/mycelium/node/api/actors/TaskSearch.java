@@ -23,6 +23,7 @@ import io.mycelium.persistence.JournalReader;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Counts through the tasks of a key, up to one that can be used or a free id. Calls block. */
@@ -87,7 +88,7 @@ public final class TaskSearch {
     }
   }
 
-  /** The first task with this key that can be used, or else the next free id. */
+  /** A usable task with this key, the asker's own or the first, or else the next free id. */
   Found find(Asker asker, Digest key, Work work) {
     String objection = "";
     for (int number = 1; ; number++) {
@@ -105,14 +106,31 @@ public final class TaskSearch {
         objection = "the earlier task waits for another kind of node";
         continue;
       }
-      objection =
-          ReuseDecisions.objection(task, asker.recipe(), own, releases(), asker.settings())
-              .or(() -> whyGone.apply(task))
-              .orElse("");
+      objection = objection(asker, task, own);
       if (objection.isEmpty()) {
-        return found(id, task, own);
+        Found first = found(id, task, own);
+        return own || !task.hasSucceeded() ? first : ownAfter(asker, key, number).orElse(first);
       }
     }
+  }
+
+  /** The asker's own task may have stored the expired outputs of an earlier one again. */
+  private Optional<Found> ownAfter(Asker asker, Digest key, int number) {
+    return Stream.iterate(number + 1, next -> next + 1)
+        .map(next -> stored.find(StepId.of(key, next)))
+        .takeWhile(Optional::isPresent)
+        .flatMap(Optional::stream)
+        .filter(StoredTask::hasSucceeded)
+        .filter(task -> isOwn(task.first().cause(), asker.who().name(), asker.trace()))
+        .filter(task -> objection(asker, task, true).isEmpty())
+        .findFirst()
+        .map(task -> found(task.first().task(), task, true));
+  }
+
+  private String objection(Asker asker, StoredTask task, boolean own) {
+    return ReuseDecisions.objection(task, asker.recipe(), own, releases(), asker.settings())
+        .or(() -> whyGone.apply(task))
+        .orElse("");
   }
 
   @SuppressWarnings("ReferenceEquality") // Each state of the log is one object.

@@ -1,0 +1,34 @@
+package io.mycelium.actors.job;
+
+import io.mycelium.actors.task.StepId;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+
+/**
+ * The tasks with which the items of a job that reuses work have ended. {@link JobState} leaves them
+ * out, since it must fit into a message. Not thread-safe.
+ */
+public final class ItemSteps {
+  private final int[] numbers;
+
+  /** Before the first event of a job with this plan. */
+  public ItemSteps(JobPlan plan) {
+    this.numbers = new int[plan.items()];
+  }
+
+  /** Takes the job's next event. */
+  public void add(JobEvent event) {
+    if (event instanceof JobEvent.ItemsEnded ended) {
+      ended.succeeded().forEach(item -> numbers[item] = 1);
+      ended.failed().forEach(failure -> numbers[failure.item()] = 1);
+      if (ended.steps() != null) {
+        ended.steps().forEach(step -> numbers[step.item()] = step.number());
+      }
+    }
+  }
+
+  /** The task of an item that has ended, and has this key. */
+  public TaskId task(int item, Digest key) {
+    return StepId.of(key, Math.max(1, numbers[item]));
+  }
+}
