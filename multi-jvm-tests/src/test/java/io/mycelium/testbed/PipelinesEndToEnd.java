@@ -163,9 +163,7 @@ final class PipelinesEndToEnd {
     done("config unset changing:mode");
     assertThat(done(run)).contains("a: 1 reused");
 
-    for (Path copy : copies(work.resolve("changed/stamp"))) {
-      Files.delete(copy);
-    }
+    deleteCopies("changed/stamp");
     assertThat(done(run)).contains("a: 1 ran (the earlier outputs have expired");
 
     write("changing/extra", "");
@@ -263,17 +261,15 @@ final class PipelinesEndToEnd {
   }
 
   @Test
-  void endedJob_keepsItsOwnTasks_whenALaterJobRunsThemAgain() throws IOException {
+  void job_showsAndCancelsItsOwnTask_amongSeveralOfOneKey() throws IOException {
     publish(
         "again",
-        "{memory: 16 MiB, operations: {main: {command: [sh, -c, 'echo $MYCELIUM_TASK; echo again >$MYCELIUM_OUTPUTS/same']}},");
+        "{memory: 16 MiB, operations: {main: {command: [sh, -c, 'case $MYCELIUM_TASK in *.4) sleep 600; esac; echo $MYCELIUM_TASK; echo again >$MYCELIUM_OUTPUTS/same']}},");
     write("one", "1\n");
+    write("same", "again\n");
     List<String> said = new ArrayList<>();
     for (int day = 1; day <= 3; day++) {
-      write("same", "again\n");
-      for (Path copy : copies(work.resolve("same"))) {
-        Files.delete(copy);
-      }
+      deleteCopies("same");
       said.add(done("run again main --each-line WORK/one --reuse --job day-" + day));
     }
 
@@ -284,6 +280,18 @@ final class PipelinesEndToEnd {
       assertThat(done("job items day-" + day)).contains(task);
     }
     assertThat(said).allMatch(each -> each.contains("(1 ran, 0 reused)"));
+
+    deleteCopies("same");
+    done("run again main --each-line WORK/one --reuse --job owner --detach");
+    Waiting.awaitTrue("the task", LIMIT, () -> tasksOf("again").size() == 4);
+    done("run again main --each-line WORK/one --reuse --job waiter --detach");
+    done("job cancel waiter");
+    String waiter = refused("job status waiter --wait");
+    done("run again main"); // Stores the output of the earlier tasks again.
+    done("job cancel owner");
+    refused("job status owner --wait");
+    assertThat(facts(tasksOf("again").getLast()).path("state").asText()).isEqualTo("cancelled");
+    assertThat(waiter).contains("the job was cancelled").doesNotContain("step.");
   }
 
   @Test
@@ -437,6 +445,12 @@ final class PipelinesEndToEnd {
                     && tasks.contains(event.entity().substring("Task|".length())))
         .map(event -> new String(Base64.getDecoder().decode(event.text("result")), UTF_8))
         .toList();
+  }
+
+  private void deleteCopies(String local) throws IOException {
+    for (Path copy : copies(work.resolve(local))) {
+      Files.delete(copy);
+    }
   }
 
   private List<Path> copies(Path local) throws IOException {

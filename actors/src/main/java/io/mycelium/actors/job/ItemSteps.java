@@ -9,10 +9,12 @@ import io.mycelium.distribution.Digest;
  * out, since it must fit into a message. Not thread-safe.
  */
 public final class ItemSteps {
+  private final JobName name;
   private final int[] numbers;
 
   /** Before the first event of a job with this plan. */
-  public ItemSteps(JobPlan plan) {
+  public ItemSteps(JobName name, JobPlan plan) {
+    this.name = name;
     this.numbers = new int[plan.items()];
   }
 
@@ -27,8 +29,8 @@ public final class ItemSteps {
     }
   }
 
-  /** The task of an item that has ended, and has this key. */
+  /** The task of an item with this key that has ended; the item's own id if it had none. */
   public TaskId task(int item, Digest key) {
-    return StepId.of(key, Math.max(1, numbers[item]));
+    return numbers[item] == 0 ? name.task(item) : StepId.of(key, numbers[item]);
   }
 }

@@ -73,8 +73,8 @@ final class JobDecisions {
         case FAILED -> failed.add(new JobEvent.Failure(item, launch.reason()));
         case OPEN, DELAYED -> {}
       }
-      int number = launch.shared() == null ? 1 : StepId.numberOf(launch.shared().task());
-      if (launch.hasEnded() && number > 1) {
+      int number = launch.shared() == null ? 0 : StepId.numberOf(launch.shared().task());
+      if (launch.hasEnded() && number != 1 && state.plan().recipe() != null) {
         steps.add(new JobEvent.Step(item, number));
       }
       if (failed.size() + steps.size() >= MAX_DETAILS) {

@@ -59,7 +59,7 @@ public sealed interface JobEvent {
   @EventType(name = "job.retried", openness = Openness.OPENED)
   record Retried(Submitter by) implements JobEvent {}
 
-  /** An item that reuses work, and the N of its task {@code step.KEY.N}. */
+  /** An item that reuses work, and the N of its task {@code step.KEY.N}; 0 without a task. */
   record Step(int item, int number) {}
 
   /** Why an item has not succeeded. */

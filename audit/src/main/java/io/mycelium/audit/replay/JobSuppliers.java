@@ -106,7 +106,7 @@ final class JobSuppliers {
   }
 
   private ItemSteps readSteps(String job, JobPlan plan) {
-    ItemSteps read = new ItemSteps(plan);
+    ItemSteps read = new ItemSteps(new JobName(job), plan);
     history.chain(
         Kind.prefixOf(JobActor.KEY) + job,
         Instant.MAX,

@@ -57,7 +57,7 @@ final class ItemTasks {
 
     Reader(JobName name, JobState job) {
       this.entity = new EntityNames(journal, JobActor.KEY).prefix() + name;
-      this.steps = new ItemSteps(job.plan());
+      this.steps = new ItemSteps(name, job.plan());
     }
 
     @SuppressWarnings("ReferenceEquality") // A request uses one object for all its items.

@@ -23,7 +23,6 @@ import io.mycelium.persistence.JournalReader;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Counts through the tasks of a key, up to one that can be used or a free id. Calls block. */
@@ -109,22 +108,25 @@ public final class TaskSearch {
       objection = objection(asker, task, own);
       if (objection.isEmpty()) {
         Found first = found(id, task, own);
-        return own || !task.hasSucceeded() ? first : ownAfter(asker, key, number).orElse(first);
+        return own ? first : ownAfter(asker, key, number).orElse(first);
       }
     }
   }
 
-  /** The asker's own task may have stored the expired outputs of an earlier one again. */
-  private Optional<Found> ownAfter(Asker asker, Digest key, int number) {
-    return Stream.iterate(number + 1, next -> next + 1)
-        .map(next -> stored.find(StepId.of(key, next)))
-        .takeWhile(Optional::isPresent)
-        .flatMap(Optional::stream)
-        .filter(StoredTask::hasSucceeded)
-        .filter(task -> isOwn(task.first().cause(), asker.who().name(), asker.trace()))
-        .filter(task -> objection(asker, task, true).isEmpty())
-        .findFirst()
-        .map(task -> found(task.first().task(), task, true));
+  /** An earlier task can become usable after the asker has started its own, which then counts. */
+  private Optional<Found> ownAfter(Asker asker, Digest key, int earlier) {
+    for (int number = earlier + 1; ; number++) {
+      TaskId id = StepId.of(key, number);
+      StoredTask task = stored.find(id).orElse(null);
+      if (task == null && !stored.isArchived(id)) {
+        return Optional.empty();
+      }
+      if (task != null
+          && isOwn(task.first().cause(), asker.who().name(), asker.trace())
+          && objection(asker, task, true).isEmpty()) {
+        return Optional.of(found(id, task, true));
+      }
+    }
   }
 
   private String objection(Asker asker, StoredTask task, boolean own) {
