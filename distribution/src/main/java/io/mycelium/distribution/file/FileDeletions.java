@@ -44,7 +44,7 @@ public record FileDeletions(Path root) {
   void note(Digest digest, long nowMs) {
     try {
       touch(path(digest), nowMs);
-      Files.deleteIfExists(damage(digest));
+      forgetDamage(digest);
     } catch (IOException e) {
       LOG.warn("backups may keep the deleted file {} until it expires: {}", digest, e.toString());
     }
@@ -53,7 +53,7 @@ public record FileDeletions(Path root) {
   /** Records that a file is stored again. */
   void forget(Digest digest) throws IOException {
     Files.deleteIfExists(path(digest));
-    Files.deleteIfExists(damage(digest));
+    forgetDamage(digest);
   }
 
   private Path damage(Digest digest) {
@@ -61,7 +61,7 @@ public record FileDeletions(Path root) {
   }
 
   /** Records that a copy is damaged, until the file is stored again, is erased or expires. */
-  void noteDamage(Digest digest, long keptAtMs) {
+  public void noteDamage(Digest digest, long keptAtMs) {
     try {
       touch(damage(digest), keptAtMs);
     } catch (IOException e) {
@@ -69,8 +69,13 @@ public record FileDeletions(Path root) {
     }
   }
 
+  /** Drops the record of a damage. */
+  public void forgetDamage(Digest digest) {
+    var _ = damage(digest).toFile().delete();
+  }
+
   /** The files whose copies were deleted for their damage. */
-  List<Digest> damaged() {
+  public List<Digest> damaged() {
     return Stream.ofNullable(folder().toFile().list())
         .flatMap(Stream::of)
         .filter(name -> name.endsWith(DAMAGED))

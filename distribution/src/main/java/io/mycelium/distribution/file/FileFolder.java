@@ -390,9 +390,9 @@ public final class FileFolder {
     return false;
   }
 
-  /** The files of which this node has deleted a damaged copy that it should still have. */
-  public List<Digest> damaged() {
-    return deletions.damaged();
+  /** The record of the copies that this node has deleted. */
+  public FileDeletions deletions() {
+    return deletions;
   }
 
   /** The digests of a file's chunks, one after the other; none if the node lacks the file. */

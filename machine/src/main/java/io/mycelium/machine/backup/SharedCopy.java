@@ -293,7 +293,7 @@ final class SharedCopy {
         .filter(count -> count > 0)
         .map(
             count ->
-                "new copies of %d stored files that this machine has lost, and has earlier ones until they expire: run 'mycelium backup-schedule run', restore that new backup into an empty folder (an older one may have erased files), and copy each node's folder 'files' from there into the stopped node; to give them up, set the schedule with --no-files, and then with --files again"
+                "new copies of %d stored files that this machine has lost, and has earlier ones until they expire: run 'mycelium backup-schedule run', restore that new backup into an empty folder (an older one may have erased files), and copy each node's folder 'files' from there into the stopped node with 'cp -a'; to give them up, set the schedule with --no-files, and then with --files again"
                     .formatted(count));
   }
 

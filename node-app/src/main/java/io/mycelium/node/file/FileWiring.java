@@ -121,9 +121,17 @@ public final class FileWiring {
   public static Map<NodeId, String> memberNames(
       NodeContext context, Function<String, Optional<FleetMember>> roster) {
     Map<NodeId, String> names = names(context);
+    // The roster learns of a promotion later than the cluster.
+    Set<NodeId> members = context.cluster().get().members();
     names
         .keySet()
-        .removeIf(node -> roster.apply(node.value()).filter(FleetMember::worker).isPresent());
+        .removeIf(
+            node ->
+                !members.contains(node)
+                    && roster
+                        .apply(node.value())
+                        .filter(FleetMember::hasOnlyAWorkersKey)
+                        .isPresent());
     return names;
   }
 

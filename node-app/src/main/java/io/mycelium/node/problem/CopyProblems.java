@@ -71,7 +71,7 @@ public final class CopyProblems {
                     "damaged-files/" + member,
                     "%d files of tasks were damaged, and no running member has a copy, such as %s"
                         .formatted(lost.size(), lost.getFirst().hex()),
-                    "start the members that are down, upload the files again, or run their tasks again ('mycelium audit why file DIGEST' names one); to give them up, delete nodes/%s/files/deleted/*.damaged"
+                    "start the members that are down, or upload the files again, which a backup may have; or else repeat their work ('mycelium audit why file DIGEST' names it), and delete nodes/%s/files/deleted/*.damaged"
                         .formatted(member))
                 .problem());
   }

@@ -108,10 +108,17 @@ public final class FileKeeper {
     }
     if (Math.abs(folder.nowMs() - lossesCheckedMs) >= RETRY_AFTER.toMillis()) {
       lossesCheckedMs = folder.nowMs();
-      List<Digest> damaged = folder.damaged();
-      FilePeers.Survey survey = peers.survey(damaged, false, FilePeers.ANSWER_LIMIT);
-      lost = damaged.stream().filter(digest -> survey.latest(digest).isEmpty()).toList();
+      lost = findLost(now);
     }
+  }
+
+  private List<Digest> findLost(FileNodes nodes) {
+    List<Digest> damaged = folder.deletions().damaged();
+    FilePeers.Survey survey = peers.survey(damaged, false, FilePeers.ANSWER_LIMIT);
+    damaged.stream()
+        .filter(digest -> nodes.suffice(survey.copies().getOrDefault(digest, Map.of()).keySet()))
+        .forEach(folder.deletions()::forgetDamage);
+    return damaged.stream().filter(digest -> survey.latest(digest).isEmpty()).toList();
   }
 
   /** The files whose copy on this node was damaged, and that no running member has. */
@@ -126,10 +133,16 @@ public final class FileKeeper {
 
   /** Returns how many files still lack their second copy. */
   private long pass(FileNodes nodes) {
+    List<Digest> damaged = folder.deletions().damaged();
     Optional<Set<Digest>> open =
-        IntStream.range(0, FileFolder.GROUPS).allMatch(group -> folder.list(group).isEmpty())
+        damaged.isEmpty()
+                && IntStream.range(0, FileFolder.GROUPS)
+                    .allMatch(group -> folder.list(group).isEmpty())
             ? Optional.empty()
             : needed.get();
+    damaged.stream()
+        .filter(open.orElse(Set.of())::contains)
+        .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
     long oldestMs = beginExpiry();
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {

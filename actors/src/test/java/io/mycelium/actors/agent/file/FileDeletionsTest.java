@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -91,7 +93,7 @@ final class FileDeletionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stored", "erased", "expired", "on another node"})
+  @ValueSource(strings = {"stored", "erased", "expired", "on other nodes"})
   void damagedLastCopy_isListedAsLost_untilTheFileIs(String end) throws IOException {
     Node node = fleet.start("a");
     Digest digest = keep(node).digest();
@@ -108,11 +110,19 @@ final class FileDeletionsTest {
     switch (end) {
       case "stored" -> keep(node);
       case "erased" -> node.folder.erase(digest, node.folder.nowMs());
-      case "expired" -> fleet.after(FileFleet.RETENTION);
-      default -> fleet.start("b").files.add(temp.resolve("output"));
+      case "expired" -> {
+        fleet.needed = Optional.of(Set.of(digest));
+        fleet.after(FileFleet.RETENTION);
+        assertThat(node.keeper.lost()).as("while work needs it").containsExactly(digest);
+        fleet.needed = Optional.of(Set.of());
+        fleet.after(FileFleet.RETENTION);
+      }
+      default ->
+          Stream.of("b", "c").forEach(name -> fleet.start(name).files.add(temp.resolve("output")));
     }
     fleet.after(Duration.ofMinutes(1));
     assertThat(node.keeper.lost()).isEmpty();
+    assertThat(node.folder.deletions().damaged()).isEmpty();
   }
 
   @Test
