@@ -17,6 +17,7 @@ final class Tally {
   private final Map<String, String> kept = new TreeMap<>();
   private final Set<NodeId> behind = new TreeSet<>();
   private final List<String> remarks = new ArrayList<>();
+  private final Set<Digest> absentLists = new TreeSet<>();
   private long eventsRead;
   private int files;
   private int erased;
@@ -46,6 +47,10 @@ final class Tally {
     remarks.add(sentence);
   }
 
+  synchronized void absentList(Digest list) {
+    absentLists.add(list);
+  }
+
   synchronized void behind(NodeId node) {
     behind.add(node);
   }
@@ -62,6 +67,11 @@ final class Tally {
       all.add(
           "%d of its tasks stay in plain, because they were submitted without tasks.erasable"
               .formatted(plain));
+    }
+    if (!absentLists.isEmpty()) {
+      all.add(
+          "the fleet no longer has %d of its lists of files; if a list was lost, and not erased or expired, the files in it stay until they expire"
+              .formatted(absentLists.size()));
     }
     if (withoutEvents > 0) {
       all.add(

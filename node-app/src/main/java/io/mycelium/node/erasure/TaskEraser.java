@@ -12,6 +12,7 @@ import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
 import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.persistence.JournalReader;
@@ -148,8 +149,8 @@ record TaskEraser(
     if (!going.isEmpty()) {
       List<SealedWork.Task> own = isBehindPlain.getOrDefault(false, List.of());
       log.request(going, printed(of.apply(Kind.ERASABLE), own));
-      List<TaskTraces> traces = new ArrayList<>(tracesOf(own));
-      each(going, this::destroyKey).forEach(found -> found.ifPresent(traces::add));
+      List<TaskTraces> traces = new ArrayList<>(tracesOf(own, tally));
+      each(going, task -> destroyKey(task, tally)).forEach(found -> found.ifPresent(traces::add));
       groups.add(new Group(going, TaskTraces.ofAll(traces)));
     }
     tally.erased(going.size(), of.apply(Kind.WITHOUT_EVENTS).size(), of.apply(Kind.PLAIN).size());
@@ -168,14 +169,25 @@ record TaskEraser(
     log.request(going, printed(List.of(), earlier));
     going.forEach(task -> keys.destroy(task).toCompletableFuture().join());
     tally.erased(going.size(), going.size() - found.size(), 0);
-    TaskTraces all = TaskTraces.ofAll(tracesOf(earlier));
+    TaskTraces all = TaskTraces.ofAll(tracesOf(earlier, tally));
     return Optional.of(new Group(going, new TaskTraces(true, true, 0, all.nodes(), all.files())));
   }
 
-  private List<TaskTraces> tracesOf(List<SealedWork.Task> some) {
-    return each(some, task -> TaskTraces.of(task.events(), files::read)).stream()
+  private List<TaskTraces> tracesOf(List<SealedWork.Task> some, Tally tally) {
+    return each(some, task -> TaskTraces.of(task.events(), list -> read(list, tally))).stream()
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  private byte[] read(StoredFile list, Tally tally) {
+    try {
+      return files.read(list);
+    } catch (FileStoreException e) {
+      if (e.reason() == FileStoreException.Reason.ABSENT) {
+        tally.absentList(list.digest());
+      }
+      throw e;
+    }
   }
 
   private Kind kindOf(TaskId task) {
@@ -185,7 +197,7 @@ record TaskEraser(
         .orElseGet(() -> keys.read(task).isPresent() ? Kind.WITHOUT_EVENTS : Kind.ABSENT);
   }
 
-  private Optional<TaskTraces> destroyKey(TaskId task) {
+  private Optional<TaskTraces> destroyKey(TaskId task, Tally tally) {
     if (tasks.ask(task, TaskCommand.Erase::new) instanceof TaskReply.Description known
         && !known.hasEnded()) {
       throw Targets.open(task);
@@ -194,7 +206,7 @@ record TaskEraser(
     // it.
     keys.destroy(task).toCompletableFuture().join();
     // Without its key the task takes no more events, so these are all.
-    return TaskTraces.of(journal, task, files::read);
+    return TaskTraces.of(journal, task, list -> read(list, tally));
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
@@ -36,6 +37,7 @@ import io.mycelium.audit.proof.SignedLog;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.JournalAudit;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -227,6 +229,22 @@ final class NamesakesTest {
     assertThat(deleted.getFirst().traces().files()).containsExactly(file("koala").digest());
   }
 
+  @Test
+  void listOfFilesThatIsGone_isReported_beforeAndAfterSealing() throws IOException {
+    TaskFile list = ListedFiles.pack(List.of(file("listed")), 0, _ -> {}).getFirst();
+    run("sealed", true, "submit", list);
+    sealAndFree();
+    run("recent", true, "submit", list);
+
+    for (String task : List.of("sealed", "recent")) {
+      assertThat(erase(TasksApi.ERASE_TASK, task, false).notes())
+          .singleElement()
+          .asString()
+          .contains("1 of its lists of files", "stay until they expire");
+      assertThat(hasKey(task)).isFalse();
+    }
+  }
+
   private static TaskFile file(String content) {
     return TaskFile.of("file", InlineFiles.identify(content.getBytes(StandardCharsets.UTF_8)));
   }
@@ -342,6 +360,10 @@ final class NamesakesTest {
   }
 
   private void run(String name, boolean erasable, String command) {
+    run(name, erasable, command, file(name));
+  }
+
+  private void run(String name, boolean erasable, String command, TaskFile left) {
     TaskId task = new TaskId(name);
     TaskEvent first =
         erasable
@@ -352,7 +374,7 @@ final class NamesakesTest {
                 keys.find(task, true).toCompletableFuture().join().orElseThrow())
             : new TaskEvent.Submitted(task, BODY, Envelope.GENESIS, ADA.cause(command));
     TaskEvent placed = new TaskEvent.Placed(1, new NodeId("a".repeat(64)), 1, List.of());
-    TaskEvent kept = new TaskEvent.LogKept(1, file(name));
+    TaskEvent kept = new TaskEvent.LogKept(1, left);
     log.write(
         "Task|" + name,
         TaskActor.EVENTS,
@@ -421,7 +443,7 @@ final class NamesakesTest {
   private final class NotedFiles implements TaskEraser.StoredFiles {
     @Override
     public byte[] read(StoredFile list) {
-      throw new UnsupportedOperationException("no task here has a list");
+      throw new FileStoreException(FileStoreException.Reason.ABSENT, "no node has it");
     }
 
     @Override
