@@ -51,6 +51,15 @@ final class TestScriptTest {
   }
 
   @Test
+  void onlyQuickTests_runTwoModulesAtOnce_unlessTheUserSetsTheNumber() throws Exception {
+    write("scripts/suites", "a | | One\n");
+
+    assertThat(checkout.done("test")).contains(" -T2");
+    assertThat(checkout.done("test", "-T1")).contains(" -T1").doesNotContain(" -T2");
+    assertThat(checkout.done("test", "--suite", "a")).doesNotContain(" -T2");
+  }
+
+  @Test
   void soak_getsTwoHoursAndAStartupCache_withoutOptions() throws Exception {
     write("scripts/suites", "soak | | Many faults\n");
 
