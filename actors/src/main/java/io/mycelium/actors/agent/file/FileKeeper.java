@@ -133,17 +133,13 @@ public final class FileKeeper {
 
   /** Returns how many files still lack their second copy. */
   private long pass(FileNodes nodes) {
-    List<Digest> damaged = folder.deletions().damaged();
     Optional<Set<Digest>> open =
-        damaged.isEmpty()
+        folder.deletions().damaged().isEmpty()
                 && IntStream.range(0, FileFolder.GROUPS)
                     .allMatch(group -> folder.list(group).isEmpty())
             ? Optional.empty()
             : needed.get();
-    damaged.stream()
-        .filter(open.orElse(Set.of())::contains)
-        .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
-    long oldestMs = beginExpiry();
+    long oldestMs = beginExpiry(open);
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
       List<FileCopy> own = folder.list(group);
@@ -167,7 +163,11 @@ public final class FileKeeper {
   }
 
   /** Returns the latest start of a retention that is over, and records it for the backups. */
-  private long beginExpiry() {
+  private long beginExpiry(Optional<Set<Digest>> open) {
+    // A damaged file stays listed while work may need it.
+    folder.deletions().damaged().stream()
+        .filter(digest -> open.isEmpty() || open.get().contains(digest))
+        .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
     long oldestMs = settled.ago(limits.retention()).toEpochMilli();
     folder.noteExpiry(oldestMs);
     return oldestMs;
@@ -226,7 +226,7 @@ public final class FileKeeper {
       uploads.dropIdle(IDLE_UPLOAD);
       Optional<Set<Digest>> open = needed.get();
       FileNodes nodes = peers.nodes().get();
-      long oldestMs = beginExpiry();
+      long oldestMs = beginExpiry(open);
       for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {
         List<FileCopy> own = folder.list(group);
         FilePeers.Survey survey = survey(own);

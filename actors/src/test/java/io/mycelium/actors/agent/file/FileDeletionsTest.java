@@ -114,6 +114,9 @@ final class FileDeletionsTest {
         fleet.needed = Optional.of(Set.of(digest));
         fleet.after(FileFleet.RETENTION);
         assertThat(node.keeper.lost()).as("while work needs it").containsExactly(digest);
+        fleet.needed = Optional.empty();
+        fleet.after(FileFleet.RETENTION);
+        assertThat(node.keeper.lost()).as("while work may need it").containsExactly(digest);
         fleet.needed = Optional.of(Set.of());
         fleet.after(FileFleet.RETENTION);
       }
