@@ -11,7 +11,6 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
-import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.node.content.KeyRecords;
@@ -117,7 +116,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
             withSteps(tasks.stream(), links),
             namesakes.read(
                 work ->
-                    digests(
+                    notEmpty(
                         Stream.concat(present.stream(), work.plans(job).stream())
                             .filter(JobPlan::isErasable)
                             .flatMap(plan -> events.files(plan, from, to, work).stream()))),
@@ -230,10 +229,10 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
   }
 
   private Target whole(TaskId id, Found found, Stream<JobPlan> stored, List<String> notes) {
-    Set<Digest> files =
+    Set<TaskFile> files =
         namesakes.read(
             work ->
-                digests(
+                notEmpty(
                     stored
                         .filter(JobPlan::isErasable)
                         .flatMap(
@@ -370,11 +369,8 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     return ErasureLog.names(events.journal(), id);
   }
 
-  private static Set<Digest> digests(Stream<TaskFile> files) {
-    return files
-        .filter(file -> file.sizeBytes() > 0)
-        .map(TaskFile::digest)
-        .collect(Collectors.toSet());
+  private static Set<TaskFile> notEmpty(Stream<TaskFile> files) {
+    return files.filter(file -> file.sizeBytes() > 0).collect(Collectors.toSet());
   }
 
   private static ApiException plain(String what, String orElse, boolean hasNamesake) {

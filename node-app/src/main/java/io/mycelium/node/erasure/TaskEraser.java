@@ -1,5 +1,6 @@
 package io.mycelium.node.erasure;
 
+import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.BatchTasks;
 import io.mycelium.actors.job.JobName;
@@ -96,6 +97,7 @@ record TaskEraser(
     }
     target.destroyPlans().run();
     List<List<TaskId>> rounds = ErasureLog.parts(target.tasks(), TASKS_PER_ROUND);
+    List<Digest> planned = new ArrayList<>();
     for (int round = 0; round < rounds.size(); round++) {
       List<Group> groups = new ArrayList<>();
       for (List<TaskId> part : ErasureLog.parts(rounds.get(round), Erasure.MAX_TASKS)) {
@@ -104,8 +106,14 @@ record TaskEraser(
       if (groups.isEmpty()) {
         groups.add(new Group(List.of(target.id()), TaskTraces.ofAll(List.of())));
       }
+      if (round == 0) {
+        // Any round may delete a list that a task shares with its plan.
+        ListedFiles.reachable(List.copyOf(target.files()), list -> read(list, tally)).stream()
+            .filter(file -> file.sizeBytes() > 0)
+            .forEach(file -> planned.add(file.digest()));
+      }
       Set<Digest> further = log.requestedFiles(Set.copyOf(rounds.get(round)));
-      further.addAll(round == rounds.size() - 1 ? target.files() : Set.of());
+      further.addAll(round == rounds.size() - 1 ? planned : List.of());
       groups.addLast(groups.removeLast().with(further));
       files.delete(groups, log, tally);
     }

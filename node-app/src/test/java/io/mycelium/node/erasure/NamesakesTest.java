@@ -71,6 +71,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +96,7 @@ final class NamesakesTest {
 
   private final List<Erasure> entries = new CopyOnWriteArrayList<>();
   private final List<TaskEraser.Group> deleted = new CopyOnWriteArrayList<>();
+  private final Map<Digest, byte[]> lists = new ConcurrentHashMap<>();
   private final BlockingQueue<Runnable> expiries = new LinkedBlockingQueue<>();
   private CompletableFuture<Boolean> deletion = CompletableFuture.completedFuture(true);
 
@@ -243,6 +245,27 @@ final class NamesakesTest {
           .contains("1 of its lists of files", "stay until they expire");
       assertThat(hasKey(task)).isFalse();
     }
+  }
+
+  @Test
+  void listOfFilesThatNoTaskHasHad_isErasedAfterItsFiles() {
+    TaskFile list =
+        ListedFiles.pack(List.of(file("listed")), 0, bytes -> lists.put(Digest.of(bytes), bytes))
+            .getFirst();
+    NetworkTask body =
+        new NetworkTask.RunComponent(
+            new ComponentId("c"), VersionRange.ANY, BODY.work().withFiles(List.of(list)));
+    JobPlan plain = new JobPlan(body, List.of(new JobPlan.Page(Envelope.GENESIS, 1, 0)), 1);
+    JobPlan plan = plans.encrypted(PlanKeys.owner(new JobName("unrun")), plain, null);
+    log.write(
+        "Job|unrun",
+        JobActor.EVENTS,
+        List.of(new JobEvent.Submitted(plan, ADA, log.now()), new JobEvent.Ended()));
+
+    assertThat(erase(JobsApi.ERASE_JOB, "unrun", false).notes()).isEmpty();
+
+    assertThat(deleted.getFirst().traces().files())
+        .containsExactly(file("listed").digest(), list.digest());
   }
 
   private static TaskFile file(String content) {
@@ -443,7 +466,11 @@ final class NamesakesTest {
   private final class NotedFiles implements TaskEraser.StoredFiles {
     @Override
     public byte[] read(StoredFile list) {
-      throw new FileStoreException(FileStoreException.Reason.ABSENT, "no node has it");
+      byte[] bytes = lists.get(list.digest());
+      if (bytes == null) {
+        throw new FileStoreException(FileStoreException.Reason.ABSENT, "no node has it");
+      }
+      return bytes;
     }
 
     @Override
