@@ -108,13 +108,18 @@ public final class TaskSearch {
       objection = objection(asker, task, own);
       if (objection.isEmpty()) {
         Found first = found(id, task, own);
-        return own ? first : ownAfter(asker, key, number).orElse(first);
+        return own && !task.hasSucceeded()
+            ? first
+            : ownAfter(asker, key, number, own).orElse(first);
       }
     }
   }
 
-  /** An earlier task can become usable after the asker has started its own, which then counts. */
-  private Optional<Found> ownAfter(Asker asker, Digest key, int earlier) {
+  /**
+   * An earlier task can become usable after the asker has started its own, which then counts. With
+   * {@code onlyOpen}, it counts until it ends.
+   */
+  private Optional<Found> ownAfter(Asker asker, Digest key, int earlier, boolean onlyOpen) {
     for (int number = earlier + 1; ; number++) {
       TaskId id = StepId.of(key, number);
       StoredTask task = stored.find(id).orElse(null);
@@ -122,6 +127,7 @@ public final class TaskSearch {
         return Optional.empty();
       }
       if (task != null
+          && !(onlyOpen && task.state() instanceof TaskState.Ended)
           && isOwn(task.first().cause(), asker.who().name(), asker.trace())
           && objection(asker, task, true).isEmpty()) {
         return Optional.of(found(id, task, true));
