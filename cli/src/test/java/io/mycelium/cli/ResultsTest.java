@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -294,6 +295,7 @@ final class ResultsTest {
   }
 
   @Test
+  @Tag("slow")
   void job_isSubmittedDuringASlowUpload_whoseFailureSaysHowToContinue() throws IOException {
     job("running", "waiting");
     answers.put("/v1/job-items", resource("page", Map.of()));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -45,38 +46,43 @@ final class TwoNodesEndToEnd {
 
   @Test
   void runningTask_whenItsNodeDies_runsOnTheOther() {
-    for (int round = 0; round < fleet.nodes().size(); round++) {
-      // Once it is the first member that dies and once the other: whoever is left goes on alone.
-      FleetNode victim = fleet.nodes().get(round);
-      FleetNode survivor = fleet.others(victim).getFirst();
-      fleet.verbs().done("node", "drain", survivor.name());
-      String task = tasks.submit(watch(ENDLESS));
-      // Whoever places it may not have heard of the drain: the drained node refuses an attempt.
-      JsonNode running = tasks.awaitProgress(task);
-      long attempt = running.path("attempt").asLong();
-      assertThat(running.path("node").asText()).isEqualTo(victim.id());
-      fleet.verbs().done("node", "resume", survivor.name());
-      victim.hold();
-      try (EventLog log = fleet.openLog()) {
-        victim.kill();
-        log.awaitOfTask(
-            task,
-            "the loss",
-            ADOPTION_LIMIT,
-            event ->
-                event.type().equals("task.attempt-lost") && event.number("attempt") == attempt);
-        log.awaitOfTask(
-            task,
-            "the next run",
-            ADOPTION_LIMIT,
-            event -> event.type().equals("task.running") && event.number("attempt") == attempt + 1);
-        assertThat(nodeOf(log, task, attempt + 1)).isEqualTo(survivor.id());
-        assertThat(log.brokenChains()).isEmpty();
-      }
-      tasks.cancel(task);
-      victim.release();
-      fleet.heal();
+    assertTaskSurvives(fleet.nodes().getFirst());
+  }
+
+  @Test
+  @Tag("fleet")
+  void runningTasks_whenEachNodeDiesInTurn_runOnTheOther() {
+    fleet.nodes().forEach(this::assertTaskSurvives);
+  }
+
+  private void assertTaskSurvives(FleetNode victim) {
+    FleetNode survivor = fleet.others(victim).getFirst();
+    fleet.verbs().done("node", "drain", survivor.name());
+    String task = tasks.submit(watch(ENDLESS));
+    // Whoever places it may not have heard of the drain: the drained node refuses an attempt.
+    JsonNode running = tasks.awaitProgress(task);
+    long attempt = running.path("attempt").asLong();
+    assertThat(running.path("node").asText()).isEqualTo(victim.id());
+    fleet.verbs().done("node", "resume", survivor.name());
+    victim.hold();
+    try (EventLog log = fleet.openLog()) {
+      victim.kill();
+      log.awaitOfTask(
+          task,
+          "the loss",
+          ADOPTION_LIMIT,
+          event -> event.type().equals("task.attempt-lost") && event.number("attempt") == attempt);
+      log.awaitOfTask(
+          task,
+          "the next run",
+          ADOPTION_LIMIT,
+          event -> event.type().equals("task.running") && event.number("attempt") == attempt + 1);
+      assertThat(nodeOf(log, task, attempt + 1)).isEqualTo(survivor.id());
+      assertThat(log.brokenChains()).isEmpty();
     }
+    tasks.cancel(task);
+    victim.release();
+    fleet.heal();
   }
 
   @Test

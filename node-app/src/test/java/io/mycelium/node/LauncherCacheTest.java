@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the launcher makes, uses and deletes start-up caches. */
+@Tag("slow")
 final class LauncherCacheTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String MODE = "MYCELIUM_STARTUP_CACHE";

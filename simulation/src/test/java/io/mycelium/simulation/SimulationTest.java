@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed seeds, and the scenarios of the bugs that were mended. */
-@Tag("slow")
 final class SimulationTest {
   private static final int SEEDS = 120;
 
@@ -33,6 +32,7 @@ final class SimulationTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
+  @Tag("slow")
   void scenario_ofAMendedBug_breaksNoInvariant(Path file) throws IOException {
     Simulation.Result result = Simulation.run(Scenario.parse(Files.readString(file)));
     assertThat(result.violation()).isEmpty();
@@ -41,6 +41,7 @@ final class SimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"full-disk", "busy-node"})
+  @Tag("slow")
   void job_withAWorkerWithoutRoom_movesItsItemsAndEndsWell(String fault) {
     Simulation.Result result =
         Simulation.run(
@@ -63,6 +64,7 @@ final class SimulationTest {
   /** Each once left a bundle on a disk, with the kinds of steps that there were then. */
   @ParameterizedTest
   @ValueSource(longs = {2650, 2727})
+  @Tag("slow")
   void seed_ofAMendedBug_breaksNoInvariant(long seed) {
     Scenario all = Scenario.of(seed);
     List<Step> steps =
@@ -72,6 +74,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void requests_withoutFaults_reachTheEffectsThatInvariantsJudge() {
     Simulation.Result result =
         Simulation.run(
@@ -117,6 +120,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("simulation")
   void fixedSeeds_withEveryKindOfFault_breakNoInvariant() {
     // These need workers.
     Set<Action> injected = EnumSet.of(Action.DROP_LINKS, Action.REPLACE_WORKER);
@@ -131,6 +135,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void fixedSeeds_withWorkers_breakNoInvariant() {
     Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4, true);
     List<String> story = new ArrayList<>();
@@ -148,6 +153,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void seeds_inAnotherJvm_replayExactly(@TempDir Path empty) throws Exception {
     String output = String.join("\n", ChildSimulation.run(empty, "--seed=1", "--minutes=0.15"));
     Matcher summary = Pattern.compile("seeds 1 to (\\d+): .*(fingerprint \\w+)").matcher(output);

@@ -6,9 +6,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All entities share the stash settings, so one stands for all. */
+@Tag("slow")
 class FullStashTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Spores are held to their gates in virtual time, so that no result depends on this machine. */
-@Tag("slow")
+@Tag("simulation")
 final class SporeSimulationTest {
   private static final long SEED = 1;
   private static final Duration LIMIT = Duration.ofSeconds(3);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The scheduler is held to its gates in virtual time, so that no result depends on this machine.
  */
-@Tag("slow")
+@Tag("simulation")
 class SwarmSimulationTest {
   private static final int NODES = 32;
   private static final long SEED = 1;

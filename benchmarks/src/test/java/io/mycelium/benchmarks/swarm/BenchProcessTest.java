@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ final class BenchProcessTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("slow")
   void racerThatIsReadyAndStillBusy_isWaitedFor() throws IOException {
     Path idle = folder.resolve("idle");
     List<String> command = List.of("sh", "-c", BUSY_THEN_IDLE, idle.toString());

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class ComponentHarnessTest {
   }
 
   @Test
+  @Tag("slow")
   void component_thatDoesNotGo_failsTheTestByName() {
     ComponentHarness leaking =
         ComponentHarness.of(SAMPLE)
@@ -64,6 +66,7 @@ class ComponentHarnessTest {
   }
 
   @Test
+  @Tag("slow")
   void jvm_withoutTheModuleOfTheApi_runsAClassPathAndIsToldWhatModulesNeed() throws Exception {
     new PreparedBundle(
             Declaration.of(new ComponentId("acme"), Version.parse("3.1.0"), SAMPLE, "sample"),

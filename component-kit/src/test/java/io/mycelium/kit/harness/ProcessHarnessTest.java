@@ -6,10 +6,12 @@ import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.kit.harness.sample.Sample;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What only a component in a process of its own does on the node of a test. */
+@Tag("slow")
 class ProcessHarnessTest {
   @RegisterExtension
   final ComponentHarness node =

@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica that is killed in the middle of an epoch holds exactly a committed one. */
+@Tag("slow")
 class KilledReplicaTest {
   private static final int PAGES = 2048;
 

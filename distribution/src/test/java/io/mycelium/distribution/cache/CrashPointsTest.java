@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * A life of a cache that has everything in it, ended before each single change of a disk that
  * shares blocks; what is there then is opened anew.
  */
+@Tag("slow")
 class CrashPointsTest {
   private static final int MOST_STEPS = 1_000;
   private static final CacheLimits LIMITS =

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ final class FolderAwayTest {
   }
 
   @Test
+  @Tag("slow")
   void reads_ofAFolderThatIsAway_holdNoMoreThreadsThanTheirLimit() throws Exception {
     TestContent content = TestContent.of(6, 1_000, 4_500);
     DirectorySource source = away("away", content.layout().name());

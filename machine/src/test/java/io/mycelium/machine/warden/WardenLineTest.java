@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ final class WardenLineTest {
   }
 
   @Test
+  @Tag("slow")
   void wardenOfAnotherFleet_onThePortOfOurs_isNotObeyed() throws Exception {
     FleetDirectory other =
         FleetDirectory.openOrFound(temp.resolve("other"), InstantSource.system(), RANDOM);

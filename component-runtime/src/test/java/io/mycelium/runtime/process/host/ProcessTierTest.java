@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A component that does what it should, in a process of its own: all that it is lent is there. */
+@Tag("slow")
 class ProcessTierTest {
   private static final String GOOD =
       """

@@ -23,10 +23,12 @@ import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The journal's file: its size, and what a failed or interrupted write leaves of it. */
+@Tag("slow")
 class JournalFileTest {
   private static final int HEADER_BYTES = 8192;
 
