@@ -104,6 +104,16 @@ final class ResultsTest {
     assertThat(temp.resolve("a/stdout")).hasContent("new");
   }
 
+  @Test
+  void jobOutput_ofAnErasedTask_advisesANewJob() {
+    job("1.0.1");
+    answers.put("/v1/tasks/a", resource("a", Map.of("state", "succeeded", "content", "erased")));
+
+    assertThat(said(1, "job output j --output-dir " + temp))
+        .contains("under a new name")
+        .doesNotContain("To fetch the rest");
+  }
+
   /** The answer for a group, whose first item has this output. */
   private void group(String name, String listed, String sent) {
     byte[] content = listed.getBytes(StandardCharsets.UTF_8);

@@ -254,6 +254,7 @@ final class JobOutputs {
 
   private Written fetchSingly(JobItemFacts item, int number, Consumer<String> status) {
     Task task = client.await(new TaskId(item.task()), Duration.ZERO);
+    lost += EarlierWork.whyGone(task).isPresent() ? 1 : 0;
     return fetchItem(
         new JobResultsApi.JobResultFacts(number, item.item(), item.state(), task.json(), List.of()),
         task,
