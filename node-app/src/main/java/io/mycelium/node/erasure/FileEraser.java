@@ -7,6 +7,7 @@ import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
@@ -98,6 +99,18 @@ record FileEraser(
         }
       }
       left = again;
+    }
+    List<Digest> remaining =
+        stored(List.copyOf(deleted)).stream()
+            .filter(file -> !file.equals(FileFolder.EMPTY.digest()) && !staying.containsKey(file))
+            .toList();
+    if (!remaining.isEmpty()) {
+      // Their lists may be gone, so a repetition finds them only here.
+      log.request(groups.getLast().tasks(), remaining);
+      remaining.forEach(deleted::remove);
+      tally.note(
+          "a node still has %d of its files, which may have been stored again during the erasure; repeat the command"
+              .formatted(remaining.size()));
     }
     tally.files(deleted, staying);
   }

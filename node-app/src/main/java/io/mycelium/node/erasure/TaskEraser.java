@@ -20,6 +20,7 @@ import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,7 +113,9 @@ record TaskEraser(
             .filter(file -> file.sizeBytes() > 0)
             .forEach(file -> planned.add(file.digest()));
       }
-      Set<Digest> further = log.requestedFiles(Set.copyOf(rounds.get(round)));
+      Set<TaskId> asked = new HashSet<>(rounds.get(round));
+      asked.add(target.id());
+      Set<Digest> further = log.requestedFiles(asked);
       further.addAll(round == rounds.size() - 1 ? planned : List.of());
       groups.addLast(groups.removeLast().with(further));
       files.delete(groups, log, tally);

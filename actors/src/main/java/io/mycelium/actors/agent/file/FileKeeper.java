@@ -133,6 +133,7 @@ public final class FileKeeper {
 
   /** Returns how many files still lack their second copy. */
   private long pass(FileNodes nodes) {
+    long askedMs = folder.nowMs();
     Optional<Set<Digest>> open =
         folder.deletions().damaged().isEmpty()
                 && IntStream.range(0, FileFolder.GROUPS)
@@ -146,7 +147,7 @@ public final class FileKeeper {
       FilePeers.Survey survey = survey(own);
       failed +=
           own.stream()
-              .flatMap(copy -> retained(copy, survey, open, oldestMs).stream())
+              .flatMap(copy -> retained(copy, survey, open, askedMs, oldestMs).stream())
               .filter(
                   copy ->
                       !nodes.suffice(survey.holders(copy.file()))
@@ -181,16 +182,23 @@ public final class FileKeeper {
   /**
    * The copy with its retention in the whole fleet; empty if that is over. It is deleted only if it
    * is not newer than {@code oldestMs}, since the clock may be ahead.
+   *
+   * @param askedMs a time before {@code open} was read; a later renewal would protect the files of
+   *     work that is erased meanwhile
    */
   private Optional<FileCopy> retained(
-      FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open, long oldestMs) {
+      FileCopy own,
+      FilePeers.Survey survey,
+      Optional<Set<Digest>> open,
+      long askedMs,
+      long oldestMs) {
     Digest digest = own.file().digest();
     if (own.keptAtMs() - folder.nowMs() > MAX_SKEW.toMillis()) {
       // The present time may be the wrong one, and its correction would then expire all files.
       return settled.hasUnrecordedStepBack() ? Optional.of(own) : folder.restart(digest);
     }
     if (open.filter(digests -> digests.contains(digest)).isPresent()) {
-      return folder.renew(digest, folder.nowMs());
+      return folder.renew(digest, askedMs);
     }
     long keptAtMs =
         Math.max(own.keptAtMs(), survey.latest(digest).map(FileCopy::keptAtMs).orElse(0L));
@@ -224,6 +232,7 @@ public final class FileKeeper {
         return;
       }
       uploads.dropIdle(IDLE_UPLOAD);
+      long askedMs = folder.nowMs();
       Optional<Set<Digest>> open = needed.get();
       FileNodes nodes = peers.nodes().get();
       long oldestMs = beginExpiry(open);
@@ -234,7 +243,7 @@ public final class FileKeeper {
           if (nodes.isSurplus(copy.file().digest(), survey.holders(copy.file()))) {
             folder.removeSurplus(copy);
           } else {
-            var _ = retained(copy, survey, open, oldestMs);
+            var _ = retained(copy, survey, open, askedMs, oldestMs);
           }
         }
       }

@@ -129,6 +129,19 @@ final class FileDeletionsTest {
   }
 
   @Test
+  void pass_thatBeganBeforeAnErasure_doesNotProtectTheErasedFiles() throws IOException {
+    Node node = fleet.start("a");
+    StoredFile file = keep(node);
+    fleet.needed = Optional.of(Set.of(file.digest()));
+    fleet.neededTakesMs = 2_000;
+
+    fleet.after(Duration.ofDays(1));
+    node.folder.erase(file.digest(), node.folder.nowMs() - 1_000);
+
+    assertThat(node.has(file)).isFalse();
+  }
+
+  @Test
   void deletions_explainAnErasedFile_untilItIsStoredAgain() throws IOException {
     Node node = fleet.start("a");
     FileDeletions deletions = new FileDeletions(node.directory);

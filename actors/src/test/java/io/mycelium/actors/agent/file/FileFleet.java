@@ -61,6 +61,9 @@ final class FileFleet implements AutoCloseable {
   /** The files of open tasks; empty while the journal is away. */
   volatile Optional<Set<Digest>> needed = Optional.of(Set.of());
 
+  /** How long it takes to read them. */
+  volatile long neededTakesMs;
+
   /** The length of a step of the clock that is still in doubt. */
   volatile long doubtedMs;
 
@@ -128,7 +131,10 @@ final class FileFleet implements AutoCloseable {
               files,
               uploads,
               limits,
-              () -> needed,
+              () -> {
+                nowMs.addAndGet(neededTakesMs);
+                return needed;
+              },
               new SettledClock() {
                 @Override
                 public Instant instant() {
