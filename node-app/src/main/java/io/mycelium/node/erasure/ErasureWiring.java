@@ -9,6 +9,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.SealedJournal;
+import io.mycelium.node.api.actors.RetryFiles;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
@@ -66,6 +67,7 @@ public final class ErasureWiring {
             keys,
             store,
             files::needed,
+            new RetryFiles(context.journal(), plans, store::read),
             relay,
             () ->
                 known.get().stream()

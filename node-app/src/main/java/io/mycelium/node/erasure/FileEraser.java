@@ -9,6 +9,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.node.api.actors.RetryFiles;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
@@ -36,6 +37,7 @@ record FileEraser(
     StoredTaskKeys keys,
     FleetFiles files,
     Supplier<Optional<Set<Digest>>> needed,
+    RetryFiles retries,
     RelayedLogs.Relay relay,
     Supplier<Set<NodeId>> members)
     implements TaskEraser.StoredFiles {
@@ -104,15 +106,8 @@ record FileEraser(
         stored(List.copyOf(deleted)).stream()
             .filter(file -> !file.equals(FileFolder.EMPTY.digest()) && !staying.containsKey(file))
             .toList();
-    if (!remaining.isEmpty()) {
-      // Their lists may be gone, so a repetition finds them only here.
-      log.request(groups.getLast().tasks(), remaining);
-      remaining.forEach(deleted::remove);
-      tally.note(
-          "a node still has %d of its files, which may have been stored again during the erasure; repeat the command"
-              .formatted(remaining.size()));
-    }
-    tally.files(deleted, staying);
+    remaining.forEach(deleted::remove);
+    tally.files(deleted, staying, remaining);
   }
 
   /** Records an erasure in as many entries as it needs; returns the files that the nodes name. */
@@ -152,6 +147,7 @@ record FileEraser(
     traces.files().stream()
         .filter(planned::contains)
         .forEach(file -> kept.putIfAbsent(file, "a job or a schedule"));
+    retries.among(traces.files()).forEach((file, job) -> kept.putIfAbsent(file, "job " + job));
     return kept;
   }
 

@@ -18,6 +18,7 @@ final class Tally {
   private final Set<NodeId> behind = new TreeSet<>();
   private final List<String> remarks = new ArrayList<>();
   private final Set<Digest> absentLists = new TreeSet<>();
+  private final Set<Digest> remaining = new TreeSet<>();
   private long eventsRead;
   private int files;
   private int erased;
@@ -35,12 +36,19 @@ final class Tally {
   }
 
   /** A file that was kept for a later task of the same erasure goes with that task. */
-  synchronized void files(Set<Digest> deleted, Map<Digest, String> staying) {
+  synchronized void files(Set<Digest> deleted, Map<Digest, String> staying, List<Digest> notGone) {
+    remaining.removeAll(deleted);
+    remaining.addAll(notGone);
     files += deleted.size();
     deleted.forEach(file -> kept.remove(file.hex()));
     staying.entrySet().stream()
         .limit(MAX_KEPT - kept.size())
         .forEach(file -> kept.put(file.getKey().hex(), file.getValue()));
+  }
+
+  /** The files that a member still has after the order to delete them. */
+  synchronized List<Digest> remaining() {
+    return List.copyOf(remaining);
   }
 
   synchronized void note(String sentence) {
@@ -67,6 +75,11 @@ final class Tally {
       all.add(
           "%d of its tasks stay in plain, because they were submitted without tasks.erasable"
               .formatted(plain));
+    }
+    if (!remaining.isEmpty()) {
+      all.add(
+          "a node still has %d of its files, which may have been stored again during the erasure; repeat the command"
+              .formatted(remaining.size()));
     }
     if (!absentLists.isEmpty()) {
       all.add(

@@ -86,7 +86,7 @@ record TaskEraser(
       erase(target, work, log, tally);
       work.lack().ifPresent(tally::note);
       // A repetition finds sealed steps only by their links.
-      if (work.lack().isEmpty()) {
+      if (work.lack().isEmpty() && tally.remaining().isEmpty()) {
         deleteLinks(target);
       }
     }
@@ -119,6 +119,10 @@ record TaskEraser(
       further.addAll(round == rounds.size() - 1 ? planned : List.of());
       groups.addLast(groups.removeLast().with(further));
       files.delete(groups, log, tally);
+      if (!tally.remaining().isEmpty()) {
+        // Their lists may be gone, so a repetition finds them only here.
+        log.request(List.of(target.id()), tally.remaining());
+      }
     }
   }
 

@@ -9,18 +9,34 @@ import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.node.api.actors.RetryFiles;
+import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
@@ -30,6 +46,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +61,8 @@ final class FileEraserTest {
 
   private final H2Log h2;
   private final SignedLog log;
+  private final StoredTaskKeys keys;
+  private final PlanKeys plans;
   private final FileFolder folder;
   private final FileDownloads downloads;
   private final FleetFiles files;
@@ -53,6 +72,8 @@ final class FileEraserTest {
   FileEraserTest(@TempDir Path journal, @TempDir Path node) {
     h2 = new H2Log(journal);
     log = new SignedLog(h2.store(), node);
+    keys = new StoredTaskKeys(h2.store().records(), Runnable::run, new SecureRandom());
+    plans = PlanKeys.of(new KeyRecords(h2.store().records()));
     FileLimits limits = new FileLimits(1L << 30, 0, Duration.ofDays(14), Duration.ZERO);
     folder = new FileFolder(node.resolve("files"), limits, _ -> 1L << 40, () -> now);
     FileNodes alone = new FileNodes(NODE, Map.of(NODE, new FileNodes.Node("", "", false, 1)), 1);
@@ -78,30 +99,88 @@ final class FileEraserTest {
     StoredFile file = files.add(Files.writeString(temp.resolve("ada"), "Ada"));
     List<TaskFile> lists =
         ListedFiles.pack(List.of(TaskFile.of("ada", file)), 0, list -> files.write(List.of(list)));
-    Target target =
-        new Target(
-            new TaskId("job.people"), List.of(), Set.copyOf(lists), List.of(), () -> {}, List.of());
+    TaskId step = StepId.of(file.digest(), 1);
+    var _ = keys.find(step, true).toCompletableFuture().join();
     beforeDeletion =
         () -> {
           now = now.plusSeconds(1);
           files.keep(List.of(file));
         };
 
-    TasksApi.ErasureFacts first = erase(target);
+    TasksApi.ErasureFacts first = erase(target(List.of(step), lists));
 
     assertThat(folder.has(file)).isTrue();
     assertThat(folder.find(lists.getFirst().digest())).isEmpty();
-    assertThat(first.notes()).singleElement().asString().contains("1 of its files", "repeat");
+    assertThat(first.notes()).anyMatch(note -> note.contains("still has 1 of its files"));
 
     beforeDeletion = () -> {};
-    assertThat(erase(target).notes()).noneMatch(note -> note.contains("repeat"));
+    assertThat(erase(target(List.of(), lists)).notes()).noneMatch(note -> note.contains("repeat"));
     assertThat(folder.has(file)).isFalse();
+  }
+
+  @Test
+  void inputsOfACancelledJob_stayUntilTheirItemsAreErased(@TempDir Path temp) throws IOException {
+    List<TaskFile> inputs = new ArrayList<>();
+    for (String name : List.of("first", "second", "common")) {
+      inputs.add(TaskFile.of(name, files.add(Files.writeString(temp.resolve(name), name))));
+    }
+    JobPlan plan = cancelledJob(inputs.subList(0, 2), inputs.getLast());
+    Target other = target(List.of(), inputs);
+
+    assertThat(erase(other).keptFiles()).hasSize(3).containsValue("job later");
+    plans.destroyItems(List.of(plan.keys() + " 0"), 0, 1);
+    var _ = erase(other);
+    assertThat(inputs)
+        .map(file -> folder.find(file.digest()).isPresent())
+        .containsExactly(false, true, true);
+    plans.destroyItems(List.of(plan.keys() + " 0"), 1, 2);
+    var _ = erase(other);
+    assertThat(inputs).allMatch(file -> folder.find(file.digest()).isEmpty());
+  }
+
+  private JobPlan cancelledJob(List<TaskFile> items, TaskFile common) {
+    ItemPage page =
+        plans
+            .uploads()
+            .encrypted(
+                new ItemPage(
+                    items.stream()
+                        .map(file -> new ItemPage.Item(file.name(), null, List.of(file)))
+                        .toList()));
+    Digest digest = ItemPageActor.digest(page);
+    log.write("ItemPage|" + digest.hex(), ItemPageActor.EVENTS, List.of(page));
+    Work work =
+        new Work(
+            "run",
+            new byte[1],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Stop(),
+            Duration.ofHours(1));
+    NetworkTask template =
+        new NetworkTask.RunComponent(
+            new ComponentId("c"), VersionRange.ANY, work.withFiles(List.of(common)));
+    JobPlan plain =
+        new JobPlan(template, List.of(new JobPlan.Page(digest, items.size(), 1, true)), 1);
+    JobPlan plan = plans.encrypted(PlanKeys.owner(new JobName("later")), plain, null);
+    Submitter ada = new Submitter("ada", "ADMIN", "");
+    log.write(
+        "Job|later",
+        JobActor.EVENTS,
+        List.of(
+            new JobEvent.Submitted(plan, ada, now),
+            new JobEvent.CancelRequested(ada),
+            new JobEvent.ItemsEnded(List.of(), List.of(new JobEvent.Failure(0, "cancelled"))),
+            new JobEvent.Ended()));
+    return plan;
+  }
+
+  private static Target target(List<TaskId> tasks, List<TaskFile> inputs) {
+    return new Target(
+        new TaskId("job.people"), tasks, Set.copyOf(inputs), List.of(), () -> {}, List.of());
   }
 
   private TasksApi.ErasureFacts erase(Target target) {
     JournalReader journal = h2.store().reader();
-    StoredTaskKeys keys =
-        new StoredTaskKeys(h2.store().records(), Runnable::run, new SecureRandom());
     Tally tally = new Tally();
     new TaskEraser(
             journal,
@@ -109,7 +188,13 @@ final class FileEraserTest {
             (task, _) -> new TaskReply.Unknown(task),
             keys,
             new FileEraser(
-                journal, keys, files, () -> Optional.of(Set.of()), RelayedLogs.Relay.NONE, Set::of))
+                journal,
+                keys,
+                files,
+                () -> Optional.of(Set.of()),
+                new RetryFiles(journal, plans, files::read),
+                RelayedLogs.Relay.NONE,
+                Set::of))
         .erase(target, new ErasureLog(journal, this::appendAndApply), tally);
     return tally.result(List.of());
   }
