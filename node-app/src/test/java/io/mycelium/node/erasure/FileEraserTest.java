@@ -1,6 +1,7 @@
 package io.mycelium.node.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.mycelium.actors.agent.file.FileFetcher;
 import io.mycelium.actors.agent.file.FileNodes;
@@ -78,13 +79,16 @@ final class FileEraserTest {
     folder = new FileFolder(node.resolve("files"), limits, _ -> 1L << 40, () -> now);
     FileNodes alone = new FileNodes(NODE, Map.of(NODE, new FileNodes.Node("", "", false, 1)), 1);
     FilePeers peers =
-        new FilePeers(folder, () -> alone, Map::of, (_, _, _) -> noPeer(), _ -> Optional.empty());
+        new FilePeers(
+            folder,
+            () -> alone,
+            Map::of,
+            (_, _, _) -> fail("there is no other node"),
+            _ -> Optional.empty());
     downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
-    files = new FleetFiles(peers, new FileFetcher(peers, downloads, _ -> noPeer()));
-  }
-
-  private static <T> T noPeer() {
-    throw new AssertionError("there is no other node");
+    files =
+        new FleetFiles(
+            peers, new FileFetcher(peers, downloads, _ -> fail("there is no other node")));
   }
 
   @AfterEach
