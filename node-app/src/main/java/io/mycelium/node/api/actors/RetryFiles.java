@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 
 /** Finds the input files that {@code job retry} would need, which no task may have had. */
 public record RetryFiles(JournalReader journal, PlanKeys keys, Function<StoredFile, byte[]> lists) {
-  /** Those among these files, each with the name of one such job. Reads all jobs, and blocks. */
+  /** Maps each given file that a retry needs to the name of one job. Reads all jobs; blocks. */
   public Map<Digest, String> among(Set<Digest> files) {
     Map<Digest, String> users = new HashMap<>();
     EntityNames jobs = new EntityNames(journal, JobActor.KEY);
