@@ -25,7 +25,8 @@ clean_up() {
 
 # run_class NAME ARGUMENT...: runs a class of this checkout's tests on the jars of the release.
 run_class() {
-  local jars="$checkout/node-app/target/mycelium/lib/*:$checkout/benchmarks/target/lib/*:$checkout/persistence/target/cassandra-driver/*"
+  local jars="$checkout/node-app/target/mycelium/lib/*:$checkout/benchmarks/target/lib/*"
+  jars+=":$checkout/persistence/target/cassandra-driver/*:$checkout/persistence/target/postgresql-driver/*"
   [[ -e "classes/io/mycelium/node/$1.class" ]] ||
     "$JAVA_HOME/bin/javac" -proc:none -cp "$jars" -d classes "$root/node-app/src/test/java/io/mycelium/node/$1.java"
   "$JAVA_HOME/bin/java" -cp "classes:$jars" "io.mycelium.node.$1" "${@:2}"

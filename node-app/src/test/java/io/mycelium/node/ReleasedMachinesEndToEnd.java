@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,5 +47,21 @@ final class ReleasedMachinesEndToEnd {
     assertThat(code).as(Files.readString(output)).isZero();
 
     Samples.assertAnswers(release.resolve("machines-answers.txt"), new Surface(temp), "");
+  }
+
+  /** A member of 0.2.0 would not notice the move, and start on the old store. */
+  @Test
+  void migration_whileAMemberLastRanAnOlderVersion_isRefused() throws Exception {
+    Samples.unzip(Program.HOME.resolve("compatibility/0.2.0/machines.zip"), temp);
+    String journal = CassandraServer.shared().newAddress();
+    KeyspaceDump.load(temp.resolve("keyspace.cql"), journal);
+    Path connection = founder.data().resolve("journal/journal.connection");
+    Files.writeString(
+        connection,
+        Files.readString(connection).replaceFirst("cassandra=.*", "cassandra=" + journal));
+
+    String target = CassandraServer.shared().newJournal();
+    assertThat(founder.refused("journal", "migrate", "--to", target))
+        .contains("but node-2 last ran an older one");
   }
 }

@@ -31,6 +31,9 @@ final class Samples {
   /** The method source of the folders that also have programs and a worker. */
   static final String SINCE_PROGRAMS = "io.mycelium.node.Samples#withPrograms";
 
+  /** The method source of the folders that also have a pipeline on PostgreSQL. */
+  static final String SINCE_PIPELINES = "io.mycelium.node.Samples#withPipelines";
+
   /** The method source of the releases before {@link #last}, for the suite {@code upgrade}. */
   static final String EARLIER = "io.mycelium.node.Samples#earlier";
 
@@ -38,6 +41,7 @@ final class Samples {
   static final String FIRST = "0.1.0";
 
   private static final Version WITH_PROGRAMS = Version.parse("0.2.0");
+  private static final Version WITH_PIPELINES = Version.parse("0.3.0");
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(60);
 
   private Samples() {}
@@ -63,6 +67,10 @@ final class Samples {
   /** The folders of the releases since workers, programs and jobs. */
   static List<Path> withPrograms() throws IOException {
     return all().stream().filter(it -> versionOf(it).compareTo(WITH_PROGRAMS) >= 0).toList();
+  }
+
+  static List<Path> withPipelines() throws IOException {
+    return all().stream().filter(it -> versionOf(it).compareTo(WITH_PIPELINES) >= 0).toList();
   }
 
   static Version versionOf(Path release) {

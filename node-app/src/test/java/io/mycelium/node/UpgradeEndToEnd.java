@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("upgrade")
 final class UpgradeEndToEnd {
-  private static final String RELEASE_COMMIT = "0f72e24b";
-  private static final String RELEASE_VERSION = "0.2.0";
+  private static final String RELEASE_COMMIT = "2d25ae93";
+  private static final String RELEASE_VERSION = "0.3.0";
 
   /** The release's bundles of these are published as 0.1.0, so that today's are always newer. */
   private static final List<String> UPDATED =
@@ -293,22 +293,12 @@ final class UpgradeEndToEnd {
         int before = load.acknowledged().size();
         eventually(() -> assertThat(load.acknowledged()).hasSizeGreaterThan(before + 5));
         machine.installed = Program.HOME;
-        if (machine.equals(founder)) {
-          assertJournalStays();
-        }
       } else if (line.contains("# healthy")) {
         eventually(() -> founder.done(command));
       } else {
         (line.contains("# on the machine") ? machine : founder).done(command);
       }
     }
-  }
-
-  /** Of the other members, one is upgraded, and one would not notice a move. */
-  private void assertJournalStays() throws IOException, InterruptedException {
-    String target = CassandraServer.shared().newJournal();
-    assertThat(founder.directory.refused("journal", "migrate", "--to", target))
-        .contains("but node-3 last ran an older one");
   }
 
   private void updateComponents() throws IOException, InterruptedException {

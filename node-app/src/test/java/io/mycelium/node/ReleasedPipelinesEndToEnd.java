@@ -1,0 +1,114 @@
+package io.mycelium.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.mycelium.persistence.postgres.PostgresServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The member that a release stored goes on, from its PostgreSQL schema and from its backups. */
+final class ReleasedPipelinesEndToEnd {
+  /** The port of the webhook in {@code compatibility/parts/pipelines}. */
+  private static final int WEBHOOK_PORT = 18066;
+
+  private final List<String> messages = new CopyOnWriteArrayList<>();
+  private final PostgresServer postgres = new PostgresServer("");
+  private final HttpServer receiver;
+  private final Path temp;
+  private final Program fleet;
+
+  ReleasedPipelinesEndToEnd(@TempDir Path temp) throws IOException {
+    this.temp = temp;
+    this.fleet = new Program(temp, "fleet");
+    this.receiver =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), WEBHOOK_PORT),
+            0,
+            "/hook",
+            exchange -> {
+              try (exchange) {
+                messages.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                exchange.sendResponseHeaders(204, -1);
+              }
+            });
+    receiver.start();
+  }
+
+  @AfterEach
+  void stop() throws IOException, InterruptedException {
+    fleet.run("down");
+    receiver.stop(0);
+    postgres.close();
+    fleet.assertNoOrphan();
+  }
+
+  @Tag("postgresql")
+  @ParameterizedTest
+  @MethodSource(Samples.SINCE_PIPELINES)
+  void schema_ofARelease_hasItsDataAndGoesOn(Path release) throws Exception {
+    Samples.unzip(release.resolve("pipelines.zip"), temp);
+    var _ = postgres.start().admin("\\i '%s'".formatted(temp.resolve("schema.sql")));
+    String journal = "postgresql://fleet:fleet@127.0.0.1:%d/fleet".formatted(postgres.port());
+
+    fleet.done("up", "--journal", journal, "--detach");
+
+    assertThat(fleet.done("backup-schedule", "show")).contains("/mycelium-sample/backups");
+    assertGoesOn(release);
+  }
+
+  @Tag("upgrade")
+  @ParameterizedTest
+  @MethodSource(Samples.SINCE_PIPELINES)
+  void scheduledBackup_ofARelease_hasItsDataAndGoesOn(Path release) throws Exception {
+    Samples.unzip(release.resolve("pipelines.zip"), temp);
+    Files.move(fleet.data(), temp.resolve("lost"));
+    try (Stream<Path> files = Files.walk(temp.resolve("backups"))) {
+      String newest =
+          files
+              .map(Path::toString)
+              .filter(file -> file.endsWith(".backup"))
+              .max(Comparator.naturalOrder())
+              .orElseThrow();
+      fleet.doneAlone("restore", "--check", newest);
+      fleet.done("restore", newest);
+    }
+
+    fleet.done("up", "--detach");
+
+    assertGoesOn(release);
+  }
+
+  private void assertGoesOn(Path release) throws IOException, InterruptedException {
+    Samples.assertAnswers(release.resolve("pipelines-answers.txt"), new Surface(temp), "");
+    // The requests have fetched these.
+    assertThat(temp.resolve("stats/total")).hasContent("9");
+    assertThat(temp.resolve("batched/b.txt/words")).hasContent("3");
+    assertThat(temp.resolve("listed/1001")).hasContent("page");
+
+    assertThat(fleet.done("run", "books", "count", "--each", temp + "/texts/*.txt", "--reuse"))
+        .contains("3 reused");
+    assertPipelineIsReused();
+    fleet.done("release", "install-bundled", "pipelines", "--home", Program.HOME.toString());
+    assertPipelineIsReused();
+    Samples.eventually(() -> assertThat(messages).anyMatch(body -> body.contains("batched")));
+  }
+
+  private void assertPipelineIsReused() throws IOException, InterruptedException {
+    assertThat(fleet.done("pipelines", "run", temp + "/stats.yaml", "--file", temp + "/texts"))
+        .contains("count: 3 reused", "total: 1 reused");
+  }
+}
