@@ -6,7 +6,7 @@
 
   <groupId>io.mycelium</groupId>
   <artifactId>mycelium</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Mycelium</name>
   <description>A fleet of small nodes that gain abilities on demand.</description>
@@ -51,7 +51,7 @@
     <scala.binary>2.13</scala.binary>
 
     <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
-    <program.version>0.3.0</program.version>
+    <program.version>0.4.0</program.version>
     <component-api.version>0.1.2</component-api.version>
     <!-- The API that a first-party component declares. One that uses a later addition overrides it. -->
     <component-api.range>^0.1.0</component-api.range>
