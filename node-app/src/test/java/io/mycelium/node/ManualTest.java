@@ -19,17 +19,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The manual stays short, and all links lead to pages and headings that exist. */
+/** Each page stays short, and all links lead to pages and headings that exist. */
 final class ManualTest {
   private static final Path ROOT = Rooms.ROOT;
 
-  /** A page that would exceed this has to make room elsewhere. */
-  private static final int MAX_WORDS = 67_400;
+  /** A longer page has more than one subject, and must be split. */
+  private static final long MAX_WORDS = 2_500;
 
-  /** Generated references, decisions, the changelog and the benchmarks' methods do not count. */
+  /** The written pages, without formats, generated references, decisions and the architecture. */
   private static final Pattern MANUAL =
       Pattern.compile(
-          "(?!docs/(adr/|reference/commands|operating/settings))"
+          "(?!docs/(adr/|architecture|operating/settings"
+              + "|reference/(bundle-format|commands|data-plane|event-log|release-statements)))"
               + "(README|(docs|components|examples)/.*)\\.md");
 
   private static final Pattern LINK = Pattern.compile("\\]\\((?!\\w+:)([^)#]*)(?:#([^)]*))?\\)");
@@ -45,15 +46,17 @@ final class ManualTest {
   private static final List<String> FILES = files();
 
   @Test
-  void manual_staysWithinItsLength() {
-    long words =
-        FILES.stream()
-            .filter(MANUAL.asMatchPredicate())
-            .flatMap(page -> Pattern.compile("\\s+").splitAsStream(text(ROOT.resolve(page))))
-            .filter(word -> word.codePoints().anyMatch(Character::isLetterOrDigit))
-            .count();
+  void writtenPages_stayWithinTheirLength() {
+    assertThat(FILES.stream().filter(MANUAL.asMatchPredicate()))
+        .isNotEmpty()
+        .allSatisfy(page -> assertThat(words(page)).as(page).isBetween(1L, MAX_WORDS));
+  }
 
-    assertThat(words).as("words of the manual").isBetween(1L, (long) MAX_WORDS);
+  private static long words(String page) {
+    return Pattern.compile("\\s+")
+        .splitAsStream(text(ROOT.resolve(page)))
+        .filter(word -> word.codePoints().anyMatch(Character::isLetterOrDigit))
+        .count();
   }
 
   @Test
