@@ -201,7 +201,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.mycelium</groupId><artifactId>pipelines</artifactId><version>0.1.0</version><type>pom</type><scope>test</scope>
+        <groupId>io.mycelium</groupId><artifactId>pipelines</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>

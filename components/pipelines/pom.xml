@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>pipelines</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <name>Mycelium :: pipelines</name>
   <description>Runs pipelines, and repeats only the work that has changed.</description>
 
