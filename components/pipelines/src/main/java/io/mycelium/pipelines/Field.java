@@ -1,9 +1,6 @@
 package io.mycelium.pipelines;
 
-import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskFailedException;
-import io.mycelium.api.json.Json;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,13 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
@@ -37,8 +34,18 @@ import org.yaml.snakeyaml.resolver.Resolver;
  */
 record Field(String path, int line, Node value) {
   private static final int MAX_ALIASES = 1_000;
-  private static final Pattern LITERAL =
-      Pattern.compile("true|false|null|-?(0|[1-9][0-9]{0,17})(\\.[0-9]*[1-9])?");
+
+  /** The tag of a value that has neither quotes nor a tag in the file. */
+  private static final Tag UNTAGGED = new Tag("!untagged");
+
+  /** Guesses no types, so that a tag such as {@code !!float} always comes from the author. */
+  private static final class NoGuesses extends Resolver {
+    @Override
+    public Tag resolve(NodeId kind, String text, boolean isPlain) {
+      Tag guess = super.resolve(kind, text, isPlain);
+      return kind == NodeId.scalar && isPlain && !guess.equals(Tag.MERGE) ? UNTAGGED : guess;
+    }
+  }
 
   /** The only document of a text. */
   static Field parse(String text) {
@@ -47,10 +54,10 @@ record Field(String path, int line, Node value) {
     List<Field> documents = new ArrayList<>();
     try {
       Composer composer =
-          new Composer(new ParserImpl(new StreamReader(text), options), new Resolver(), options);
+          new Composer(new ParserImpl(new StreamReader(text), options), new NoGuesses(), options);
       while (composer.checkNode()) {
         Node root = composer.getNode();
-        if (!root.getTag().equals(Tag.NULL)) {
+        if (!(root instanceof ScalarNode scalar && scalar.getValue().matches("(?i)null|~|"))) {
           documents.add(new Field("", lineOf(root), root));
         }
       }
@@ -82,6 +89,15 @@ record Field(String path, int line, Node value) {
     return node.getStartMark().getLine() + 1;
   }
 
+  boolean isScalar() {
+    return value instanceof ScalarNode;
+  }
+
+  /** Whether it is a single value without quotes. */
+  boolean isPlain() {
+    return value instanceof ScalarNode scalar && scalar.isPlain();
+  }
+
   boolean isMapping() {
     return value instanceof MappingNode;
   }
@@ -107,7 +123,7 @@ record Field(String path, int line, Node value) {
               "it is also in line %d; remove or rename one".formatted(earlier.line));
         }
         if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
-          sources.addAll(field.items());
+          field.items().reversed().forEach(sources::addFirst);
         } else {
           fields.putIfAbsent(key, field);
         }
@@ -143,36 +159,14 @@ record Field(String path, int line, Node value) {
     return scalar.getValue();
   }
 
-  /** The value as an argument {@code KEY=VALUE} of the command line would have it. */
-  String asArgument(String key) {
-    if (value instanceof ScalarNode scalar && scalar.isPlain()) {
-      return key + "=" + text();
-    }
-    StringBuilder json = new StringBuilder();
-    appendTo(json, 0);
-    return key + ":=" + json;
+  /** A message about this field, after its line and path. */
+  String located(String message) {
+    return located(line, path, message);
   }
 
-  private void appendTo(StringBuilder json, int depth) {
-    if (json.length() > TaskContext.MAX_INPUT_BYTES || depth >= Json.MAX_DEPTH) {
-      throw refusal("the value is too large or too deep for an argument; give it as an input file");
-    }
-    if (value instanceof ScalarNode scalar) {
-      json.append(scalar.isPlain() && LITERAL.matcher(text()).matches() ? text() : quoted(text()));
-      return;
-    }
-    json.append(isMapping() ? '{' : '[');
-    List<String> keys = isMapping() ? List.copyOf(fields().keySet()) : List.of();
-    List<Field> members = isMapping() ? List.copyOf(fields().values()) : items();
-    for (int i = 0; i < members.size(); i++) {
-      json.append(i == 0 ? "" : ",").append(keys.isEmpty() ? "" : quoted(keys.get(i)) + ":");
-      members.get(i).appendTo(json, depth + 1);
-    }
-    json.append(isMapping() ? '}' : ']');
-  }
-
-  private static String quoted(String text) {
-    return new String(Json.bytes(text), StandardCharsets.UTF_8);
+  private static String located(int line, String path, String message) {
+    return "line %d%s: %s"
+        .formatted(line, path.isEmpty() ? "" : ", field '%s'".formatted(path), message);
   }
 
   /** An error of this field. */
@@ -181,9 +175,6 @@ record Field(String path, int line, Node value) {
   }
 
   private static TaskFailedException refusal(int line, String path, String problem) {
-    return new TaskFailedException(
-        "invalid-pipeline",
-        "line %d%s: %s"
-            .formatted(line, path.isEmpty() ? "" : ", field '%s'".formatted(path), problem));
+    return new TaskFailedException("invalid-pipeline", located(line, path, problem));
   }
 }

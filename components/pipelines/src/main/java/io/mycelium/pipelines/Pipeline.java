@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param steps each after those that it reads
  * @param outputs the files of the run
+ * @param warnings about values that may not mean what they seem to, each with its line and a remedy
  */
-record Pipeline(String name, List<Step> steps, List<Source> outputs) {
+record Pipeline(String name, List<Step> steps, List<Source> outputs, List<String> warnings) {
   /**
    * A step.
    *

@@ -1,12 +1,17 @@
 package io.mycelium.pipelines;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mycelium.api.Steps;
+import io.mycelium.api.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,7 +36,9 @@ final class PipelineReader {
     Map<String, Field> fields = root.fields(FIELDS);
     Field all = required(root, fields, "steps");
     Map<String, Pipeline.Step> steps = new LinkedHashMap<>();
-    all.fields().forEach((name, field) -> steps.put(name, step(name, field)));
+    Set<String> warnings = new LinkedHashSet<>();
+    StepArguments arguments = new StepArguments(isJson(text), warnings::add);
+    all.fields().forEach((name, field) -> steps.put(name, step(name, field, arguments)));
     if (steps.isEmpty() || steps.size() > MAX_STEPS) {
       throw all.refusal("it has %d steps; give 1 to %d".formatted(steps.size(), MAX_STEPS));
     }
@@ -54,7 +61,18 @@ final class PipelineReader {
     steps.values().forEach(step -> sort(step, steps, new ArrayList<>(), sorted));
     Field name = fields.get("pipeline");
     return new Pipeline(
-        name == null ? "unnamed" : name(name.text(), name), List.copyOf(sorted.values()), outputs);
+        name == null ? "unnamed" : name(name.text(), name),
+        List.copyOf(sorted.values()),
+        outputs,
+        List.copyOf(warnings));
+  }
+
+  private static boolean isJson(String text) {
+    try {
+      return !Json.object(text.replaceFirst("^\uFEFF", "").getBytes(UTF_8)).isEmpty();
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
   }
 
   private static Field required(Field parent, Map<String, Field> fields, String key) {
@@ -69,7 +87,7 @@ final class PipelineReader {
     return name;
   }
 
-  private static Pipeline.Step step(String name, Field at) {
+  private static Pipeline.Step step(String name, Field at, StepArguments arguments) {
     if (name(name, at).equals(Source.INPUT)) {
       throw at.refusal("'input' stands for the files of the run; give the step another name");
     }
@@ -81,8 +99,6 @@ final class PipelineReader {
           "'%s' is not like COMPONENT/OPERATION; commands belong into a published program"
               .formatted(run.text()));
     }
-    List<String> arguments = new ArrayList<>();
-    inside(fields.get("with")).forEach((key, value) -> arguments.add(value.asArgument(key)));
     Map<String, String> options = new TreeMap<>();
     inside(fields.get("options")).forEach((key, value) -> options.put(key, option(value)));
     Field each = fields.get("each");
@@ -92,7 +108,7 @@ final class PipelineReader {
             parts[0],
             Optional.ofNullable(fields.get("versions")).map(Field::text).orElse("*"),
             parts[1],
-            arguments,
+            arguments.of(inside(fields.get("with"))),
             options,
             Optional.ofNullable(fields.get("reuse")).map(PipelineReader::flag)),
         each == null ? null : Source.of(each, ""),
