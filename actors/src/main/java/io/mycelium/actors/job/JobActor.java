@@ -161,6 +161,6 @@ public final class JobActor extends ReconcilingEntity<JobCommand, JobEvent, JobS
   private JobReply described(JobState state) {
     return state.submitted() == null
         ? new JobReply.Unknown()
-        : new JobReply.Description(state, tasks.delay());
+        : new JobReply.Description(state, tasks.delay(), tasks.isBlocked());
   }
 }

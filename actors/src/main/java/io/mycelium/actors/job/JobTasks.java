@@ -48,6 +48,7 @@ final class JobTasks {
   private final Set<Integer> endedBatches = new HashSet<>();
 
   private String delay = "";
+  private boolean lastLaunchDelayed;
 
   JobTasks(JobName name, JobPorts ports, ActorRef<TaskReply> replyTo, Runnable wake) {
     this.name = name;
@@ -77,6 +78,11 @@ final class JobTasks {
         .map(Launch::reason)
         .findFirst()
         .orElse(delay);
+  }
+
+  /** Whether the job has no open task, and its last attempt to submit one was put off. */
+  boolean isBlocked() {
+    return lastLaunchDelayed && followed.isEmpty() && shared.isEmpty();
   }
 
   /** Forgets the items whose ends are stored, and takes the next step for each open one. */
@@ -116,6 +122,7 @@ final class JobTasks {
   }
 
   private void launched(JobState state, int item, Launch launch) {
+    lastLaunchDelayed = isDelayed(launch);
     boolean isBatch = awaitsBatch(state, item);
     if (isBatch && launch.hasEnded()) {
       endBatch(state, item, Map.of());

@@ -100,6 +100,11 @@ public record FleetView(
         : capabilities.platformOf(node).map(bundles::get).orElse(release);
   }
 
+  /** The same view with all memory of the nodes free. */
+  FleetView withFreeMemory() {
+    return only(nodes.stream().map(NodeFacts::withFreeMemory).toList());
+  }
+
   /** The same view under another load. */
   FleetView with(Load other) {
     return new FleetView(nodes, releases, other, capabilities);
@@ -165,6 +170,13 @@ public record FleetView(
         boolean reachable,
         boolean drained) {
       this(node, incarnation, kind, zone, capacity, holdings, reachable, drained, false);
+    }
+
+    private NodeFacts withFreeMemory() {
+      long total = capacity.memoryTotalBytes();
+      Capacity free = new Capacity(capacity.cpuIdle(), total, total, capacity.diskFreeBytes());
+      return new NodeFacts(
+          node, incarnation, kind, zone, free, holdings, reachable, drained, worker);
     }
 
     private NodeFacts unless(TaskState.NodeStart ended) {

@@ -178,10 +178,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           earlier.ranOn(state, report.attempt(), node)
               ? fromRunner(state, report)
               : Decision.none();
-      case TaskCommand.TryPlace() ->
-          state instanceof TaskState.Waiting waiting
-              ? carry(state, steps.next(waiting, past.waitingSinceMs()))
-              : Decision.none();
+      case TaskCommand.TryPlace() -> tryPlace(state);
       case TaskCommand.Tick() -> tick(state);
       case TaskCommand.Idle() -> {
         if (!(state instanceof TaskState.Open)) {
@@ -297,7 +294,27 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         state, content.encrypted(report, TaskDecisions.report(state, report, queue.view())));
   }
 
+  private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
+    reportActivity(state);
+    return state instanceof TaskState.Waiting waiting
+        ? carry(state, steps.next(waiting, past.waitingSinceMs()))
+        : Decision.none();
+  }
+
+  private void reportActivity(TaskState state) {
+    if (state instanceof TaskState.Open open) {
+      ports
+          .observer()
+          .checked(
+              task,
+              open,
+              () ->
+                  past.times().of(open, memory, ports.fleet().current(), ports.clock().instant()));
+    }
+  }
+
   private Decision<TaskEvent, TaskState> tick(TaskState state) {
+    reportActivity(state);
     Duration limit = ports.settings().prepareLimit();
     long now = ports.nanos().getAsLong();
     if (state instanceof TaskState.Placed placed) {
@@ -395,6 +412,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         alarms.ended(leases.awaitsReply() || !memory.log().isEmpty());
       }
     }
+    reportActivity(state);
   }
 
   private TaskReply accepted(TaskState state) {

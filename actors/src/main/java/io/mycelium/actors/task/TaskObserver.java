@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.api.TaskId;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Follows the tasks whose entities live on this node. Called by the entities; must not block. */
 public interface TaskObserver {
@@ -15,6 +16,13 @@ public interface TaskObserver {
   default Consumer<TaskState> writing(TaskId task) {
     return _ -> {};
   }
+
+  /**
+   * An open task has a new state, or has looked at its state again, as it does every few seconds.
+   *
+   * @param activity may be read only during this call; that costs a placement if the task waits
+   */
+  default void checked(TaskId task, TaskState.Open state, Supplier<TaskActivity> activity) {}
 
   /** The entity has stopped, or waits for its restart. */
   default void left(TaskId task) {}
@@ -32,6 +40,12 @@ public interface TaskObserver {
       @Override
       public Consumer<TaskState> writing(TaskId task) {
         return first.writing(task).andThen(other.writing(task));
+      }
+
+      @Override
+      public void checked(TaskId task, TaskState.Open state, Supplier<TaskActivity> activity) {
+        first.checked(task, state, activity);
+        other.checked(task, state, activity);
       }
 
       @Override

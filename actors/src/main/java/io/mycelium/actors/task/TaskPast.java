@@ -9,9 +9,14 @@ final class TaskPast {
   private TaskReply.@Nullable Past past;
   private long waitingSinceMs;
   private boolean ready;
+  private ActivityTimes times = new ActivityTimes();
 
   /** Takes the next event and the state after it. Each recovery starts with the first again. */
   void applied(Envelope event, TaskState after) {
+    if (event.sequenceNr() == 1) {
+      times = new ActivityTimes();
+    }
+    times.applied(after, event.time().wall());
     if (!ready || event.sequenceNr() == 1) {
       waitingSinceMs = event.time().wallMs();
     }
@@ -39,5 +44,9 @@ final class TaskPast {
   /** When a waiting task began to wait, or its last predecessor succeeded. */
   long waitingSinceMs() {
     return waitingSinceMs;
+  }
+
+  ActivityTimes times() {
+    return times;
   }
 }

@@ -103,6 +103,25 @@ final class JobActorTest {
   }
 
   @Test
+  void job_isBlocked_untilALaunchSucceeds() {
+    answer = CompletableFuture.completedFuture(Launch.delayed("full"));
+    submit();
+    assertThat(described().blocked()).isTrue();
+
+    answer = new CompletableFuture<>();
+    var _ = after(new JobCommand.Tick());
+    assertThat(described().blocked()).as("during the next launch").isTrue();
+
+    answer.complete(Launch.OPEN);
+    var _ = after(new JobCommand.Wake());
+    assertThat(described().blocked()).isFalse();
+  }
+
+  private JobReply.Description described() {
+    return (JobReply.Description) kit.<JobReply>runCommand(JobCommand.Describe::new).reply();
+  }
+
+  @Test
   void items_thatShareATask_areBothLaunchedAgainAtItsEnd() {
     Launch.Shared shared = new Launch.Shared(StepId.of(Digest.of(new byte[0]), 1), false);
     answer = CompletableFuture.completedFuture(new Launch(Launch.Status.OPEN, "", shared));
@@ -213,7 +232,7 @@ final class JobActorTest {
         List.of(
             new JobReply.Unknown(),
             new JobReply.Refused("no"),
-            new JobReply.Description(state, "full"),
+            new JobReply.Description(state, "full", true),
             new JobReply.PageStored()));
     RoundTrips.verify(
         ACTORS.system(),

@@ -1,0 +1,30 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Whether an open task makes progress.
+ *
+ * @param since when it last made progress, or became ready to run
+ * @param nodes where it waits for room if it is queued; else the node of its attempt, if any
+ */
+public record TaskActivity(Kind kind, ComponentId component, Instant since, List<NodeId> nodes) {
+  /** What the task does. */
+  public enum Kind {
+    /** It waits for a time or for other tasks, as a pipeline does, or runs a virtual machine. */
+    PASSIVE,
+    /** Its operation runs. */
+    WORKING,
+    /** It waits for room that other tasks hold. */
+    QUEUED,
+    /** No node could take it, even without other tasks. */
+    NO_NODE,
+    /** Its components are being fetched or loaded. */
+    PREPARING,
+    /** Several attempts have failed or were lost, and no later one has run for long. */
+    FAILING
+  }
+}

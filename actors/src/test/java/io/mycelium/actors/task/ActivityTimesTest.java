@@ -1,0 +1,108 @@
+package io.mycelium.actors.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.task.TaskActivity.Kind;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ActivityTimesTest {
+  private static final NodeId NODE = Tasks.node(1);
+  private final ActivityTimes times = new ActivityTimes();
+  private final AttemptProgress memory = new AttemptProgress(1, 0);
+  private TaskState state = new TaskState.Absent();
+  private FleetView view = Tasks.fleetOf(1);
+
+  private static Instant minute(long minute) {
+    return Instant.ofEpochSecond(60 * minute);
+  }
+
+  private void store(long minute, TaskEvent event) {
+    state = state.after(event);
+    times.applied(state, minute(minute));
+  }
+
+  private void submit(NetworkTask body) {
+    store(0, new TaskEvent.Submitted(Tasks.TASK, body, BodyDigest.of(body), Tasks.CAUSE));
+  }
+
+  private void place(long minute, long attempt) {
+    store(minute, new TaskEvent.Placed(attempt, NODE, 1, List.of()));
+  }
+
+  private void start(long minute, long attempt) {
+    place(minute, attempt);
+    store(
+        minute, new TaskEvent.Running(attempt, List.of(Tasks.lease(attempt, NODE, Tasks.SEARCH))));
+  }
+
+  private void expect(long minute, Kind kind, long since) {
+    assertThat(times.of((TaskState.Open) state, memory, view, minute(minute)))
+        .extracting(TaskActivity::kind, TaskActivity::since)
+        .containsExactly(kind, minute(since));
+  }
+
+  @Test
+  void task_withoutAFittingNode_isHeldUpFromItsTimeOn() {
+    submit(Tasks.with("where=disk=ssd at=" + minute(60)));
+    expect(59, Kind.PASSIVE, 0);
+    expect(70, Kind.NO_NODE, 60);
+  }
+
+  @Test
+  void task_afterAnother_waitsFromItsSuccessOn() {
+    submit(Tasks.with("after=first"));
+    expect(59, Kind.PASSIVE, 0);
+    store(60, new TaskEvent.PredecessorSucceeded(new TaskId("first"), List.of()));
+    expect(70, Kind.QUEUED, 60);
+  }
+
+  @Test
+  void task_thatLacksOnlyFreeMemory_isQueued_untilItsReleaseIsGone() {
+    submit(Tasks.search(Tasks.demanding(new Work.Requirements(Tasks.GIB, null, null))));
+    expect(9, Kind.QUEUED, 0);
+    view = Tasks.fleet(view.nodes());
+    expect(9, Kind.NO_NODE, 0);
+  }
+
+  @Test
+  void preparation_countsFromItsLastProgress_acrossAttempts() {
+    submit(Tasks.search());
+    place(30, 1);
+    expect(31, Kind.PREPARING, 30);
+    memory.preparing(0.5, "downloading");
+    expect(32, Kind.PREPARING, 32);
+    store(45, new TaskEvent.AttemptLost(1, "not prepared", false));
+    expect(45, Kind.PREPARING, 32);
+    place(45, 2);
+    expect(46, Kind.PREPARING, 32);
+  }
+
+  @Test
+  void failures_endOnlyWhenAnAttemptOutlastsThem() {
+    submit(Tasks.with("retries=9"));
+    for (int attempt = 1; attempt <= 3; attempt++) {
+      start(20L * attempt, attempt);
+      expect(20L * attempt, Kind.WORKING, 20L * attempt);
+      store(
+          20L * attempt + 19,
+          new TaskEvent.AttemptFailed(attempt, "boom", attempt, Duration.ofSeconds(1)));
+    }
+    start(80, 4);
+    expect(100, Kind.FAILING, 39);
+    expect(120, Kind.WORKING, 80);
+  }
+
+  @Test
+  void attempt_thatWaitsOnItsNode_isQueued() {
+    submit(Tasks.search());
+    start(1, 1);
+    var _ = memory.progress(new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 1), 0);
+    expect(9, Kind.QUEUED, 1);
+  }
+}
