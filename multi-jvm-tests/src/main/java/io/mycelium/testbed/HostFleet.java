@@ -132,6 +132,13 @@ public final class HostFleet implements AutoCloseable {
     return bare(network, hosts, () -> new PostgresHost(network, Fleet.home(), "store"));
   }
 
+  /** A fleet for every {@link FaultKind} that starts faster than a lasting one. */
+  static HostFleet onPostgres(FleetPlan plan) {
+    return bareOnPostgres(plan.nodes())
+        .after(fleet -> fleet.planned.forEach(Host::withOwnClock))
+        .after(fleet -> fleet.form(plan));
+  }
+
   private static HostFleet bare(Network network, int hosts, Supplier<StoreHosts> stores) {
     try {
       HostFleet fleet = new HostFleet(Fleet.home(), network, hosts, stores);

@@ -63,7 +63,7 @@ final class NotifyEndToEnd {
     write("lines", "private\n");
     write(
         "fleet.yaml",
-        "{notify: {ops: {url: '%s'}}, schedules: {nightly: {cron: '@yearly', component: noisy, operation: main, notify: ops}}}"
+        "{notify: {ops: {url: '%s', heartbeat: 5s}}, schedules: {nightly: {cron: '@yearly', component: noisy, operation: main, notify: ops}}}"
             .formatted(url));
     done("publish WORK/noisy");
     String job = "run noisy main --each-line WORK/lines --notify ops --job ";
@@ -71,6 +71,7 @@ final class NotifyEndToEnd {
     assertThat(done("apply -f WORK/fleet.yaml")).contains("notify: ops").doesNotContain("s3cret");
     done("notify add ops --url " + url);
     done("notify test ops");
+    awaitEvent("\"type\":\"heartbeat\"");
     assertThat(done("notify key ops")).startsWith("whsec_");
 
     status = 500;
@@ -97,7 +98,7 @@ final class NotifyEndToEnd {
     assertThat(events.toString()).doesNotContain("private");
     assertThat(refused("notify remove ops")).contains("nightly");
     String exported = done("export");
-    assertThat(exported).contains("notify: ops");
+    assertThat(exported).contains("notify: ops", "heartbeat: 5s");
     assertThat(exported + done("events -o json") + done("notify list") + fleet.logs())
         .doesNotContain("s3cret");
     write("exported.yaml", exported);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mycelium.persistence.postgres.PostgresServer;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,21 @@ final class PostgresFaultsEndToEnd {
         assertThat(log.brokenChains()).isEmpty();
         assertThat(History.violations(log.events(""))).isEmpty();
       }
+    }
+  }
+
+  @Test
+  void readOnlyDatabase_ofAnIdleFleet_isAProblemUntilItTakesWrites() {
+    try (Fleet fleet = start()) {
+      NodeApi api = fleet.anyReady().api();
+      for (boolean readOnly : List.of(true, false)) {
+        var _ = primary.admin("ALTER SYSTEM SET default_transaction_read_only = " + readOnly);
+        var _ = primary.admin("SELECT pg_reload_conf()");
+        await()
+            .atMost(Waiting.LIMIT)
+            .until(() -> api.text("/v1/problems").contains("journal-down") == readOnly);
+      }
+      fleet.tasks().run(SAMPLE.withId("afterwards"));
     }
   }
 

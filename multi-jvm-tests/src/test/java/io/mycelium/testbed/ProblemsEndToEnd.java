@@ -161,6 +161,40 @@ final class ProblemsEndToEnd {
     awaitExactly(OF_WORK.subList(3, 4));
   }
 
+  @Test
+  @Order(6)
+  void heldUpWork_isListed_alsoAfterARestart_untilItCanRun() throws IOException {
+    done("config set problems.accept-until " + starts("node-1").get("job-failed:job/books"));
+    Path folder = Files.createDirectory(FLEET.fleet().work().resolve("calm"));
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        "{component: calm, memory: 16 MiB, operations: {main: {command: ['true']}}}");
+    Files.writeString(folder.resolve("lines"), "1\n2\n");
+    done("publish WORK/calm");
+    done("config set problems.held-up-after 3s");
+    done("schedule add report --cron @yearly --component calm --operation main --where disk=ssd");
+    done("schedule trigger report");
+    done("run calm main --each-line WORK/calm/lines --job batch --where disk=ssd --detach");
+    Tasks tasks = FLEET.fleet().tasks();
+    TaskOrder task = TaskOrder.running("calm", "main").withOption("where", "disk=ssd");
+    tasks.submit(task.withId("single"));
+    tasks.submit(task.withId("next").withOption("after", "single"));
+    List<String> heldUp =
+        List.of(
+            "schedule-failing:schedule/report", "job-failed:job/batch", "task-stuck:task/single");
+    awaitExactly(heldUp);
+    Map<String, String> before = starts("node-1");
+
+    node("node-2").kill().awaitReady();
+    Awaitility.await()
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(starts("node-2")).isEqualTo(before));
+
+    done("config set labels.disk ssd");
+    tasks.awaitSuccess("next");
+    awaitExactly(List.of());
+  }
+
   private static void awaitExactly(List<String> names) {
     for (String node : List.of("node-1", "node-2")) {
       Awaitility.await()

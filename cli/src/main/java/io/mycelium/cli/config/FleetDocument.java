@@ -90,7 +90,7 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
           "the variable %s is not set; set it, or remove 'url-env' to keep the stored URL"
               .formatted(entry.urlEnv()));
     }
-    return new WebhookEntry(url, "", entry.format(), entry.problems());
+    return new WebhookEntry(url, "", entry.format(), entry.problems(), entry.heartbeat());
   }
 
   /** The fleet's refusal of an entry, with its line if the file has the entry. */

@@ -56,7 +56,7 @@ public final class NotifyCommand extends CommandGroup {
   int list(@Mixin FleetCommand verb) {
     return verb.list(
         NotifyApi.LIST_WEBHOOKS.at(),
-        List.of("webhook", "format", "problems", "state", "delivered", "reason"));
+        List.of("webhook", "format", "problems", "state", "delivered", "heartbeat", "reason"));
   }
 
   @Command(

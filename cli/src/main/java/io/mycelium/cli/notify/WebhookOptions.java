@@ -40,6 +40,13 @@ final class WebhookOptions {
   private @Nullable Boolean problems;
 
   @Option(
+      names = "--heartbeat",
+      paramLabel = "TIME",
+      description =
+          "Also posts this often, such as 5min, while the fleet can record work; 0s turns that off.")
+  private @Nullable String heartbeat;
+
+  @Option(
       names = "--replace",
       description =
           "Changes a webhook of this name. It keeps its key, its waiting messages and the options that are not given.")
@@ -49,11 +56,15 @@ final class WebhookOptions {
     if ((url != null && file != null) || (url == null && file == null && !replace)) {
       throw new RefusedException("give either --url URL or --url-file FILE");
     }
+    if (heartbeat != null && heartbeat.isBlank()) {
+      throw new RefusedException("--heartbeat is empty; give a time such as 5min, or 0s for none");
+    }
     String given = file == null ? url : read(file);
     if (given != null && given.isBlank()) {
       throw new RefusedException("the URL is empty; give one like https://HOST/PATH");
     }
-    return new WebhookBody(name, given == null ? "" : given.strip(), format, problems, replace);
+    return new WebhookBody(
+        name, given == null ? "" : given.strip(), format, problems, replace, heartbeat);
   }
 
   private static String read(Path file) {

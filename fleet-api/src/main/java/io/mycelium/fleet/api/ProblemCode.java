@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 public enum ProblemCode {
   /** Some facts can't be read, so the list lacks the problems that follow from them. */
   LIST_INCOMPLETE,
-  /** The answering member can't use the journal. */
+  /** A member can't read or write the journal. */
   JOURNAL_DOWN,
   /** The event log does not extend what a member has signed. */
   AUDIT_ALARM,
@@ -21,17 +21,19 @@ public enum ProblemCode {
   PROMOTION_FAILED,
   /** A service lacks healthy replicas. */
   SERVICE_FAILING,
-  /** An update or a restart of a service has failed, and the old replicas go on. */
+  /** An update or a restart of a service has failed or is held up, and the old replicas go on. */
   UPDATE_FAILED,
   /** A service has a host name that another has too. */
   HOST_NAME_SHARED,
   /** A resident does not run on all of its nodes. */
   RESIDENT_FAILING,
-  /** The last run of a schedule failed. */
+  /** The last run of a schedule failed, or its open run is held up. */
   SCHEDULE_FAILING,
   /** A job has failed, or can't go on. */
   JOB_FAILED,
-  /** Blocks of a volume or a snapshot are damaged, or were repaired lately. */
+  /** A single task or a step is held up, or keeps failing. */
+  TASK_STUCK,
+  /** Blocks of a volume or a snapshot are damaged, or were repaired. */
   VOLUME_DAMAGED,
   /** A node's disk is nearly full. */
   DISK_LOW,

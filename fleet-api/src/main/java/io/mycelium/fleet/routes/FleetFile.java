@@ -259,8 +259,19 @@ public record FleetFile(
       @Field("Instead of url: the environment variable from which the command line reads it")
           String urlEnv,
       @Field(orElse = "\"json\"", oneOf = NotifyApi.FORMATS) String format,
-      @Field(orElse = "true", value = NotifyApi.PROBLEMS) boolean problems)
+      @Field(orElse = "true", value = NotifyApi.PROBLEMS) boolean problems,
+      @Field(NotifyApi.HEARTBEAT) @Nullable String heartbeat)
       implements ApiRecord {
+    /** Leaves out an empty heartbeat, because older nodes refuse the field. */
+    public WebhookEntry {
+      heartbeat = "".equals(heartbeat) ? null : heartbeat;
+    }
+
+    /** A webhook without heartbeats. */
+    public WebhookEntry(String url, String urlEnv, String format, boolean problems) {
+      this(url, urlEnv, format, problems, null);
+    }
+
     @Override
     public String toString() {
       return "WebhookEntry[format=%s, problems=%s]".formatted(format, problems);

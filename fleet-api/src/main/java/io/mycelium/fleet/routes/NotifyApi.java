@@ -13,6 +13,8 @@ public final class NotifyApi {
   static final String FORMATS = "json text";
   static final String PROBLEMS =
       "Whether it is told of problems, and not only of jobs that name it";
+  static final String HEARTBEAT =
+      "How often it gets a heartbeat while the fleet can record work, such as 5min; 0s for never";
   static final String OF_RUNS = "The webhook that is told when a run ends";
 
   private static final Group API = new Group("notify");
@@ -69,8 +71,24 @@ public final class NotifyApi {
       @Field("A secret, which no answer has") String url,
       @Field(oneOf = FORMATS, value = "json for a new webhook") @Nullable String format,
       @Field(PROBLEMS + "; true for a new webhook") @Nullable Boolean problems,
-      @Field(orElse = "false", value = "Changes a webhook of this name") boolean replace)
+      @Field(orElse = "false", value = "Changes a webhook of this name") boolean replace,
+      @Field(HEARTBEAT) @Nullable String heartbeat)
       implements ApiRecord {
+    /** Leaves out an empty heartbeat, because older nodes refuse the field. */
+    public WebhookBody {
+      heartbeat = "".equals(heartbeat) ? null : heartbeat;
+    }
+
+    /** A request that leaves the heartbeat as it is. */
+    public WebhookBody(
+        String name,
+        String url,
+        @Nullable String format,
+        @Nullable Boolean problems,
+        boolean replace) {
+      this(name, url, format, problems, replace, null);
+    }
+
     @Override
     public String toString() {
       return "WebhookBody[name=%s]".formatted(name);
@@ -83,9 +101,22 @@ public final class NotifyApi {
       @Field(oneOf = FORMATS) String format,
       @Field(PROBLEMS) boolean problems,
       @Field(oneOf = "active failing") String state,
-      @Field("When it last took a message other than a test; empty if never") String delivered,
-      @Field("Why the latest delivery failed") String reason)
-      implements ApiRecord {}
+      @Field("When it last took a message other than a test or a heartbeat; empty if never")
+          String delivered,
+      @Field("Why the latest delivery failed") String reason,
+      @Field("The time between its heartbeats; empty if it gets none") String heartbeat)
+      implements ApiRecord {
+    /** A webhook without heartbeats. */
+    public WebhookFacts(
+        String webhook,
+        String format,
+        boolean problems,
+        String state,
+        String delivered,
+        String reason) {
+      this(webhook, format, problems, state, delivered, reason, "");
+    }
+  }
 
   /** The key of a webhook's signatures. */
   public record WebhookKeyFacts(String webhook, @Field("whsec_ and 32 bytes in base64") String key)

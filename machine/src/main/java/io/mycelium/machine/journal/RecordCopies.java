@@ -28,6 +28,9 @@ public final class RecordCopies {
   /** The kind of the record of the running members, which is not copied. */
   public static final String CLUSTER = "cluster";
 
+  /** The kind of the record of test writes; an old one in the target would show a false outage. */
+  public static final String OUTAGES = "outages";
+
   /** The kind of the records of departed workers that the roster no longer lists. */
   public static final String DEPARTED = "departed";
 
@@ -70,7 +73,7 @@ public final class RecordCopies {
     copy(source.all(JOIN_TOKENS), target, JOIN_TOKENS);
     copy(workers, target, ROSTER);
     copy(members(source), target, EARLIER_MEMBERS);
-    Stream.of(List.of(DEPARTED), KEYS, UPLOADS)
+    Stream.of(List.of(DEPARTED, OUTAGES), KEYS, UPLOADS)
         .flatMap(List::stream)
         .forEach(kind -> copy(source.all(kind), target, kind));
   }

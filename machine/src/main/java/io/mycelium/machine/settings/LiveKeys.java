@@ -34,7 +34,9 @@ public final class LiveKeys {
           "journal.retention",
           RetentionSettings.FOLDER,
           LABELS + "NAME",
+          "problems.accept-until",
           "problems.backup-age",
+          "problems.held-up-after",
           "problems.ignore",
           "programs.max-running",
           "tasks.erasable",
@@ -72,6 +74,7 @@ public final class LiveKeys {
       var _ = ComponentSettings.from(changed);
       var _ = QueueLimits.from(changed);
       var _ = ProblemSettings.from(changed);
+      var _ = ProblemTimes.from(changed);
       var _ = RetentionSettings.from(changed);
       var _ = erasesTasks(changed);
     } catch (ConfigException e) {

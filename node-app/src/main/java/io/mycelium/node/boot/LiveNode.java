@@ -50,7 +50,9 @@ final class LiveNode implements AutoCloseable {
     this.features = new NodeFeatures(context, listeners, roster);
     EntityWiring entities =
         new EntityWiring(
-            context, features.taskMetrics.and(features.pace), features.gateway::present);
+            context,
+            features.taskMetrics.and(features.pace).and(features.taskWatch),
+            features.gateway::present);
     FleetEntities regions =
         entities.start(features.agent.observations(), features.agent.files().fleet());
     ActorRef<NodeAgent.Command> agent = features.start();

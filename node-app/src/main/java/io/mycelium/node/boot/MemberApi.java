@@ -123,7 +123,8 @@ final class MemberApi implements AutoCloseable {
                 component -> features.ports.secrets().port(component).names()));
     this.remote = new RemoteWiring(context, features, fleet.gate(), started);
     FleetSecrets secrets = features.ports.secrets();
-    this.notices = new NotifyWiring(context, secrets, fleet.gate(), checks.board());
+    this.notices =
+        new NotifyWiring(context, secrets, fleet.gate(), checks.board(), features.writes);
     this.keys =
         new KeyWiring(
             context,
@@ -264,7 +265,7 @@ final class MemberApi implements AutoCloseable {
       return own;
     }
     try {
-      context.journal().check();
+      features.writes.check();
       Optional<String> unwritable = features.agent.directoryProblem();
       if (unwritable.isPresent()) {
         return new Readiness(false, unwritable.get());

@@ -9,6 +9,8 @@ import io.mycelium.node.problem.Clocks;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.MemberFacts;
 import io.mycelium.node.problem.MemberProblems;
+import io.mycelium.node.problem.NodeProblems;
+import io.mycelium.node.problem.TaskProblems;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +48,9 @@ final class MemberChecks {
   /** The last answers, also of members that are down: their backups still count. */
   private final Map<NodeId, Answer> answers = new ConcurrentHashMap<>();
 
+  /** The members that have answered since the last round. */
+  private final Set<NodeId> answered = ConcurrentHashMap.newKeySet();
+
   private Clocks clocks = Clocks.NONE;
 
   /** A member's facts, and how far its clock is ahead of this node's. */
@@ -62,27 +67,35 @@ final class MemberChecks {
     return new RelayEndpoint.Answer(200, Json.write(own.get()));
   }
 
-  /** Asks all members, and compares the clocks of all nodes. Blocks; one call at a time. */
-  List<Finding> round(Function<NodeId, String> names) {
+  /**
+   * Asks all members, and compares the clocks of all nodes. Blocks; one call at a time.
+   *
+   * @param expected the ids of the nodes that should run
+   * @param heldUpAfter how long a task may make no progress
+   */
+  List<Finding> round(Function<NodeId, String> names, Set<String> expected, Duration heldUpAfter) {
     Set<NodeId> reachable = context.reach().get().reachable();
-    answers.put(context.node(), new Answer(own.get(), Duration.ZERO));
-    reachable.stream()
-        .filter(node -> !node.equals(context.node()))
-        .map(
-            node ->
-                CompletableFuture.runAsync(() -> ask(node), context.blocking())
-                    .completeOnTimeout(null, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS))
-        .toList()
-        .forEach(CompletableFuture::join);
+    askAll(reachable);
     List<Finding> found = new ArrayList<>();
+    for (NodeId node : reachable) {
+      if (!answered.remove(node)) {
+        found.add(NodeProblems.silent(names.apply(node)));
+      }
+    }
     Map<String, Duration> offsets = new HashMap<>();
+    List<TaskProblems.Report> tasks = new ArrayList<>();
     answers.forEach(
         (node, answer) -> {
+          String name = names.apply(node);
           if (reachable.contains(node)) {
-            offsets.put(names.apply(node), answer.offset());
-            found.addAll(MemberProblems.of(names.apply(node), answer.facts(), clock.instant()));
+            offsets.put(name, answer.offset());
+            found.addAll(MemberProblems.of(name, answer.facts(), clock.instant()));
+            Optional.ofNullable(answer.facts().tasks()).ifPresent(tasks::add);
+          } else if (expected.contains(node.value())) {
+            found.addAll(MemberProblems.ofAbsent(name, answer.facts(), clock.instant()));
           }
         });
+    found.addAll(TaskProblems.of(tasks, tasks.size() == reachable.size(), heldUpAfter));
     Map<String, Instant> cards = new HashMap<>();
     context
         .workers()
@@ -104,16 +117,38 @@ final class MemberChecks {
         .toList();
   }
 
+  private void askAll(Set<NodeId> members) {
+    take(context.node(), own.get(), Duration.ZERO);
+    members.stream()
+        .filter(node -> !node.equals(context.node()))
+        .map(
+            node ->
+                CompletableFuture.runAsync(() -> ask(node), context.blocking())
+                    .completeOnTimeout(null, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private void take(NodeId node, MemberFacts facts, Duration offset) {
+    answers.put(node, new Answer(facts, offset));
+    answered.add(node);
+  }
+
   private void ask(NodeId node) {
     long askedNanos = System.nanoTime();
     Optional<RelayEndpoint.Answer> answer = NodeRelay.of(context).call(node, QUESTION);
-    if (System.nanoTime() - askedNanos < ANSWER_LIMIT.toNanos()) {
-      answer
-          .filter(each -> each.status() == 200)
-          .map(each -> Json.readObject(each.json().getBytes(StandardCharsets.UTF_8), "the facts"))
-          .map(json -> Records.read(json, MemberFacts.class))
-          .map(facts -> new Answer(facts, Duration.between(clock.instant(), facts.time())))
-          .ifPresent(each -> answers.put(node, each));
-    }
+    boolean quick = System.nanoTime() - askedNanos < ANSWER_LIMIT.toNanos();
+    Duration lastOffset =
+        Optional.ofNullable(answers.get(node)).map(Answer::offset).orElse(Duration.ZERO);
+    answer
+        .filter(each -> each.status() == 200)
+        .map(each -> Json.readObject(each.json().getBytes(StandardCharsets.UTF_8), "the facts"))
+        .map(json -> Records.read(json, MemberFacts.class))
+        .ifPresent(
+            facts ->
+                take(
+                    node,
+                    facts,
+                    quick ? Duration.between(clock.instant(), facts.time()) : lastOffset));
   }
 }

@@ -33,6 +33,9 @@ import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.metrics.TaskMetrics;
+import io.mycelium.node.outage.OutageWiring;
+import io.mycelium.node.outage.WriteProbe;
+import io.mycelium.node.problem.TaskWatch;
 import io.mycelium.node.proof.ProofWiring;
 import io.mycelium.node.release.RoleWiring;
 import io.mycelium.node.security.SecurityWiring;
@@ -69,8 +72,10 @@ final class NodeFeatures implements AutoCloseable {
   final AddressWiring address;
   final SecurityWiring security;
   final JournalProbe probe;
+  final WriteProbe writes;
   final GatewayWiring gateway;
   final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
+  final TaskWatch taskWatch = new TaskWatch(System::nanoTime);
   final SubmissionPace pace = new SubmissionPace(System::nanoTime);
   private final NodeContext context;
   private final MemberChannels channels;
@@ -109,7 +114,8 @@ final class NodeFeatures implements AutoCloseable {
     // The core's records go into the stream of security-services, which need not be installed.
     Audit audit = ports.audit(Protocol.POLICY_ENGINE, context.node(), false);
     this.security = new SecurityWiring(context, channels.streams(), audit);
-    this.probe = new JournalProbe(context.journal(), System::nanoTime);
+    this.writes = OutageWiring.probe(context);
+    this.probe = new JournalProbe(writes::check, System::nanoTime);
     SystemStore.observe(context.system(), this::written);
     this.gateway =
         new GatewayWiring(
@@ -122,6 +128,7 @@ final class NodeFeatures implements AutoCloseable {
   private void written(long nanos, boolean succeeded) {
     agent.latencies().written(nanos, succeeded);
     probe.written(succeeded);
+    writes.written(succeeded);
   }
 
   /** Starts the actors and timers; the shard regions must have started. */

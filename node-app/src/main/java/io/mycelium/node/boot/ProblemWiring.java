@@ -13,6 +13,7 @@ import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
+import io.mycelium.fleet.api.Problem;
 import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
@@ -21,9 +22,11 @@ import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.settings.CacheSettings;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.machine.settings.ProblemSettings;
+import io.mycelium.machine.settings.ProblemTimes;
 import io.mycelium.node.api.actors.EntityChecks;
 import io.mycelium.node.context.ReservedPorts;
 import io.mycelium.node.gateway.KnownRoster;
+import io.mycelium.node.outage.WriteProbe;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
 import io.mycelium.node.problem.Expiries;
@@ -65,6 +68,8 @@ final class ProblemWiring {
   private final Optional<KnownRoster> roster;
   private final BundleAccess access;
   private final Supplier<ProblemSettings> settings;
+  private final Supplier<ProblemTimes> times;
+  private final WriteProbe writes;
   private final MemberChecks members;
   private final ProblemBoard board;
   private volatile @Nullable Instant founded;
@@ -76,6 +81,8 @@ final class ProblemWiring {
     this.roster = roster;
     this.access = features.dataPlane.access();
     this.settings = context.live().reading(ProblemSettings::from);
+    this.times = context.live().reading(ProblemTimes::from);
+    this.writes = features.writes;
     Supplier<QueueLimits> queue = context.live().reading(QueueLimits::from);
     this.members =
         new MemberChecks(
@@ -96,11 +103,13 @@ final class ProblemWiring {
                         features.taskMetrics.waitingInputBytes(),
                         queue.get().maxInputBytes()),
                     Stream.of(
+                            unwritableJournal(),
                             proof.sealingProblems(),
                             features.gateway.problems(),
                             CopyProblems.ofLostFiles(context.self().name(), features.files.lost()))
                         .flatMap(List::stream)
-                        .toList()),
+                        .toList(),
+                    features.taskWatch.report(times.get().heldUpAfter(), clock.instant())),
             clock);
     this.board =
         new ProblemBoard(
@@ -133,6 +142,26 @@ final class ProblemWiring {
   /** Keeps the metric and the starts of problems current. */
   void start() {
     context.repeatBlocking("listing the problems", EVERY, board::current);
+    context.repeatBlocking("testing a write to the journal", WriteProbe.TICK, writes);
+  }
+
+  private List<Problem> unwritableJournal() {
+    return writes
+        .failure()
+        .map(why -> "%s can't write the journal: %s".formatted(context.self().name(), why))
+        .map(says -> NodeProblems.journalDown(says).problem())
+        .stream()
+        .toList();
+  }
+
+  /** Keeps the problems of the nodes that should run, and send no reports. */
+  private List<Finding> ofAbsentNodes() {
+    Map<String, String> absent = expected();
+    Stream.concat(context.reachableCards().stream(), context.workers().connectedCards())
+        .forEach(card -> absent.remove(card.node().value()));
+    return absent.values().stream()
+        .flatMap(name -> NodeProblems.unresolved(name).stream())
+        .toList();
   }
 
   /** A node without a name was replaced, and an ephemeral worker may vanish. */
@@ -164,7 +193,7 @@ final class ProblemWiring {
     Function<NodeId, String> names = names();
     CapabilityBoard reported = context.spores().capabilities();
     boolean hasPrograms = bundles().anyMatch(bundle -> bundle.traits().program());
-    List<Finding> found = new ArrayList<>();
+    List<Finding> found = new ArrayList<>(ofAbsentNodes());
     for (NodeCard card :
         Stream.concat(context.reachableCards().stream(), context.workers().connectedCards())
             .toList()) {
@@ -191,7 +220,9 @@ final class ProblemWiring {
   }
 
   private List<Finding> members() {
-    List<Finding> found = new ArrayList<>(members.round(names()));
+    List<Finding> found =
+        new ArrayList<>(members.round(names(), expected().keySet(), times.get().heldUpAfter()));
+    found.addAll(ofAbsentNodes());
     Instant now = clock.instant();
     founded()
         .flatMap(

@@ -1,13 +1,14 @@
 package io.mycelium.node.metrics;
 
 import io.mycelium.node.api.Metric;
-import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Whether the journal answers. A timer runs it, so that a scrape never waits for the journal. */
+/**
+ * Whether the journal can be used. A timer runs it, so that a scrape never waits for the journal.
+ */
 public final class JournalProbe implements Runnable {
   /** The time between two checks. */
   public static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -15,14 +16,14 @@ public final class JournalProbe implements Runnable {
   /** For how long a stored write shows that the journal answers. */
   private static final long RECENT_NANOS = Duration.ofMillis(100).toNanos();
 
-  private final JournalReader journal;
+  private final Runnable check;
   private final LongSupplier nanos;
   private volatile long answersUntilNanos;
   private volatile boolean available = true;
 
-  /** Probes this journal. */
-  public JournalProbe(JournalReader journal, LongSupplier nanos) {
-    this.journal = journal;
+  /** Probes with a check that throws while the journal can't be used. */
+  public JournalProbe(Runnable check, LongSupplier nanos) {
+    this.check = check;
     this.nanos = nanos;
     this.answersUntilNanos = nanos.getAsLong();
   }
@@ -40,7 +41,7 @@ public final class JournalProbe implements Runnable {
   @Override
   public void run() {
     try {
-      journal.check();
+      check.run();
       available = true;
     } catch (JournalUnavailableException e) {
       available = false;

@@ -1,6 +1,8 @@
 package io.mycelium.node.notify;
 
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.operator.Durations;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -62,6 +64,12 @@ final class ChatText {
       return (notice.type().equals(Notice.BEGAN) ? "Problem " : "Resolved ")
           + code(notice.problem().code());
     }
+    if (notice.outage() != null) {
+      return "Outage ended";
+    }
+    if (notice.type().equals(Notice.HEARTBEAT)) {
+      return "Heartbeat";
+    }
     return notice.job() == null
         ? "Test of the webhook"
         : (notice.job().schedule().isEmpty() ? "Job " : "Run ") + notice.job().state();
@@ -70,6 +78,12 @@ final class ChatText {
   private static String subject(Notice notice) {
     if (notice.problem() != null) {
       return code(notice.problem().subject());
+    }
+    if (notice.outage() != null) {
+      return "no work could be recorded for %s, until %s"
+          .formatted(
+              Durations.text(Duration.ofSeconds(notice.outage().seconds())),
+              code(notice.outage().until().truncatedTo(ChronoUnit.SECONDS).toString()));
     }
     return code(notice.job() == null ? String.valueOf(notice.webhook()) : notice.job().name());
   }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Delivers the notices of the log to one webhook, in order and one message at a time. */
 final class Delivery {
   private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
-  private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
+  static final Backoff RETRIES = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
   /** A chat gets up to {@code CHAT_BURST} messages at once, and one in each such interval. */
   private static final Duration CHAT_INTERVAL = Duration.ofMinutes(1);
@@ -62,7 +62,7 @@ final class Delivery {
     }
     Unsent next = unsent == null ? read(hook) : unsent;
     if (next.notices().isEmpty()) {
-      sender.webhooks().advance(hook, progress -> progress.at(next.through()));
+      sender.webhooks().advance(hook, progress -> progress.skipped(next.through()));
       return;
     }
     Optional<String> failure = sender.send(hook, next.notices());

@@ -6,6 +6,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.node.outage.OutageRecord;
 import java.time.Instant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,15 @@ public record Notice(
     Instant time,
     @Nullable String webhook,
     @Nullable Problem problem,
-    @Nullable JobEnd job)
+    @Nullable JobEnd job,
+    OutageRecord.@Nullable Outage outage)
     implements ApiRecord {
   static final String BEGAN = "problem.began";
   static final String ENDED = "problem.ended";
   static final String JOB_ENDED = "job.ended";
   static final String TEST = "test";
+  static final String HEARTBEAT = "heartbeat";
+  static final String OUTAGE_ENDED = "outage.ended";
 
   private static final int MAX_TEXT_LENGTH = 600;
   private static final int ID_LENGTH = 32;
@@ -60,7 +64,7 @@ public record Notice(
 
   /** The notice of an end for the webhook that the job names. */
   public static Notice of(JobEnd job, Instant time, String webhook) {
-    return new Notice(idOf(JOB_ENDED, job.name(), time), JOB_ENDED, time, webhook, null, job);
+    return new Notice(idOf(JOB_ENDED, job.name(), time), JOB_ENDED, time, webhook, null, job, null);
   }
 
   static Notice of(String type, Problem problem, Instant time) {
@@ -72,20 +76,31 @@ public record Notice(
             cut(problem.says(), MAX_TEXT_LENGTH),
             cut(problem.remedy(), MAX_TEXT_LENGTH),
             problem.component());
-    return new Notice(idOf(type, problem.id(), time), type, time, null, told, null);
+    return new Notice(idOf(type, problem.id(), time), type, time, null, told, null, null);
   }
 
   static Notice test(String webhook, Instant time) {
-    return new Notice(idOf(TEST, webhook, time), TEST, time, webhook, null, null);
+    return new Notice(idOf(TEST, webhook, time), TEST, time, webhook, null, null, null);
+  }
+
+  static Notice heartbeat(String webhook, Instant time) {
+    return new Notice(idOf(HEARTBEAT, webhook, time), HEARTBEAT, time, webhook, null, null, null);
+  }
+
+  static Notice ofOutage(OutageRecord.Outage outage) {
+    return new Notice(
+        idOf(OUTAGE_ENDED, outage.until()), OUTAGE_ENDED, outage.until(), null, null, null, outage);
   }
 
   /** The same notice for one webhook. */
   Notice to(String recipient) {
-    return new Notice(id, type, time, recipient, problem, job);
+    return new Notice(id, type, time, recipient, problem, job, outage);
   }
 
   boolean isFor(Webhook hook) {
-    return webhook == null ? hook.problems() : webhook.equals(hook.name());
+    return webhook == null
+        ? hook.problems() || (outage != null && !hook.heartbeat().isEmpty())
+        : webhook.equals(hook.name());
   }
 
   /** The length of the notice's JSON in bytes. */

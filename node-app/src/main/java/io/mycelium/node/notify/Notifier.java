@@ -1,13 +1,16 @@
 package io.mycelium.node.notify;
 
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.node.outage.OutageRecord;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs the rounds in which one member collects notices and delivers them. One round at a time. */
 public final class Notifier {
@@ -19,7 +22,8 @@ public final class Notifier {
   private final Webhooks webhooks;
   private final Sources sources;
   private final Told told = new Told();
-  private final Map<String, Delivery> deliveries = new HashMap<>();
+  private final Map<String, Delivery> deliveries = new ConcurrentHashMap<>();
+  private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
   private Sightings sightings = Sightings.NONE;
   private long feed;
 
@@ -46,7 +50,17 @@ public final class Notifier {
       BooleanSupplier responsible,
       Supplier<Listed> problems,
       Ends ends,
-      Supplier<Duration> uptime) {}
+      Supplier<Duration> uptime,
+      Journal journal) {}
+
+  /**
+   * The state of the journal.
+   *
+   * @param writable whether it is known to take writes now
+   * @param readsOutages whether every node knows the notice of an outage; throws if that is unknown
+   */
+  public record Journal(
+      BooleanSupplier writable, OutageRecord outages, BooleanSupplier readsOutages) {}
 
   /** A notifier that has read nothing yet. */
   public Notifier(NoticeLog log, Sender sender, Sources sources) {
@@ -64,6 +78,13 @@ public final class Notifier {
     if (!sources.responsible().getAsBoolean()) {
       sightings = Sightings.NONE;
       deliveries.clear();
+      heartbeats.clear();
+      return;
+    }
+    // A monitor may take any message for a heartbeat, and no delivery could be recorded.
+    if (!sources.journal().writable().getAsBoolean()) {
+      // Time without a list must not count as time without a problem.
+      sightings = sightings.after(List.of(), false, told.open(), sources.uptime().get());
       return;
     }
     if (log.last() > told.through()) {
@@ -75,9 +96,23 @@ public final class Notifier {
           .forEach(this::introduce);
       collectProblems(hooks);
       collectEnds(hooks);
+      sources.journal().outages().drain(outages -> collectOutages(outages, hooks));
     } finally {
       deliver(hooks);
     }
+    sendHeartbeats(hooks);
+  }
+
+  /** Older members make no test writes, so while there may be one, a gap proves no outage. */
+  private boolean collectOutages(List<OutageRecord.Outage> outages, List<Webhook> hooks) {
+    List<Notice> due =
+        outages.stream()
+            .map(Notice::ofOutage)
+            .filter(notice -> !told.hasOutage(notice) && hooks.stream().anyMatch(notice::isFor))
+            .toList();
+    return due.isEmpty()
+        || !sources.journal().readsOutages().getAsBoolean()
+        || append(due, told.feed());
   }
 
   /** Repeats the problems that were told before a webhook was added. */
@@ -130,20 +165,44 @@ public final class Notifier {
     log.after(told.through()).forEach(told::add);
   }
 
-  /** The webhooks are served side by side, so that a silent one delays no other's message. */
   private void deliver(List<Webhook> hooks) {
     deliveries.keySet().retainAll(hooks.stream().map(Webhook::name).toList());
     Duration now = sources.uptime().get();
+    sideBySide(
+        hooks.stream().filter(this::isBehind),
+        hook ->
+            deliveries
+                .computeIfAbsent(hook.name(), _ -> new Delivery(log, sender))
+                .step(hook, now));
+  }
+
+  private void sendHeartbeats(List<Webhook> hooks) {
+    heartbeats.keySet().retainAll(hooks.stream().map(Webhook::name).toList());
+    Duration now = sources.uptime().get();
+    sideBySide(
+        hooks.stream().filter(hook -> !hook.heartbeat().isEmpty()),
+        hook -> {
+          Heartbeat heartbeat = heartbeats.computeIfAbsent(hook.name(), _ -> new Heartbeat(sender));
+          heartbeat.step(hook, now);
+          // A receiver that takes heartbeats may still refuse the notices that wait.
+          if (hook.progress().failures() > 0 && heartbeat.isTaken() && !isBehind(hook)) {
+            webhooks.advance(hook, progress -> progress.at(progress.through()));
+          }
+        });
+  }
+
+  private boolean isBehind(Webhook hook) {
+    return hook.progress().through() < told.through();
+  }
+
+  /** A silent webhook must not delay the message of another. */
+  private static void sideBySide(Stream<Webhook> hooks, Consumer<Webhook> step) {
     CompletableFuture.allOf(
-            hooks.stream()
-                .filter(hook -> hook.progress().through() < told.through())
+            hooks
                 .map(
-                    hook -> {
-                      Delivery delivery =
-                          deliveries.computeIfAbsent(hook.name(), _ -> new Delivery(log, sender));
-                      return CompletableFuture.runAsync(
-                          () -> delivery.step(hook, now), Thread::startVirtualThread);
-                    })
+                    hook ->
+                        CompletableFuture.runAsync(
+                            () -> step.accept(hook), Thread::startVirtualThread))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

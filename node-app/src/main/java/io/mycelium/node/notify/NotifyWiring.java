@@ -1,6 +1,5 @@
 package io.mycelium.node.notify;
 
-import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.source.access.Environment;
 import io.mycelium.distribution.source.access.Proxies;
@@ -8,6 +7,8 @@ import io.mycelium.distribution.source.access.ProxySettings;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.outage.OutageWiring;
+import io.mycelium.node.outage.WriteProbe;
 import io.mycelium.node.problem.Problems;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.wiring.NodeContext;
@@ -16,12 +17,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Wires the webhooks to their stores, the list of problems, the ends of jobs and the API. */
 public final class NotifyWiring {
-  private static final Version SINCE = Version.parse("0.3.0");
+
   private static final Duration ROUND_EVERY = Duration.ofSeconds(5);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(8);
 
@@ -29,13 +31,21 @@ public final class NotifyWiring {
   private final Problems problems;
   private final NoticeLog log;
   private final Sender sender;
+  private final Notifier.Journal state;
 
   /** Sends nothing yet. */
   public NotifyWiring(
-      NodeContext context, FleetSecrets secrets, VersionGate gate, Problems problems) {
+      NodeContext context,
+      FleetSecrets secrets,
+      VersionGate gate,
+      Problems problems,
+      WriteProbe writes) {
     JournalReader journal = context.journal();
     this.context = context;
     this.problems = problems;
+    this.state =
+        new Notifier.Journal(
+            writes::isConfirmed, OutageWiring.record(context), () -> readsOutages(gate));
     this.log = NoticeLog.in(journal, () -> context.store(NoticeLog.STORE, Webhooks.CORE));
     Webhooks webhooks =
         new Webhooks(
@@ -43,7 +53,7 @@ public final class NotifyWiring {
             secrets,
             new SecureRandom(),
             new Webhooks.Fleet(
-                () -> gate.refusal("a webhook", SINCE).ifPresent(Outcome::orThrow),
+                (what, since) -> gate.refusal(what, since).ifPresent(Outcome::orThrow),
                 journal::check,
                 log::last,
                 journal::lastIndex));
@@ -76,7 +86,8 @@ public final class NotifyWiring {
                   return new Notifier.Listed(listing.all(), listing.complete());
                 },
                 ends,
-                () -> Duration.ofNanos(System.nanoTime() - origin)));
+                () -> Duration.ofNanos(System.nanoTime() - origin),
+                state));
     context.repeatBlocking(
         "notifying webhooks",
         ROUND_EVERY,
@@ -86,6 +97,14 @@ public final class NotifyWiring {
           }
         });
     return NotifyRoutes.over(sender, schedulesOf);
+  }
+
+  private static boolean readsOutages(VersionGate gate) {
+    Optional<Outcome.Refused> refusal = gate.refusal("the notice of an outage", Heartbeat.SINCE);
+    refusal
+        .filter(refused -> refused.reason() == Outcome.Reason.UNAVAILABLE)
+        .ifPresent(Outcome::orThrow);
+    return refusal.isEmpty();
   }
 
   private boolean isFirstReachable() {

@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** The state that follows from the {@link NoticeLog}: the open problems, and those that recur. */
 final class Told {
@@ -15,6 +17,7 @@ final class Told {
 
   private final Map<String, Open> open = new LinkedHashMap<>();
   private final Map<String, Closed> closed = new HashMap<>();
+  private final Set<String> outages = new HashSet<>();
   private long through;
   private long feed;
 
@@ -26,7 +29,9 @@ final class Told {
   /** Takes the next batch. */
   void add(NoticeLog.Batch batch) {
     for (Notice notice : batch.notices()) {
-      if (notice.problem() != null && notice.webhook() == null) {
+      if (notice.outage() != null) {
+        outages.add(notice.id());
+      } else if (notice.problem() != null && notice.webhook() == null) {
         add(notice, notice.problem(), batch.number());
       }
     }
@@ -57,6 +62,11 @@ final class Told {
   /** The open problems by their ids, oldest first. */
   Map<String, Open> open() {
     return Collections.unmodifiableMap(open);
+  }
+
+  /** Whether the log has this notice of an outage. */
+  boolean hasOutage(Notice notice) {
+    return outages.contains(notice.id());
   }
 
   /** The number of the last batch. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param url encrypted, in base64
  * @param key the signing key, likewise
  * @param feed the index of the journal's feed when it was added; no earlier job names it
+ * @param heartbeat the time between heartbeats, as {@link Heartbeat#normalized} gives it
  */
 public record Webhook(
     String name,
@@ -24,6 +25,7 @@ public record Webhook(
     String url,
     String key,
     long feed,
+    String heartbeat,
     Progress progress)
     implements ApiRecord {
   static final String JSON = "json";
@@ -52,6 +54,12 @@ public record Webhook(
       return new Progress(Math.max(through, batch), introduced, delivered, 0, null, "");
     }
 
+    /** Passes over notices for others, which says nothing about the receiver. */
+    Progress skipped(long batch) {
+      return new Progress(
+          Math.max(through, batch), introduced, delivered, failures, failingSince, reason);
+    }
+
     Progress introduced(boolean now) {
       return new Progress(through, now, delivered, failures, failingSince, reason);
     }
@@ -72,7 +80,7 @@ public record Webhook(
   }
 
   Webhook with(Progress next) {
-    return new Webhook(name, format, problems, url, key, feed, next);
+    return new Webhook(name, format, problems, url, key, feed, heartbeat, next);
   }
 
   /** Whether the other sends the same messages to the same place. */
@@ -89,7 +97,8 @@ public record Webhook(
             problems,
             progress.failures() == 0 ? "active" : "failing",
             progress.delivered(),
-            progress.reason()));
+            progress.reason(),
+            heartbeat));
   }
 
   /** The webhook's problem, if it keeps failing. */

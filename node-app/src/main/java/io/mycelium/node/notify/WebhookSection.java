@@ -34,7 +34,9 @@ public record WebhookSection(
         .all()
         .forEach(
             hook ->
-                entries.put(hook.name(), new WebhookEntry("", "", hook.format(), hook.problems())));
+                entries.put(
+                    hook.name(),
+                    new WebhookEntry("", "", hook.format(), hook.problems(), hook.heartbeat())));
     return entries;
   }
 
@@ -59,7 +61,12 @@ public record WebhookSection(
       requireAdmin();
       keepsUrl = known.filter(hook -> webhooks.hasUrl(hook, entry.url())).isPresent();
     }
-    return new WebhookEntry(keepsUrl ? "" : OTHER_URL, "", entry.format(), entry.problems());
+    return new WebhookEntry(
+        keepsUrl ? "" : OTHER_URL,
+        "",
+        entry.format(),
+        entry.problems(),
+        Heartbeat.normalized(entry.heartbeat()));
   }
 
   @Override
@@ -71,7 +78,8 @@ public record WebhookSection(
             Objects.requireNonNull(file.get(name)).url(),
             entry.format(),
             entry.problems(),
-            true);
+            true,
+            Objects.requireNonNullElse(entry.heartbeat(), "0s"));
     webhooks.check(body, all.size());
     return () -> {
       var _ = webhooks.add(body, who);

@@ -3,6 +3,7 @@ package io.mycelium.node.notify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -24,6 +25,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -40,6 +42,7 @@ public final class Webhooks {
 
   static final int MAX_WEBHOOKS = 32;
 
+  private static final Version SINCE = Version.parse("0.3.0");
   private static final String NAME = "[a-z0-9][a-z0-9-]{0,62}";
   private static final int MAX_CONFLICTS = 20;
   private static final int KEY_BYTES = 32;
@@ -52,13 +55,13 @@ public final class Webhooks {
   /**
    * The parts of the fleet that webhooks need.
    *
-   * @param requireVersion throws while a node is too old for webhooks
+   * @param requireVersion throws while a node is older than the first version with a feature
    * @param checkJournal throws while the journal is down, which the store would notice only slowly
    * @param lastBatch the end of the {@link NoticeLog}
    * @param lastIndex the end of the journal's feed
    */
   public record Fleet(
-      Runnable requireVersion,
+      BiConsumer<String, Version> requireVersion,
       Runnable checkJournal,
       LongSupplier lastBatch,
       LongSupplier lastIndex) {}
@@ -98,7 +101,7 @@ public final class Webhooks {
   /** Refuses a webhook that a job can't name now. */
   public void requireUsable(String name) {
     var _ = require(name);
-    fleet.requireVersion().run();
+    fleet.requireVersion().accept("a webhook", SINCE);
   }
 
   /** The webhooks that keep failing, and a number of webhooks near the limit. */
@@ -139,7 +142,10 @@ public final class Webhooks {
           "the fleet would have %d webhooks, the limit is %d; remove one"
               .formatted(count, MAX_WEBHOOKS));
     }
-    fleet.requireVersion().run();
+    fleet.requireVersion().accept("a webhook", SINCE);
+    if (!Heartbeat.normalized(body.heartbeat()).isEmpty()) {
+      fleet.requireVersion().accept("a heartbeat", Heartbeat.SINCE);
+    }
   }
 
   /** Adds or changes a webhook. A changed one keeps its key and the notices that wait for it. */
@@ -165,6 +171,7 @@ public final class Webhooks {
         sealedUrl(body),
         newKey(body.name()),
         fleet.lastIndex().getAsLong(),
+        Heartbeat.normalized(body.heartbeat()),
         new Webhook.Progress(fleet.lastBatch().getAsLong(), false, "", 0, null, ""));
   }
 
@@ -179,6 +186,7 @@ public final class Webhooks {
             body.url().isEmpty() || hasUrl(hook, body.url()) ? hook.url() : sealedUrl(body),
             body.url().isEmpty() || key(hook).isPresent() ? hook.key() : newKey(hook.name()),
             hook.feed(),
+            body.heartbeat() == null ? hook.heartbeat() : Heartbeat.normalized(body.heartbeat()),
             progress.at(progress.through()).introduced(progress.introduced() && hook.problems()));
     if (next.isSetLike(hook)) {
       return hook;
@@ -266,6 +274,7 @@ public final class Webhooks {
         sealAgain(hook.name() + "/url", hook.url()),
         sealAgain(hook.name() + "/key", hook.key()),
         hook.feed(),
+        hook.heartbeat(),
         hook.progress());
   }
 

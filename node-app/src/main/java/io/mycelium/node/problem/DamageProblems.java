@@ -1,7 +1,7 @@
 package io.mycelium.node.problem;
 
 import io.mycelium.fleet.api.ProblemCode;
-import java.time.Duration;
+import io.mycelium.machine.settings.ProblemTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +9,6 @@ import java.util.Optional;
 
 /** Finds volumes whose checksums have shown damage, or have no room. */
 public final class DamageProblems {
-  /** How long a repair or a doubtful rebuild is listed. */
-  private static final Duration LISTED = Duration.ofDays(7);
 
   private DamageProblems() {}
 
@@ -30,8 +28,8 @@ public final class DamageProblems {
       String doubt,
       Instant doubtAt) {}
 
-  /** The problems of a volume. */
-  public static List<Finding> of(String volume, Damage damage, Instant now) {
+  /** The problems of a volume; repairs and rebuilds up to {@code accepted} are none. */
+  public static List<Finding> of(String volume, Damage damage, Instant accepted) {
     String subject = "volume/" + volume;
     List<Finding> found = new ArrayList<>();
     if (!damage.lost().isEmpty()) {
@@ -42,21 +40,23 @@ public final class DamageProblems {
               damage.lost(),
               "start the nodes of its other copies; if that does not help, write those blocks again, or run 'mycelium volume recover %s' with --from-snapshot NAME, or with --from NODE --accept-damage"
                   .formatted(volume)));
-    } else if (now.isBefore(damage.doubtAt().plus(LISTED))) {
+    } else if (damage.doubtAt().isAfter(accepted)) {
       found.add(
           Finding.of(
                   ProblemCode.VOLUME_DAMAGED,
                   subject,
                   damage.doubt(),
-                  "check the volume's content, as with fsck; only if it is damaged, stop its user and run that command")
+                  "check the volume's content, as with fsck; only if it is damaged, stop its user and run that command; then "
+                      + ProblemTimes.accepting(damage.doubtAt()))
               .since(damage.doubtAt()));
-    } else if (now.isBefore(damage.repairedAt().plus(LISTED))) {
+    } else if (damage.repairedAt().isAfter(accepted)) {
       found.add(
           Finding.of(
                   ProblemCode.VOLUME_DAMAGED,
                   subject,
                   damage.repaired(),
-                  "that repair has lost nothing, but check that node's disk; 'mycelium volume move' takes the copy away")
+                  "that repair has lost nothing, but check that node's disk; 'mycelium volume move' takes the copy away; then "
+                      + ProblemTimes.accepting(damage.repairedAt()))
               .since(damage.repairedAt()));
     }
     if (!damage.unchecked().isEmpty()) {

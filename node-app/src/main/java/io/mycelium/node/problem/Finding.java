@@ -5,6 +5,7 @@ import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,22 @@ import java.util.Optional;
  * @param grace how long it must last to be listed
  */
 public record Finding(Problem problem, boolean dated, Duration grace) {
+  private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
+
+  /** Keeps a problem as it is if it is listed, because nothing shows that its cause has ended. */
+  public static Finding unresolved(ProblemCode code, String subject) {
+    return of(code, subject, "", "").ifListed();
+  }
+
+  /** The same, but it only keeps a listed problem, and begins none. */
+  public Finding ifListed() {
+    return after(NEVER);
+  }
+
+  boolean onlyKeeps() {
+    return grace.equals(NEVER);
+  }
+
   /** A finding without a start, which is listed at once. */
   public static Finding of(ProblemCode code, String subject, String says, String remedy) {
     return new Finding(code.of(subject, Instant.EPOCH, says, remedy), false, Duration.ZERO);

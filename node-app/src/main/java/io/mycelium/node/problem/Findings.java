@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,8 +36,13 @@ record Findings(
     Map<String, Instant> nextStarts = new HashMap<>();
     List<Problem> nextListed = new ArrayList<>();
     boolean known = true;
+    Set<String> kept = new HashSet<>();
     for (Finding each : found) {
       String id = each.problem().id();
+      if (each.onlyKeeps()) {
+        kept.add(id);
+        continue;
+      }
       boolean dated = each.dated() && !each.problem().since().isAfter(now.plus(MAX_SKEW));
       Instant start =
           dated
@@ -51,6 +57,11 @@ record Findings(
         nextListed.add(each.problem().from(start));
       } else if (!dated && !start.isAfter(began)) {
         known = false;
+      }
+    }
+    for (Problem each : listed) {
+      if (kept.contains(each.id()) && nextStarts.putIfAbsent(each.id(), each.since()) == null) {
+        nextListed.add(each);
       }
     }
     return new Findings(nextStarts, nextListed, began, known);

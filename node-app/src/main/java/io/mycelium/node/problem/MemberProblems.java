@@ -8,13 +8,36 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds the problems in the facts that members tell of themselves. */
 public final class MemberProblems {
   /** Each publication waits for its witnesses for a few seconds. */
   private static final Duration WITNESS_GRACE = Duration.ofMinutes(1);
 
+  /**
+   * The problems that stay with a member's machine, where no other member takes their cause over.
+   */
+  private static final Set<ProblemCode> OF_THE_MACHINE =
+      Set.of(
+          ProblemCode.AUDIT_ALARM,
+          ProblemCode.SEALED_FILE_LOST,
+          ProblemCode.BACKUP_FAILING,
+          ProblemCode.BACKUP_INCOMPLETE);
+
   private MemberProblems() {}
+
+  /** Keeps those problems in the last facts of a member that its absence does not end. */
+  public static List<Finding> ofAbsent(String name, MemberFacts last, Instant now) {
+    return of(name, last, now).stream()
+        .filter(
+            each ->
+                ProblemCode.named(each.problem().code())
+                    .filter(OF_THE_MACHINE::contains)
+                    .isPresent())
+        .map(Finding::ifListed)
+        .toList();
+  }
 
   /** The problems of one member. */
   public static List<Finding> of(String name, MemberFacts member, Instant now) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the problems of nodes, each of which is given by its name. */
 public final class NodeProblems {
@@ -44,6 +45,38 @@ public final class NodeProblems {
         says,
         "on its machine, 'mycelium doctor' says why and 'mycelium up' starts it; if it is gone for good, run 'mycelium node remove %s'"
             .formatted(name));
+  }
+
+  /** Keeps the problems that only a node's own reports can end, while it sends none. */
+  public static List<Finding> unresolved(String name) {
+    return Stream.concat(
+            Stream.of(
+                    ProblemCode.NODE_NOT_READY,
+                    ProblemCode.DISK_LOW,
+                    ProblemCode.SANDBOX_MISSING,
+                    ProblemCode.CLOCK_WRONG)
+                .map(code -> Finding.unresolved(code, SUBJECT + name)),
+            Stream.of(Finding.unresolved(ProblemCode.EXPIRES, "certificate/" + name)))
+        .toList();
+  }
+
+  /** A member that can be reached, but does not tell its facts. */
+  public static Finding silent(String name) {
+    return Finding.of(
+            ProblemCode.LIST_INCOMPLETE,
+            SUBJECT + name,
+            "it does not answer, so its problems and those of its tasks are missing or outdated",
+            "run 'mycelium doctor' on its machine; if this lasts, restart it")
+        .after(GRACE.multipliedBy(2));
+  }
+
+  /** A member can't read or write the journal. */
+  public static Finding journalDown(String says) {
+    return Finding.of(
+        ProblemCode.JOURNAL_DOWN,
+        "fleet",
+        says,
+        "run 'mycelium doctor' on a member; free space on the journal's disk, start the warden ('mycelium up') or the database, or let the database take writes");
   }
 
   /** Classifies a node's event for finding the start of its loss. */

@@ -20,6 +20,7 @@ public final class Onsets {
   private static final int MAX_KNOWN = 16_384;
 
   private final JournalReader journal;
+  private final Map<String, Faults> faults = new ConcurrentHashMap<>();
   private final Map<String, Known> known = new ConcurrentHashMap<>();
 
   /** The effect of an event on a problem. */
@@ -37,6 +38,8 @@ public final class Onsets {
   /** The start according to the events up to a sequence number. */
   private record Known(long through, Optional<Instant> start) {}
 
+  private record Faults(long through, List<Instant> times) {}
+
   /** Reads this journal. */
   public Onsets(JournalReader journal) {
     this.journal = journal;
@@ -48,7 +51,7 @@ public final class Onsets {
    * @param entity a persistence id
    * @param aspect differs for each function {@code marks} that is used with this entity
    */
-  public <E> Optional<Instant> of(
+  <E> Optional<Instant> of(
       String entity, String aspect, EventCodec<E> events, Function<E, Mark> marks) {
     String key = entity + " " + aspect;
     Known before = known.getOrDefault(key, new Known(0, Optional.empty()));
@@ -60,6 +63,31 @@ public final class Onsets {
     }
     known.put(key, new Known(last, start));
     return start;
+  }
+
+  /** The times of the faults since the last cure among an entity's latest events, newest first. */
+  <E> List<Instant> faults(
+      String entity, String aspect, EventCodec<E> events, Function<E, Mark> marks) {
+    String key = entity + " " + aspect;
+    long last = journal.last(entity).map(StoredRow::sequenceNr).orElse(0L);
+    Faults before = faults.get(key);
+    if (before != null && before.through() == last) {
+      return before.times();
+    }
+    List<Instant> times =
+        journal.envelopes(entity, Math.max(1, last - PAGE + 1), last, PAGE).reversed().stream()
+            .map(
+                event ->
+                    Map.entry(marks.apply(events.decode(event.payload())), event.time().wall()))
+            .takeWhile(event -> event.getKey() != Mark.CURE)
+            .filter(event -> event.getKey() != Mark.NONE)
+            .map(Map.Entry::getValue)
+            .toList();
+    if (faults.size() >= MAX_KNOWN) {
+      faults.clear();
+    }
+    faults.put(key, new Faults(last, times));
+    return times;
   }
 
   private Optional<Instant> scan(

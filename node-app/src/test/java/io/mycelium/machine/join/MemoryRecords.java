@@ -7,9 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Shared records in memory. */
-final class MemoryRecords implements SharedRecords {
+public final class MemoryRecords implements SharedRecords {
   private final Map<String, Map<String, String>> kinds = new HashMap<>();
   private boolean down;
+  private boolean readOnly;
+
+  /** Refuses or takes writes from now on. */
+  public synchronized void setReadOnly(boolean now) {
+    readOnly = now;
+  }
 
   synchronized void setDown(boolean now) {
     down = now;
@@ -34,6 +40,9 @@ final class MemoryRecords implements SharedRecords {
 
   @Override
   public synchronized boolean swap(String kind, String name, String expected, String next) {
+    if (readOnly) {
+      throw new JournalUnavailableException("the store is read-only");
+    }
     if (get(kind, name).equals(expected)) {
       of(kind).compute(name, (_, _) -> next.isEmpty() ? null : next);
     }

@@ -8,7 +8,10 @@ import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
+import io.mycelium.machine.join.MemoryRecords;
 import io.mycelium.node.context.MemoryStore;
+import io.mycelium.node.outage.OutageRecord;
+import io.mycelium.node.outage.WriteProbe;
 import io.mycelium.node.secret.ActiveKey;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.secret.SecretKeys;
@@ -37,6 +40,8 @@ public final class FakeFleet {
   final FleetSecrets secrets;
   boolean complete = true;
   boolean receiverIsUp = true;
+  boolean upgraded = true;
+  final MemoryRecords records = new MemoryRecords();
 
   /** The webhooks in {@link #hooks}. */
   public final Webhooks webhooks;
@@ -46,6 +51,14 @@ public final class FakeFleet {
   private final NoticeLog log =
       new NoticeLog(() -> batches, version -> written.stream().skip(version));
   private Duration uptime = Duration.ZERO;
+  private final WriteProbe probe =
+      new WriteProbe(
+          new WriteProbe.Ports(
+              () -> {},
+              new OutageRecord(records),
+              () -> {},
+              () -> Instant.EPOCH.plus(uptime),
+              () -> uptime.toNanos()));
 
   /** A fleet whose keys are in a folder. */
   public FakeFleet(Path folder) {
@@ -66,7 +79,15 @@ public final class FakeFleet {
             _ -> hooks,
             secrets,
             random,
-            new Webhooks.Fleet(() -> {}, () -> {}, log::last, ends::size));
+            new Webhooks.Fleet(
+                (what, since) -> {
+                  if (!upgraded && since.equals(Heartbeat.SINCE)) {
+                    throw new IllegalStateException(what + " needs " + since);
+                  }
+                },
+                () -> {},
+                log::last,
+                ends::size));
   }
 
   static Problem down(int worker) {
@@ -88,7 +109,8 @@ public final class FakeFleet {
             index ->
                 new Notifier.Ended(
                     List.copyOf(ends.subList((int) index, ends.size())), ends.size()),
-            () -> uptime));
+            () -> uptime,
+            new Notifier.Journal(probe::isConfirmed, new OutageRecord(records), () -> upgraded)));
   }
 
   private Optional<String> receive(URI url, Map<String, String> headers, String body) {
@@ -104,6 +126,7 @@ public final class FakeFleet {
   void run(int seconds, Notifier... members) {
     for (int passed = 0; passed < seconds; passed += 10) {
       uptime = uptime.plusSeconds(10);
+      probe.run();
       Stream.of(members).forEach(Notifier::round);
     }
   }

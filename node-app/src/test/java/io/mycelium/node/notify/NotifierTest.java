@@ -1,6 +1,7 @@
 package io.mycelium.node.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
@@ -152,5 +153,60 @@ final class NotifierTest {
     assertThat(text).doesNotContain("@channel", "<", ">", "://", reversal).contains("app@1.0");
     assertThat(text.replaceAll("`[^`\n]+`", ""))
         .isEqualTo("Mycelium fleet \nProblem : , since \n\nRemedy: ");
+  }
+
+  private void addMonitor() {
+    fleet.webhooks.add(
+        new WebhookBody("monitor", FakeFleet.URL, null, false, false, "1min"), FakeFleet.ADMIN);
+  }
+
+  private void outage(int seconds) {
+    fleet.records.setReadOnly(true);
+    fleet.run(seconds, member);
+    fleet.records.setReadOnly(false);
+  }
+
+  @Test
+  void heartbeats_storeNothing_andPauseForAnOutage_whichIsToldOnce() {
+    addMonitor();
+    fleet.run(300, member);
+    assertThat(fleet.types("monitor")).hasSize(5).containsOnly("heartbeat");
+    assertThat(fleet.hooks.get("monitor").orElseThrow().version()).isOne();
+    fleet.add("chat", "text");
+    fleet.taken.clear();
+
+    outage(590);
+    assertThat(fleet.taken).isEmpty();
+
+    fleet.run(30, member);
+    assertThat(fleet.types("monitor")).containsExactly("outage.ended", "heartbeat");
+    assertThat(fleet.taken.toString())
+        .contains("\"seconds\":600", "no work could be recorded for 10 min");
+  }
+
+  @Test
+  void heartbeats_thatFail_areAProblem_andAreNotSentLater() {
+    addMonitor();
+    fleet.receiverIsUp = false;
+    fleet.run(600, member);
+    assertThat(fleet.webhooks.problems(Instant.EPOCH)).hasSize(1);
+
+    fleet.receiverIsUp = true;
+    fleet.run(60, member);
+    assertThat(fleet.types("monitor")).containsExactly("heartbeat");
+    assertThat(fleet.webhooks.problems(Instant.EPOCH)).isEmpty();
+  }
+
+  @Test
+  void olderNode_preventsHeartbeatsAndNoticesOfOutages() {
+    fleet.upgraded = false;
+    fleet.add("ops", "json");
+    assertThatThrownBy(this::addMonitor).hasMessage("a heartbeat needs 0.4.0");
+    fleet.run(10, member);
+    outage(60);
+    fleet.run(10, member);
+    fleet.upgraded = true;
+    fleet.run(10, member);
+    assertThat(fleet.taken).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.FleetFile.WebhookEntry;
@@ -127,5 +128,23 @@ final class WebhooksTest {
     assertThat(own.webhooks.encrypted()).extracting(Encrypted::key).containsExactly(key, key);
     assertThat(own.webhooks.hasUrl(after, FakeFleet.URL)).isTrue();
     assertThat(own.webhooks.key(after)).hasValue(own.webhooks.key(before).orElseThrow());
+  }
+
+  private ApplyPlan heartbeat(String every) {
+    return plan(
+        Map.of("ops", new WebhookEntry(FakeFleet.URL, "", "json", true, every)), FakeFleet.ADMIN);
+  }
+
+  @Test
+  void heartbeat_isChecked_keptByAChange_andFollowsTheFleetFile() {
+    assertThatThrownBy(() -> heartbeat("1s").run()).hasMessageContaining("5s to 1d");
+    assertThatThrownBy(() -> heartbeat("often").run())
+        .hasMessageContaining("'often' is not a duration");
+    heartbeat("5min").run();
+    assertThat(heartbeat("300s").changes()).isEmpty();
+    assertThat(add("ops", OTHER, true).heartbeat()).isEqualTo("5m");
+
+    heartbeat("").run();
+    assertThat(Json.write(WebhookSection.entries(fleet.webhooks))).doesNotContain("heartbeat");
   }
 }

@@ -110,7 +110,7 @@ final class FleetProblemsTest {
   void member_tellsOfFilesWithOneCopy_andOfTheInputInItsQueue() {
     MemberFacts sent =
         new MemberFacts(
-            NOW, NOW, List.of(), null, days(31), false, false, 3, queue(1, 81), List.of());
+            NOW, NOW, List.of(), null, days(31), false, false, 3, queue(1, 81), List.of(), null);
     MemberFacts facts =
         Records.read(
             Json.readObject(Json.write(sent).getBytes(StandardCharsets.UTF_8), "facts"),
@@ -139,7 +139,17 @@ final class FleetProblemsTest {
             MemberProblems.of(
                 "a",
                 new MemberFacts(
-                    NOW, null, List.of(), null, days(3), true, true, 0, queue(9, 0), List.of()),
+                    NOW,
+                    null,
+                    List.of(),
+                    null,
+                    days(3),
+                    true,
+                    true,
+                    0,
+                    queue(9, 0),
+                    List.of(),
+                    null),
                 NOW))
         .extracting(each -> each.problem().code())
         .containsExactly("audit-alarm", "release-log-waits", "expires", "cap-near");
@@ -147,7 +157,17 @@ final class FleetProblemsTest {
             MemberProblems.of(
                 "a",
                 new MemberFacts(
-                    NOW, null, List.of(), null, days(31), false, false, 0, queue(8, 80), List.of()),
+                    NOW,
+                    null,
+                    List.of(),
+                    null,
+                    days(31),
+                    false,
+                    false,
+                    0,
+                    queue(8, 80),
+                    List.of(),
+                    null),
                 NOW))
         .isEmpty();
   }
@@ -156,7 +176,17 @@ final class FleetProblemsTest {
   void backup_thatLacksAComponent_isListedHoweverNewItIs() {
     MemberFacts facts =
         new MemberFacts(
-            NOW, NOW, List.of("redis"), null, days(31), false, false, 0, queue(0, 0), List.of());
+            NOW,
+            NOW,
+            List.of("redis"),
+            null,
+            days(31),
+            false,
+            false,
+            0,
+            queue(0, 0),
+            List.of(),
+            null);
 
     assertThat(MemberProblems.of("a", facts, NOW))
         .extracting(each -> each.problem().code() + ": " + each.problem().says())
@@ -167,7 +197,7 @@ final class FleetProblemsTest {
     BackupHealth backups = new BackupHealth("a", due, failure, lacks);
     MemberFacts sent =
         new MemberFacts(
-            NOW, NOW, List.of(), backups, days(31), false, false, 0, queue(0, 0), List.of());
+            NOW, NOW, List.of(), backups, days(31), false, false, 0, queue(0, 0), List.of(), null);
     byte[] json = Json.write(sent).getBytes(StandardCharsets.UTF_8);
     return MemberProblems.of(
         "b", Records.read(Json.readObject(json, "facts"), MemberFacts.class), NOW);

@@ -66,6 +66,16 @@ final class ProblemBoardTest {
   }
 
   @Test
+  void problem_ofANodeThatGoesDown_staysAsItWas() {
+    check(DISK);
+    List<Problem> before = after(0).all();
+    found.clear();
+    found.addAll(NodeProblems.unresolved("a"));
+
+    assertThat(after(9)).isEqualTo(new Problems.Listing(before, true));
+  }
+
+  @Test
   void check_thatFails_keepsItsProblems_andTheListSaysSo() {
     AtomicBoolean down = new AtomicBoolean();
     board.add(

@@ -35,14 +35,18 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.machine.settings.ProblemTimes;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.Expiries;
 import io.mycelium.node.problem.Finding;
+import io.mycelium.node.problem.History;
 import io.mycelium.node.problem.NodeProblems;
 import io.mycelium.node.problem.Onsets;
 import io.mycelium.node.problem.ProblemBoard;
+import io.mycelium.node.problem.ResidentProblems;
+import io.mycelium.node.problem.ServiceProblems;
 import io.mycelium.node.problem.WorkProblems;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
@@ -88,7 +92,8 @@ public final class EntityChecks {
       Supplier<Set<NodeId>> reachable,
       Supplier<ReleaseLog> releases,
       LongSupplier maxLogBytes,
-      Predicate<JobPlan> isErased) {}
+      Predicate<JobPlan> isErased,
+      Supplier<ProblemTimes> settings) {}
 
   /** The checks of one member. */
   public EntityChecks(NodeContext context, InstantSource clock) {
@@ -99,7 +104,8 @@ public final class EntityChecks {
             NodeRelay.of(context)::reachable,
             context.registry()::verified,
             () -> ReleaseLogLimit.from(context.config()),
-            plan -> PlanKeys.of(KeyRecords.of(context)).template(plan).isEmpty()),
+            plan -> PlanKeys.of(KeyRecords.of(context)).template(plan).isEmpty(),
+            context.live().reading(ProblemTimes::from)),
         clock);
   }
 
@@ -113,6 +119,7 @@ public final class EntityChecks {
         new FailedJobs(
             parts.journal(),
             asking.names(JobActor.KEY).prefix(),
+            asking.names(JobActor.KEY)::all,
             name ->
                 JobQueries.find(asking, new JobName(name))
                     .map(JobReply.Description::state)
@@ -146,11 +153,7 @@ public final class EntityChecks {
       return List.of();
     } catch (JournalUnavailableException e) {
       return List.of(
-          Finding.of(
-              ProblemCode.JOURNAL_DOWN,
-              "fleet",
-              "nothing is accepted, placed or recorded: " + e.getMessage(),
-              "'mycelium doctor' on a member names the cause; free space on the journal's disk, or start the warden ('mycelium up') or the database"));
+          NodeProblems.journalDown("nothing is accepted, placed or recorded: " + e.getMessage()));
     }
   }
 
@@ -198,13 +201,13 @@ public final class EntityChecks {
             ServiceCommand.Describe::new,
             (String name, ServiceReply reply) -> {
               if (!(reply instanceof ServiceReply.Description service)) {
-                return Optional.empty();
+                return List.of();
               }
               described.add(service);
-              return WorkProblems.of(
-                  service, history(ServiceCommand.KEY, name, ServiceActor.EVENTS));
+              return new ServiceProblems(limit(), clock.instant())
+                  .of(service, history(ServiceCommand.KEY, name, ServiceActor.EVENTS));
             });
-    found.addAll(WorkProblems.ofHostNames(described));
+    found.addAll(ServiceProblems.ofHostNames(described));
     return found;
   }
 
@@ -218,8 +221,10 @@ public final class EntityChecks {
         ResidentCommand.Describe::new,
         (String name, ResidentReply reply) ->
             reply instanceof ResidentReply.Description resident
-                ? WorkProblems.of(resident, history(ResidentActor.KEY, name, ResidentActor.EVENTS))
-                : Optional.empty());
+                ? new ResidentProblems(limit(), clock.instant())
+                    .of(resident, history(ResidentActor.KEY, name, ResidentActor.EVENTS)).stream()
+                        .toList()
+                : List.of());
   }
 
   private List<Finding> schedules() {
@@ -232,41 +237,47 @@ public final class EntityChecks {
         ScheduleCommand.Describe::new,
         (String name, ScheduleReply reply) ->
             reply instanceof ScheduleReply.Description schedule
-                ? WorkProblems.of(
-                    name, schedule, history(ScheduleActor.KEY, name, ScheduleActor.EVENTS))
-                : Optional.empty());
+                ? new WorkProblems(limit())
+                        .of(name, schedule, history(ScheduleActor.KEY, name, ScheduleActor.EVENTS))
+                        .stream()
+                        .toList()
+                : List.of());
   }
 
   private List<Finding> jobs() {
-    List<Finding> found = new ArrayList<>(failedJobs.at(clock.instant()));
-    found.addAll(
+    List<Finding> found =
         work(
             new Kind<>("job", ProblemCode.JOB_FAILED, JobActor.KEY, JobQueries.MAX_OPEN_JOBS),
             JobCommand.Describe::new,
             (String name, JobReply reply) ->
                 reply instanceof JobReply.Description job
-                    ? WorkProblems.ofOpen(name, job)
-                    : Optional.empty()));
+                    ? new WorkProblems(limit())
+                        .ofOpen(name, job, history(JobActor.KEY, name, JobActor.EVENTS)).stream()
+                            .toList()
+                    : List.of());
+    // Read last, so that a job which ends meanwhile is not missed by both.
+    found.addAll(0, failedJobs.after(parts.settings().get().acceptUntil()));
     return found;
+  }
+
+  private Duration limit() {
+    return parts.settings().get().heldUpAfter();
   }
 
   /** A kind of work, of which at most {@code max} are open. */
   private record Kind<M>(String name, ProblemCode code, EntityTypeKey<M> key, int max) {}
 
   private <M, R> List<Finding> work(
-      Kind<M> kind,
-      Function<ActorRef<R>, M> describe,
-      BiFunction<String, R, Optional<Finding>> judge) {
+      Kind<M> kind, Function<ActorRef<R>, M> describe, BiFunction<String, R, List<Finding>> judge) {
     List<String> names = asking.names(kind.key()).open();
     List<Finding> found = new ArrayList<>();
     answers(kind.key(), names, describe)
         .forEach(
             (name, answer) ->
-                answer
-                    .map(reply -> judge.apply(name, reply))
-                    .orElseGet(
-                        () -> Optional.of(WorkProblems.silent(kind.code(), kind.name(), name)))
-                    .ifPresent(found::add));
+                found.addAll(
+                    answer
+                        .map(reply -> judge.apply(name, reply))
+                        .orElseGet(() -> WorkProblems.silent(kind.code(), kind.name(), name))));
     String plural = kind.name() + "s";
     Caps.of(
             plural,
@@ -289,9 +300,8 @@ public final class EntityChecks {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  private <E> WorkProblems.History<E> history(
-      EntityTypeKey<?> key, String name, EventCodec<E> events) {
-    return (aspect, marks) -> onsets.of(asking.names(key).prefix() + name, aspect, events, marks);
+  private <E> History<E> history(EntityTypeKey<?> key, String name, EventCodec<E> events) {
+    return new History<>(onsets, asking.names(key).prefix() + name, events);
   }
 
   private List<Finding> volumes() {
@@ -299,7 +309,9 @@ public final class EntityChecks {
       return List.of();
     }
     return VolumeList.problems(
-        asking, parts.reachable().get().stream().map(NodeId::value).toList(), clock.instant());
+        asking,
+        parts.reachable().get().stream().map(NodeId::value).toList(),
+        parts.settings().get().acceptUntil());
   }
 
   private List<Finding> tokens(List<ApiToken> tokens) {

@@ -11,25 +11,27 @@ import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.WorkProblems;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The jobs that have failed in the last day, without the runs of schedules. It follows the feed, so
- * it asks a job again only after an erasure or a sealing, and never lists all jobs. Not
- * thread-safe; calls block.
+ * The failed jobs that the operator has not accepted, without the runs of schedules. It lists all
+ * jobs once and then follows the feed, so it asks a job again only after an erasure or a sealing.
+ * Not thread-safe; calls block.
  */
 final class FailedJobs {
   private static final int PAGE = 1_000;
+  private static final int MAX_READ_EVENTS = 50;
 
   private final JournalReader journal;
   private final String prefix;
+  private final Supplier<List<String>> names;
   private final Function<String, Optional<JobState>> states;
   private final Map<String, Instant> unasked = new HashMap<>();
   private final Map<String, Finding> failed = new HashMap<>();
@@ -37,27 +39,38 @@ final class FailedJobs {
   private List<Long> removals = List.of();
 
   /** Follows the entities with this prefix of their ids; {@code states} asks one. */
-  FailedJobs(JournalReader journal, String prefix, Function<String, Optional<JobState>> states) {
+  FailedJobs(
+      JournalReader journal,
+      String prefix,
+      Supplier<List<String>> names,
+      Function<String, Optional<JobState>> states) {
     this.journal = journal;
     this.prefix = prefix;
+    this.names = names;
     this.states = states;
   }
 
-  List<Finding> at(Instant now) {
-    follow(now);
+  /** The jobs that have failed after a time. */
+  List<Finding> after(Instant accepted) {
+    follow();
     if (!unasked.isEmpty() || !failed.isEmpty()) {
       askAgainAfterRemovals();
     }
-    unasked.values().removeIf(ended -> !isRecent(ended, now));
+
     for (Map.Entry<String, Instant> job : Map.copyOf(unasked).entrySet()) {
-      states
-          .apply(job.getKey())
+      if (!job.getValue().isAfter(accepted)) {
+        continue;
+      }
+      Optional.of(job.getKey())
+          .filter(this::mayHaveFailed)
+          .flatMap(states)
           .flatMap(state -> WorkProblems.ofEnded(job.getKey(), state, job.getValue()))
           .ifPresent(finding -> failed.put(job.getKey(), finding));
       unasked.remove(job.getKey());
     }
-    failed.values().removeIf(finding -> !isRecent(finding.problem().since(), now));
-    return List.copyOf(failed.values());
+    return failed.values().stream()
+        .filter(each -> each.problem().since().isAfter(accepted))
+        .toList();
   }
 
   /** Erasing or sealing a job adds no event to it, and either ends with one in its own log. */
@@ -73,20 +86,32 @@ final class FailedJobs {
     }
   }
 
-  /** A job that ended under a clock that was years ahead must not be listed for years. */
-  private static boolean isRecent(Instant ended, Instant now) {
-    return Duration.between(ended, now).abs().compareTo(WorkProblems.JOB_LISTED) < 0;
+  /** Spares most jobs that have succeeded the recovery of their entity. */
+  private boolean mayHaveFailed(String job) {
+    List<Envelope> events = journal.envelopes(prefix + job, 1, Long.MAX_VALUE, MAX_READ_EVENTS);
+    return events.size() == MAX_READ_EVENTS
+        || events.stream()
+            .anyMatch(
+                event ->
+                    JobActor.EVENTS.decode(event.payload()) instanceof JobEvent.ItemsEnded ended
+                        && !ended.failed().isEmpty());
   }
 
-  private void follow(Instant now) {
+  private void follow() {
     long reached = journal.lastIndex();
     if (read < 0) {
-      read = lastIndexBefore(now.minus(WorkProblems.JOB_LISTED), reached);
+      names.get().stream()
+          .filter(job -> ScheduleName.ofRun(job).isEmpty())
+          .forEach(job -> journal.last(prefix + job).ifPresent(this::take));
+      read = reached;
     }
     List<StoredRow> rows;
     do {
       rows = journal.eventsAfter(read, prefix, PAGE);
-      rows.forEach(this::take);
+      for (StoredRow row : rows) {
+        take(row);
+        read = row.ordering();
+      }
     } while (rows.size() == PAGE);
     read = Math.max(read, reached);
   }
@@ -101,22 +126,5 @@ final class FailedJobs {
         unasked.put(job, event.time().wall());
       }
     }
-    read = row.ordering();
-  }
-
-  /** Bisects the feed, whose times ascend except for the differences between clocks. */
-  private long lastIndexBefore(Instant time, long end) {
-    long low = 0;
-    long high = end;
-    while (low < high) {
-      long middle = (low + high) / 2;
-      if (journal.eventsAfter(middle, 1).stream()
-          .anyMatch(row -> row.isSealed() && row.envelope().time().wall().isBefore(time))) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
   }
 }

@@ -42,13 +42,13 @@ final class VolumeList {
   }
 
   /** The problems of volumes and snapshots. More copies are no remedy for lost blocks. */
-  static List<Finding> problems(EntityClient asking, Collection<String> up, Instant now) {
+  static List<Finding> problems(EntityClient asking, Collection<String> up, Instant accepted) {
     List<Finding> found = new ArrayList<>();
     records(asking, PREFIX)
         .forEach(
             (name, record) -> {
               DamageProblems.Damage damage = damage(record);
-              found.addAll(DamageProblems.of(name, damage, now));
+              found.addAll(DamageProblems.of(name, damage, accepted));
               VolumeFacts facts = facts(name, record, up);
               if (damage.lost().isEmpty() || !facts.state().equals("degraded")) {
                 CopyProblems.of(facts).ifPresent(found::add);

@@ -23,6 +23,7 @@ import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.machine.settings.ProblemTimes;
 import io.mycelium.node.problem.ProblemBoard;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,6 +52,7 @@ final class EntityChecksTest {
   private final Map<String, Object> answers = new HashMap<>();
   private final Map<String, Integer> counts = new HashMap<>();
   private final List<ApiToken> tokens = new ArrayList<>();
+  private Instant accepted = Instant.EPOCH;
   private Instant now = Instant.parse("2027-03-01T00:00:00Z");
 
   private final ProblemStartsTest.Journal journal =
@@ -104,7 +106,8 @@ final class EntityChecksTest {
               throw new IllegalStateException("this fleet has no release log");
             },
             () -> 1,
-            _ -> false);
+            _ -> false,
+            () -> new ProblemTimes(Duration.ofMinutes(5), accepted));
     new EntityChecks(sources, () -> now).addTo(board, Map::of, () -> tokens);
     return board;
   }
@@ -151,7 +154,7 @@ final class EntityChecksTest {
   }
 
   @Test
-  void volume_withDamage_isListedAtOnce_andARepairForAWeek() {
+  void volume_withDamage_isListedAtOnce_andARepairUntilItIsAccepted() {
     Payload any = JobActor.EVENTS.encode(new JobEvent.Retried(new Submitter("ada", "ADMIN", "")));
     journal.write(KeyValueActor.KEY.name() + "|" + VolumeList.STORE, 0, any);
     answers.put(
@@ -174,6 +177,9 @@ final class EntityChecksTest {
             "volume/bad: 2 are lost", "volume/good: 3 were repaired", "snapshot/old: it is cut");
     assertThat(listed(board, ProblemCode.CAP_NEAR)).containsExactly("volume/full: no room");
     now = now.plus(Duration.ofDays(7));
+    assertThat(listed(board, ProblemCode.VOLUME_DAMAGED)).hasSize(3);
+    accepted = now;
+    now = now.plusSeconds(1);
     assertThat(listed(board, ProblemCode.VOLUME_DAMAGED))
         .containsExactlyInAnyOrder("volume/bad: 2 are lost", "snapshot/old: it is cut");
     assertThat(listed(board, ProblemCode.COPIES_MISSING)).isEmpty();

@@ -11,6 +11,7 @@ import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.resident.ResidentActor;
@@ -23,6 +24,7 @@ import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleReply;
 import io.mycelium.actors.schedule.ScheduleRule;
 import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.Revision;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceActor;
@@ -41,7 +43,10 @@ import io.mycelium.audit.proof.SealLog;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.node.problem.Finding;
+import io.mycelium.node.problem.History;
 import io.mycelium.node.problem.Onsets;
+import io.mycelium.node.problem.ResidentProblems;
+import io.mycelium.node.problem.ServiceProblems;
 import io.mycelium.node.problem.WorkProblems;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
@@ -58,6 +63,10 @@ import org.junit.jupiter.api.Test;
 /** The starts of problems follow from the journal, so a member that starts later agrees. */
 final class ProblemStartsTest {
   private static final Instant START = Instant.parse("2027-03-01T00:00:00Z");
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Revision REVISION = new Revision(1, Version.parse("1.0.0"));
+  private static final JobEvent ITEM_FAILED =
+      new JobEvent.ItemsEnded(List.of(), List.of(new JobEvent.Failure(0, "")));
   private static final NodeId NODE = new NodeId("ab".repeat(32));
   private static final TaskId TASK = new TaskId("task");
   private static final ComponentId APP = new ComponentId("app");
@@ -84,17 +93,20 @@ final class ProblemStartsTest {
     return START.plus(Duration.ofHours(hour));
   }
 
-  private static <E> WorkProblems.History<E> history(Onsets reader, EventCodec<E> events) {
-    return (aspect, marks) -> reader.of("it", aspect, events, marks);
+  private static <E> History<E> history(Onsets reader, EventCodec<E> events) {
+    return new History<>(reader, "it", events);
   }
 
   private static Optional<Finding> service(Onsets reader, ServiceReply.Status status) {
     ServiceRule rule =
         new ServiceRule(RULE, new Scaling(1, 1, 1, Duration.ofMinutes(1)), 80, Duration.ZERO);
-    return WorkProblems.of(
-        new ServiceReply.Description(
-            "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), null, null),
-        history(reader, ServiceActor.EVENTS));
+    return new ServiceProblems(LIMIT, START)
+            .of(
+                new ServiceReply.Description(
+                    "web", rule, status, "OUTPUT", 1, 0, List.of(), List.of(), null, null),
+                history(reader, ServiceActor.EVENTS))
+            .stream()
+            .findFirst();
   }
 
   private void service(long hour, ServiceEvent event) {
@@ -151,7 +163,7 @@ final class ProblemStartsTest {
   @Test
   void hostName_ofTwoServices_isAProblemOfBoth_afterAGrace() {
     List<Finding> found =
-        WorkProblems.ofHostNames(
+        ServiceProblems.ofHostNames(
             List.of(
                 named("docs", ServiceReply.Status.IDLE, "docs.example", "shop.example"),
                 named("web", ServiceReply.Status.RUNNING, "shop.example"),
@@ -181,9 +193,10 @@ final class ProblemStartsTest {
         List.of(new ResidentReply.NodeLine(NODE, failing, TASK, null, 3, ""));
 
     assertThat(
-            WorkProblems.of(
-                new ResidentReply.Description("agent", RULE, failing, "", lines),
-                history(onsets, ResidentActor.EVENTS)))
+            new ResidentProblems(LIMIT, START)
+                .of(
+                    new ResidentReply.Description("agent", RULE, failing, "", lines),
+                    history(onsets, ResidentActor.EVENTS)))
         .map(each -> each.problem().since())
         .contains(hour(2));
   }
@@ -210,7 +223,8 @@ final class ProblemStartsTest {
   }
 
   private Optional<Instant> schedule(ScheduleState state) {
-    return WorkProblems.of(
+    return new WorkProblems(LIMIT)
+        .of(
             "nightly",
             new ScheduleReply.Description(state, ""),
             history(onsets, ScheduleActor.EVENTS))
@@ -218,7 +232,7 @@ final class ProblemStartsTest {
   }
 
   @Test
-  void job_thatFailed_isAskedOnce_andListedForADayOrUntilItsRetry() {
+  void job_thatFailed_isAskedOnce_andListedUntilItIsAcceptedOrRetried() {
     JobState failed =
         JobState.EMPTY
             .after(new JobEvent.Submitted(PLAN, ADA, START))
@@ -228,23 +242,27 @@ final class ProblemStartsTest {
         new FailedJobs(
             journal,
             "Job|",
+            () -> List.of("good", "books", "retried", "nightly.manual-1"),
             name -> {
               asked.add(name);
               return Optional.of(failed);
             });
     Payload ended = JobActor.EVENTS.encode(new JobEvent.Ended());
-    for (int i = 0; i < 50; i++) {
-      journal.write("Job|old" + i, 0, ended);
+    journal.write("Job|good", 0, ended);
+    for (String job : List.of("books", "retried", "nightly.manual-1")) {
+      journal.write("Job|" + job, 0, JobActor.EVENTS.encode(ITEM_FAILED));
     }
     journal.write("Job|books", 30, ended);
     journal.write("Job|retried", 31, ended);
     journal.write("Job|nightly.manual-1", 32, ended);
 
-    assertThat(jobs.at(hour(40))).hasSize(2);
+    assertThat(jobs.after(Instant.EPOCH)).hasSize(2);
     assertThat(journal.rowsRead).isLessThan(15);
     journal.write("Job|retried", 41, JobActor.EVENTS.encode(new JobEvent.Retried(ADA)));
-    assertThat(jobs.at(hour(53))).extracting(is -> is.problem().since()).containsExactly(hour(30));
-    assertThat(jobs.at(hour(54))).isEmpty();
+    assertThat(jobs.after(hour(29)))
+        .extracting(each -> each.problem().since())
+        .containsExactly(hour(30));
+    assertThat(jobs.after(hour(30))).isEmpty();
     assertThat(asked).containsExactlyInAnyOrder("books", "retried");
   }
 
@@ -257,16 +275,157 @@ final class ProblemStartsTest {
     List<String> left = new ArrayList<>(List.of("erased", "sealed", "other"));
     FailedJobs jobs =
         new FailedJobs(
-            journal, "Job|", name -> Optional.of(failed).filter(_ -> left.contains(name)));
+            journal,
+            "Job|",
+            () -> left,
+            name -> Optional.of(failed).filter(_ -> left.contains(name)));
     Payload any = JobActor.EVENTS.encode(new JobEvent.Ended());
+    left.forEach(name -> journal.write("Job|" + name, 1, JobActor.EVENTS.encode(ITEM_FAILED)));
     left.forEach(name -> journal.write("Job|" + name, 1, any));
-    assertThat(jobs.at(hour(2))).hasSize(3);
+    assertThat(jobs.after(START)).hasSize(3);
 
     for (String log : List.of(Erasure.ENTITY, SealLog.ID)) {
       left.removeFirst();
       journal.write(log, 2, any);
-      assertThat(jobs.at(hour(3))).hasSize(left.size());
+      assertThat(jobs.after(START)).hasSize(left.size());
     }
+  }
+
+  private static Replica healthy(int number, Revision revision) {
+    return new Replica(
+        new TaskId("service.web." + number),
+        NODE,
+        "",
+        revision,
+        Replica.Stage.HEALTHY,
+        1,
+        80,
+        1,
+        "");
+  }
+
+  private List<Finding> serving(
+      ServiceReply.Status status, Revision revision, List<Replica.Stopped> stopped, Instant now) {
+    return new ServiceProblems(LIMIT, now)
+        .of(
+            new ServiceReply.Description(
+                "web",
+                named("web", status).rule(),
+                status,
+                "",
+                1,
+                0,
+                List.of(),
+                List.of(healthy(9, revision)),
+                stopped,
+                null),
+            history(onsets, ServiceActor.EVENTS));
+  }
+
+  @Test
+  void update_whoseReplicasFindNoRoom_isHeldUpSinceTheFirstOfThem() {
+    ServiceEvent started = new ServiceEvent.Started(TASK, NODE, "", REVISION, 1, "");
+    service(0, started);
+    service(0, new ServiceEvent.Healthy(TASK, 1, 80));
+    service(1, started);
+    service(2, new ServiceEvent.Failed(TASK, 1, true, ""));
+    service(2, started);
+
+    assertThat(serving(ServiceReply.Status.UPDATING, REVISION, List.of(), hour(3)))
+        .singleElement()
+        .extracting(each -> each.problem().id(), each -> each.problem().since(), Finding::grace)
+        .containsExactly("update-failed:service/web", hour(1), LIMIT);
+  }
+
+  @Test
+  void crashLoop_ofAService_outlastsAHealthyReplica_butNotItsVersion() {
+    List<Replica.Stopped> stopped = new ArrayList<>();
+    ServiceReply.Status running = ServiceReply.Status.RUNNING;
+    for (int number = 0; number < 3; number++) {
+      Instant time = START.plus(Duration.ofMinutes(20L * number));
+      assertThat(serving(running, REVISION, stopped, time)).isEmpty();
+      Replica replica = healthy(number, REVISION);
+      stopped.add(new Replica.Stopped(replica, true));
+      journal.write(
+          "it",
+          time,
+          ServiceActor.EVENTS.encode(new ServiceEvent.Failed(replica.task(), 1, false, "")));
+    }
+
+    assertThat(serving(running, REVISION, stopped, hour(1)))
+        .map(each -> each.problem().id())
+        .containsExactly("service-failing:service/web");
+    assertThat(serving(running, REVISION, stopped, hour(2))).isEmpty();
+    assertThat(serving(running, new Revision(1, Version.parse("1.0.1")), stopped, hour(1)))
+        .isEmpty();
+  }
+
+  private Optional<String> agent(ResidentReply.Status status, Instant now) {
+    List<ResidentReply.NodeLine> lines =
+        List.of(new ResidentReply.NodeLine(NODE, status, TASK, null, 1, ""));
+    return new ResidentProblems(LIMIT, now)
+        .of(
+            new ResidentReply.Description("agent", RULE, status, "", lines),
+            history(onsets, ResidentActor.EVENTS))
+        .filter(each -> each.grace().compareTo(LIMIT) <= 0)
+        .map(each -> each.problem().says());
+  }
+
+  @Test
+  void resident_inACrashLoop_orInAnUpdateWithoutEvents_isAProblem() {
+    for (int minute : List.of(0, 20, 40)) {
+      journal.write(
+          "it",
+          START.plus(Duration.ofMinutes(minute)),
+          ResidentActor.EVENTS.encode(new ResidentEvent.TaskEnded(NODE, TASK, 1, "")));
+    }
+    assertThat(agent(ResidentReply.Status.RUNNING, hour(1)))
+        .contains("its tasks keep failing after their start");
+    assertThat(agent(ResidentReply.Status.RUNNING, hour(2))).isEmpty();
+
+    journal.write("it", 3, ResidentActor.EVENTS.encode(new ResidentEvent.RestartRequested()));
+    assertThat(agent(ResidentReply.Status.UPDATING, hour(3))).isEmpty();
+    assertThat(agent(ResidentReply.Status.UPDATING, hour(4)))
+        .contains("its update is held up on 1 of 1 nodes");
+  }
+
+  private Optional<String> openJob(String name, boolean blocked, JobEvent... events) {
+    JobPlan two =
+        new JobPlan(PLAN.template(), List.of(new JobPlan.Page(Digest.of(new byte[0]), 2, 0)), 1);
+    JobState state = JobState.EMPTY.after(new JobEvent.Submitted(two, ADA, START));
+    for (JobEvent event : events) {
+      journal.write(name, 1, JobActor.EVENTS.encode(event));
+      state = state.after(event);
+    }
+    return new WorkProblems(LIMIT)
+        .ofOpen(
+            name,
+            new JobReply.Description(state, "queued", blocked),
+            new History<>(onsets, name, JobActor.EVENTS))
+        .map(each -> each.problem().says());
+  }
+
+  @Test
+  void openJob_isAProblem_ifItIsBlockedOrHasFailed_butNotIfItQueues() {
+    JobEvent ended = new JobEvent.Ended();
+    JobEvent retried = new JobEvent.Retried(ADA);
+    assertThat(openJob("queued", false)).isEmpty();
+    assertThat(openJob("blocked", true)).contains("its next items can't start");
+    assertThat(openJob("failing", false, ITEM_FAILED))
+        .contains("it goes on, but so far 0 of 2 items succeeded, 1 failed");
+    assertThat(
+            openJob(
+                "retried",
+                false,
+                ITEM_FAILED,
+                new JobEvent.ItemsEnded(List.of(1), List.of()),
+                ended,
+                retried))
+        .contains("it has failed, and its retry has not ended");
+    assertThat(
+            openJob(
+                "resumed", false, new JobEvent.CancelRequested(ADA), ITEM_FAILED, ended, retried))
+        .isEmpty();
   }
 
   /** A journal in memory, without lists of entities. */
@@ -275,8 +434,12 @@ final class ProblemStartsTest {
     private long rowsRead;
 
     void write(String id, long hour, Payload event) {
+      write(id, hour(hour), event);
+    }
+
+    void write(String id, Instant at, Payload event) {
       long number = 1 + feed.stream().filter(row -> row.persistenceId().equals(id)).count();
-      HybridTime time = new HybridTime(hour(hour).toEpochMilli(), 0);
+      HybridTime time = new HybridTime(at.toEpochMilli(), 0);
       byte[] sealed =
           Envelope.seal(
                   new Envelope.Content(

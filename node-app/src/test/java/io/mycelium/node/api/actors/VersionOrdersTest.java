@@ -210,7 +210,7 @@ class VersionOrdersTest {
 
   @Test
   void order_rightAfterAWrite_checksTheJournalOnlyWhenItsAnswerIsLate() {
-    JournalProbe probe = new JournalProbe(journal, () -> 0);
+    JournalProbe probe = new JournalProbe(journal::check, () -> 0);
     EntityClient asking = new EntityClient(new Owner(), journal, probe::hasJustWritten);
     Runnable order =
         () -> asking.order(ReleaseActor.KEY, COUNTER.value(), ReleaseCommand.Describe::new);

@@ -1,0 +1,169 @@
+package io.mycelium.node.problem;
+
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.task.TaskActivity;
+import io.mycelium.actors.task.TaskActivity.Kind;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.ProblemCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the tasks that are held up or keep failing. A queued task is held up only if none of its
+ * nodes has a task that will end. Any member may host such a task, so the reports of all decide.
+ */
+public final class TaskProblems {
+  /** These limits keep a report within one message. */
+  static final int MAX_REPORTED = 50;
+
+  private static final int MAX_NODES = 16;
+
+  private TaskProblems() {}
+
+  /**
+   * What one member knows.
+   *
+   * @param omitted how many further problems it has
+   * @param busy the short ids of the nodes, and the subjects, that have a task which will end
+   */
+  public record Report(List<HeldUp> heldUp, long omitted, List<String> busy) implements ApiRecord {}
+
+  /**
+   * A possible problem; {@code queuedOn} has the short ids of nodes if the task only lacks room.
+   */
+  public record HeldUp(Problem problem, List<String> queuedOn) implements ApiRecord {}
+
+  /** The node and the subject for which a task shows that work goes on. */
+  static List<String> busy(TaskId task, TaskActivity activity) {
+    if (activity.kind() == Kind.QUEUED
+        || activity.nodes().isEmpty()
+        || ServiceName.ofTask(task).isPresent()
+        || ResidentName.ofTask(task).isPresent()) {
+      return List.of();
+    }
+    String node = activity.nodes().getFirst().shortForm();
+    TaskOwner owner = TaskOwner.of(task, activity.component());
+    return owner.isGroup() ? List.of(node, owner.subject()) : List.of(node);
+  }
+
+  static Report report(
+      Map<TaskId, TaskActivity> open, Set<String> justBusy, Duration limit, Instant now) {
+    Set<String> busy = new HashSet<>(justBusy);
+    open.forEach((task, activity) -> busy.addAll(busy(task, activity)));
+    Map<String, HeldUp> found = new LinkedHashMap<>();
+    open.entrySet().stream()
+        // A service replaces its waiting tasks, so it is judged by its own events.
+        .filter(task -> ServiceName.ofTask(task.getKey()).isEmpty())
+        // A start far ahead comes from a wrong clock, and must not hide the task.
+        .filter(task -> Duration.between(task.getValue().since(), now).abs().compareTo(limit) >= 0)
+        .flatMap(task -> heldUp(task.getKey(), task.getValue(), busy).stream())
+        .sorted(
+            Comparator.<HeldUp, Boolean>comparing(each -> !each.queuedOn().isEmpty())
+                .thenComparing(each -> each.queuedOn().stream().anyMatch(busy::contains))
+                .thenComparing(each -> each.problem().since()))
+        .forEachOrdered(each -> found.putIfAbsent(each.problem().id(), each));
+    return new Report(
+        found.values().stream().limit(MAX_REPORTED).toList(),
+        found.values().stream()
+            .skip(MAX_REPORTED)
+            .filter(each -> each.queuedOn().isEmpty())
+            .count(),
+        List.copyOf(busy));
+  }
+
+  private static Optional<HeldUp> heldUp(TaskId task, TaskActivity activity, Set<String> busy) {
+    return switch (activity.kind()) {
+      case PASSIVE, WORKING -> Optional.empty();
+      case NO_NODE ->
+          Optional.of(
+              new HeldUp(
+                  problem(
+                      task,
+                      activity,
+                      "finds no node that can take it",
+                      "start or add a node that fits"),
+                  List.of()));
+      case PREPARING ->
+          Optional.of(
+              new HeldUp(
+                  problem(task, activity, "can't fetch or load its components", "correct that"),
+                  List.of()));
+      case FAILING ->
+          Optional.of(
+              new HeldUp(problem(task, activity, "keeps failing", "correct that"), List.of()));
+      case QUEUED ->
+          Optional.of(
+              new HeldUp(
+                  problem(
+                      task,
+                      activity,
+                      "waits for room that no running task will free",
+                      "add a node, or free room that services, residents or virtual machines hold"),
+                  activity.nodes().stream()
+                      .map(NodeId::shortForm)
+                      .sorted(Comparator.comparing(node -> !busy.contains(node)))
+                      .limit(MAX_NODES)
+                      .toList()));
+    };
+  }
+
+  private static Problem problem(TaskId task, TaskActivity activity, String says, String then) {
+    TaskOwner owner = TaskOwner.of(task, activity.component());
+    return owner
+        .code()
+        .of(
+            owner.subject(),
+            activity.since(),
+            "task %s %s".formatted(task, says),
+            "'mycelium describe task %s' gives the reason; %s, or run 'mycelium %s'"
+                .formatted(task, then, owner.stop()))
+        .of(activity.component().value());
+  }
+
+  /**
+   * The problems in the reports of the members.
+   *
+   * @param complete whether every member has reported
+   */
+  public static List<Finding> of(List<Report> reports, boolean complete, Duration limit) {
+    Set<String> busy =
+        reports.stream().flatMap(report -> report.busy().stream()).collect(Collectors.toSet());
+    List<Finding> found = new ArrayList<>();
+    for (HeldUp each : reports.stream().flatMap(report -> report.heldUp().stream()).toList()) {
+      Finding finding = new Finding(each.problem(), true, limit);
+      if (each.queuedOn().isEmpty()) {
+        found.add(finding);
+      } else if (!busy.contains(each.problem().subject())) {
+        // Smaller tasks that pass a listed one do not end its problem.
+        found.add(
+            complete && each.queuedOn().stream().noneMatch(busy::contains)
+                ? finding
+                : finding.ifListed());
+      }
+    }
+    found.sort(Comparator.comparing(each -> each.problem().since()));
+    long omitted = reports.stream().mapToLong(Report::omitted).sum();
+    if (omitted > 0) {
+      found.add(
+          Finding.of(
+              ProblemCode.TASK_STUCK,
+              "tasks",
+              "%d more tasks or jobs are held up".formatted(omitted),
+              "resolve those that are listed; 'mycelium get tasks' shows all"));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,95 @@
+package io.mycelium.node.problem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.task.TaskActivity;
+import io.mycelium.actors.task.TaskActivity.Kind;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.Records;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class TaskProblemsTest {
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final NodeId NODE = new NodeId("a".repeat(NodeId.LENGTH));
+  private final Map<TaskId, TaskActivity> here = new HashMap<>();
+  private final Map<TaskId, TaskActivity> elsewhere = new HashMap<>();
+  private Findings findings = Findings.NONE;
+  private boolean complete = true;
+
+  private static void add(Map<TaskId, TaskActivity> member, String task, Kind kind) {
+    member.put(
+        new TaskId(task),
+        new TaskActivity(
+            kind,
+            new ComponentId("app"),
+            Instant.EPOCH,
+            kind == Kind.NO_NODE ? List.of() : List.of(NODE)));
+  }
+
+  private List<String> listed(long minute) {
+    Instant now = Instant.ofEpochSecond(60 * minute);
+    List<TaskProblems.Report> reports =
+        Stream.of(here, elsewhere)
+            .map(open -> Json.write(TaskProblems.report(open, Set.of(), LIMIT, now)))
+            .map(json -> Records.read(Json.literal(json), TaskProblems.Report.class))
+            .toList();
+    findings = findings.after(TaskProblems.of(reports, complete, LIMIT), now);
+    return findings.listed().stream().map(Problem::id).toList();
+  }
+
+  @Test
+  void heldUpTasks_areListedUnderTheirWork_afterTheLimit() {
+    Stream.of("report.manual-1", "job.nightly.20270104T0000Z.7", "job.batch.1", "resident.agent.3")
+        .forEach(task -> add(here, task, Kind.NO_NODE));
+    add(elsewhere, "job.batch.2", Kind.NO_NODE);
+    add(here, "step." + "0".repeat(40) + ".1", Kind.PREPARING);
+    add(here, "single", Kind.FAILING);
+    add(here, "long", Kind.WORKING);
+    add(here, "later", Kind.PASSIVE);
+
+    assertThat(listed(4)).isEmpty();
+    assertThat(listed(5))
+        .containsExactlyInAnyOrder(
+            "schedule-failing:schedule/report",
+            "schedule-failing:schedule/nightly",
+            "job-failed:job/batch",
+            "resident-failing:resident/agent",
+            "task-stuck:steps/app",
+            "task-stuck:task/single");
+  }
+
+  @Test
+  void queuedWork_isListedOnlyBehindEndlessWork_untilItRuns() {
+    add(here, "job.batch.2", Kind.QUEUED);
+    add(here, "service.web.1", Kind.WORKING);
+    add(elsewhere, "long", Kind.WORKING);
+    assertThat(listed(60)).isEmpty();
+    elsewhere.clear();
+    complete = false;
+    assertThat(listed(61)).as("a member has not reported").isEmpty();
+    complete = true;
+    assertThat(listed(62)).containsExactly("job-failed:job/batch");
+    add(elsewhere, "small", Kind.WORKING);
+    assertThat(listed(63)).containsExactly("job-failed:job/batch");
+    add(elsewhere, "job.batch.1", Kind.WORKING);
+    assertThat(listed(64)).isEmpty();
+  }
+
+  @Test
+  void manyTasks_areCounted() {
+    IntStream.range(0, 200).forEach(number -> add(here, "t" + number, Kind.NO_NODE));
+    assertThat(listed(5)).hasSize(TaskProblems.MAX_REPORTED + 1).contains("task-stuck:tasks");
+  }
+}
