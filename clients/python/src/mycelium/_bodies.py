@@ -2,16 +2,17 @@
 
 import base64
 import json
-import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timedelta, timezone
 from itertools import islice
 
+from ._api import LOG
 from ._credentials import Json
 from ._errors import RefusedError
 from ._job import Job
 from ._task import Task
+from ._values import TABLE_ADVICE, from_numpy, is_table, json_fields
 
 Args = Mapping[str, object] | bytes | None
 Option = str | float | timedelta | datetime | Task | Job | Iterable[object] | None
@@ -33,31 +34,50 @@ def checked_id(id: str, max_length: int = 128) -> str:
 
 
 def encode_input(args: Args) -> str:
-    """The same bytes as the command line makes under --reuse, so that both share their work."""
-    if args is not None and not isinstance(args, Mapping | bytes):
+    if isinstance(args, bytes):
+        return _base64(args)
+    fields = _fields(args)
+    for warning in _shared_variables(fields):
+        LOG.warning("%s", warning)
+    return _base64(_json(fields))
+
+
+def _fields(args: object) -> dict[str, object]:
+    if args is not None and not isinstance(args, Mapping):
         raise TypeError(f"args is a {type(args).__name__}; give a dict, or bytes as a raw input")
-    if not isinstance(args, bytes):
-        fields = dict(sorted((args or {}).items(), key=lambda field: f"{field[0]}="))
-        text = json.dumps(
-            fields, separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=_refuse
-        )
-        args = text.encode()
-    if len(args) > _MAX_INPUT_BYTES:
+    return json_fields(args or {})
+
+
+def _json(fields: Mapping[str, object]) -> bytes:
+    """The same bytes as the command line makes under --reuse, so that both share their work."""
+    ordered = dict(sorted(fields.items(), key=lambda field: f"{field[0]}="))
+    return json.dumps(ordered, separators=(",", ":"), ensure_ascii=False).encode()
+
+
+def _base64(content: bytes) -> str:
+    if len(content) > _MAX_INPUT_BYTES:
         raise RefusedError(
-            f"the input has {len(args)} bytes, the limit is {_MAX_INPUT_BYTES}; put it into a file"
+            f"the input has {len(content)} bytes, the limit is {_MAX_INPUT_BYTES};"
+            " put it into a file"
         )
-    return base64.b64encode(args).decode()
+    return base64.b64encode(content).decode()
 
 
-def _refuse(value: object) -> None:
-    is_path = isinstance(value, os.PathLike)
-    remedy = "give files with files= or map_files" if is_path else "convert it"
-    raise TypeError(f"a {type(value).__name__} is no JSON value; {remedy}")
+def _shared_variables(fields: Mapping[str, object]) -> Iterator[str]:
+    keys: dict[str, str] = {}
+    for key, value in fields.items():
+        variable = re.sub("[^A-Z0-9]", "_", key.upper())
+        if fields[other := keys.setdefault(variable, key)] != value:
+            yield (
+                f"{other!r} and {key!r} share the variable $MYCELIUM_INPUT_{variable}, which holds"
+                " only one of them; rename one"
+            )
 
 
 def encode_options(options: Mapping[str, Option]) -> dict[str, str]:
     texts = {}
-    for name, value in options.items():
+    for name, given in options.items():
+        value = from_numpy(given)
         if name in _DURATIONS and isinstance(value, int | float):
             value = timedelta(seconds=value)
         if value is not None and value is not False:
@@ -66,7 +86,7 @@ def encode_options(options: Mapping[str, Option]) -> dict[str, str]:
 
 
 def _text(value: object) -> str:
-    match value:
+    match value := from_numpy(value):
         case bool():
             return str(value).lower()
         case timedelta():
@@ -85,17 +105,39 @@ def _text(value: object) -> str:
 def value_items(values: Iterable[object], key: str, args: Mapping[str, object]) -> list[Json]:
     if isinstance(values, str | bytes | Mapping):
         raise TypeError(f"values is a {type(values).__name__}; give a list, or use map_files")
-    items = [
-        {
-            "name": f"line-{number}",
-            "input": encode_input({**args, **(each if isinstance(each, Mapping) else {key: each})}),
-        }
-        for number, each in enumerate(islice(values, _MAX_ITEMS + 1), 1)
-    ]
+    if is_table(values):
+        raise TypeError(f"values is a {type(values).__name__}; {TABLE_ADVICE}")
+    common = _fields(args)
+    items: list[Json] = []
+    first_items: dict[str, str] = {}
+    for number, value in enumerate(islice(values, _MAX_ITEMS + 1), 1):
+        name = f"line-{number}"
+        own = _item_fields(name, from_numpy(value), key)
+        for warning in _hidden_values(common, own):
+            first_items.setdefault(warning, name)
+        items.append({"name": name, "input": _base64(_json(common | own))})
+    for warning, name in first_items.items():
+        LOG.warning("%s (first in %s)", warning, name)
     if not 0 < len(items) <= _MAX_ITEMS:
         count = "too many" if items else "no"
         raise RefusedError(f"the job has {count} values; give 1 to {_MAX_ITEMS}")
     return items
+
+
+def _item_fields(name: str, value: object, key: str) -> dict[str, object]:
+    try:
+        return json_fields(value if isinstance(value, Mapping) else {key: value})
+    except TypeError as e:
+        raise TypeError(f"item {name}: {e}") from None
+    except ValueError as e:
+        raise ValueError(f"item {name}: {e}") from None
+
+
+def _hidden_values(common: dict[str, object], own: dict[str, object]) -> Iterator[str]:
+    for key, value in own.items():
+        if common.get(key, value) != value:
+            yield f"an item replaces {key!r} of args; give it in only one place"
+    yield from _shared_variables(common | own)
 
 
 def pages(items: list[Json]) -> Iterator[list[Json]]:
