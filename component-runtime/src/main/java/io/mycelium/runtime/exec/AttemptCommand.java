@@ -1,33 +1,25 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.api.json.Json;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.ProgramVariables;
 import io.mycelium.runtime.TaskInvocation;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Builds the environment and the arguments of an attempt. Does no I/O. */
 final class AttemptCommand {
-  /** The most fields of an input that become variables. */
-  static final int MAX_INPUT_VARIABLES = 256;
-
-  private static final String INPUT = "MYCELIUM_INPUT_";
-  private static final String SETTING = "MYCELIUM_SETTING_";
-  private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
+  private static final Pattern INPUT_VARIABLE = Pattern.compile("MYCELIUM_INPUT_\\w*");
 
   private AttemptCommand() {}
 
   /** The variables that the node sets, for the folders as the program sees them. */
   static Map<String, String> variables(TaskInvocation attempt, NodeId node, ProgramFolders seen) {
-    Map<String, String> variables = new TreeMap<>(named(INPUT, InputFields.of(attempt.input())));
+    Map<String, String> variables = new TreeMap<>();
     variables.put("MYCELIUM_INPUTS", seen.inputs().toString());
     variables.put("MYCELIUM_OUTPUTS", seen.outputs().toString());
     variables.put("MYCELIUM_STATE", seen.state().toString());
@@ -75,24 +67,15 @@ final class AttemptCommand {
         "JAVA_TOOL_OPTIONS", java);
   }
 
-  /** A variable for each of the component's settings. */
-  static Map<String, String> ofSettings(Map<String, String> settings) {
-    return named(SETTING, new TreeMap<String, @Nullable Object>(settings));
-  }
-
-  /** A variable for each field: text as it is, other values as JSON. */
-  private static Map<String, String> named(String prefix, Map<String, @Nullable Object> fields) {
-    Map<String, String> variables = new HashMap<>();
-    for (Map.Entry<String, @Nullable Object> field : fields.entrySet()) {
-      String name = NOT_IN_A_NAME.matcher(field.getKey().toUpperCase(Locale.ROOT)).replaceAll("_");
-      String value =
-          field.getValue() instanceof String text
-              ? text
-              : new String(Json.bytes(field.getValue()), StandardCharsets.UTF_8);
-      if (value.indexOf(0) < 0 && variables.size() < MAX_INPUT_VARIABLES) {
-        variables.putIfAbsent(prefix + name, value);
+  /** Refuses a command that names a variable which lacks a value of the input. */
+  static void requireValues(Program.Operation operation, FieldVariables input)
+      throws AttemptException {
+    Matcher used = INPUT_VARIABLE.matcher(String.join(" ", operation.command()));
+    while (used.find()) {
+      String fault = input.faults().get(used.group());
+      if (fault != null) {
+        throw AttemptException.notStarted(fault);
       }
     }
-    return variables;
   }
 }

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.TaskInvocation;
@@ -16,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -62,8 +65,19 @@ final class AttemptProcess {
    *
    * @param variables those that the node sets for the attempt
    * @param declared those of the component, and the usual ones of a process
+   * @param warnings about inputs and settings that the variables lack
    */
-  record Line(List<String> words, Map<String, String> variables, Map<String, String> declared) {}
+  record Line(
+      List<String> words,
+      Map<String, String> variables,
+      Map<String, String> declared,
+      Set<String> warnings) {
+    void logWarnings(TaskInvocation attempt) {
+      if (!attempt.isCheck()) {
+        warnings.forEach(warning -> attempt.listener().log("(" + warning + ")"));
+      }
+    }
+  }
 
   private AttemptProcess(
       ProgramSlot.Parts slot,
@@ -93,6 +107,7 @@ final class AttemptProcess {
   static AttemptProcess start(
       ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Line line, Path input)
       throws AttemptException, IOException {
+    line.logWarnings(attempt);
     String node = slot.node().owner();
     long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
@@ -141,8 +156,17 @@ final class AttemptProcess {
     Sandbox.Working sandbox = slot.sandbox();
     ProgramFolders seen = sandbox == null ? folders : ProgramFolders.SANDBOXED;
     Map<String, String> variables = AttemptCommand.variables(attempt, slot.request().node(), seen);
-    variables.putAll(
-        AttemptCommand.ofSettings(AttemptSettings.values(slot.request().facilities())));
+    FieldVariables input = FieldVariables.ofInput(attempt.input());
+    FieldVariables settings =
+        FieldVariables.ofSettings(AttemptSettings.values(slot.request().facilities()));
+    // A service that has run with such an input must still start after an upgrade.
+    if (!attempt.standing() && !attempt.isCheck()) {
+      AttemptCommand.requireValues(operation, input);
+    }
+    variables.putAll(input.values());
+    variables.putAll(settings.values());
+    Set<String> warnings = new LinkedHashSet<>(input.faults().values());
+    warnings.addAll(settings.faults().values());
     String path = slot.program().env().getOrDefault("PATH", slot.node().programs().path());
     Map<String, String> declared =
         new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
@@ -162,7 +186,7 @@ final class AttemptProcess {
         slot.images().isEmpty()
             ? new Executables(slot.files(), path, sandbox).resolve(command.getFirst())
             : SandboxMounts.executable(slot, attempt, command.getFirst()));
-    return new Line(command, variables, declared);
+    return new Line(command, variables, declared, warnings);
   }
 
   /** Builds the command, and replaces the content of {@code environment} with its variables. */

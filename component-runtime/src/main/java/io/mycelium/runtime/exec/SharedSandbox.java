@@ -65,7 +65,7 @@ final class SharedSandbox implements AutoCloseable {
             .formatted(Sandbox.ending(AttemptProcess.linger(slot, first)), marker, marker);
     AttemptProcess.Line shell =
         new AttemptProcess.Line(
-            List.of(), Map.of(), AttemptProcess.line(slot, first, folders).declared());
+            List.of(), Map.of(), AttemptProcess.line(slot, first, folders).declared(), Set.of());
     this.sandbox = AttemptProcess.start(slot, first, folders, shell, Path.of("/dev/stdin"));
     this.modes = modes(folders);
     this.exit = sandbox.process().onExit().thenApply(Process::exitValue);
@@ -74,6 +74,7 @@ final class SharedSandbox implements AutoCloseable {
   /** The process of an item, paused. */
   AttemptProcess start(TaskInvocation item) throws AttemptException, IOException {
     AttemptProcess.Line line = AttemptProcess.line(slot, item, folders);
+    line.logWarnings(item);
     if (!Arrays.equals(input, item.input())) {
       input = item.input();
       Files.write(folders.secrets().resolve(INPUT), input);

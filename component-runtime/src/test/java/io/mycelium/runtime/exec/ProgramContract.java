@@ -82,6 +82,25 @@ abstract class ProgramContract {
   }
 
   @Test
+  void variables_haveTheDigitsOfTheInput() throws IOException {
+    LoadedSlot slot = node.load("", "echo", "$MYCELIUM_INPUT_A", "$MYCELIUM_INPUT_B");
+    assertThat(node.start(slot, "{\"a\": 0.0001, \"b\": [12345678.50, 5e-8]}").text())
+        .isEqualTo("0.0001 [12345678.50,5e-8]\n");
+  }
+
+  @Test
+  void variables_thatLackAValue_failTheCommandThatUsesThem_andAreLoggedOtherwise()
+      throws IOException {
+    LoadedSlot slot = node.load("", "sh", "-c", "echo ${MYCELIUM_INPUT_NAME}");
+    assertThat(node.start(slot, "{\"NAME\":1,\"name\":2}").text())
+        .contains("[program-not-started]", "'NAME' and 'name'", "rename one");
+
+    ProgramFixture.Attempt other = node.start(slot, "{\"N\":1,\"n\":2,\"name\":3}");
+    assertThat(other.text()).isEqualTo("3\n");
+    assertThat(other.log()).singleElement().asString().contains("'N' and 'n'");
+  }
+
+  @Test
   void log_hasEveryLineOfABurst() throws IOException {
     ProgramFixture.Attempt attempt =
         node.run(

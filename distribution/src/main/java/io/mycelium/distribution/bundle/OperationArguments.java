@@ -2,8 +2,6 @@ package io.mycelium.distribution.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.api.json.Json;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -11,11 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an operation's JSON input from {@code key=value} arguments. */
 public final class OperationArguments {
   private static final Pattern FIELD = Pattern.compile("([^=:]+)(:?)=(.*)", Pattern.DOTALL);
+  private static final Pattern KEYWORD = Pattern.compile("(?i)true|false|null");
 
   private OperationArguments() {}
 
@@ -37,7 +37,7 @@ public final class OperationArguments {
     List<OperationInput> inputs = declared.map(OperationInput::parse).orElse(List.of());
     String usage =
         "; the operation takes " + (inputs.isEmpty() ? "no inputs" : declared.orElseThrow());
-    Map<String, @Nullable Object> values = new LinkedHashMap<>();
+    Map<String, String> values = new LinkedHashMap<>();
     for (String field : fields) {
       Matcher parts = FIELD.matcher(field);
       if (!parts.matches() || values.containsKey(parts.group(1))) {
@@ -62,44 +62,68 @@ public final class OperationArguments {
             "input '%s' is missing%s".formatted(input.name(), usage));
       }
     }
-    return Json.bytes(values);
+    return values.entrySet().stream()
+        .map(field -> WrittenJson.quoted(field.getKey()) + ":" + field.getValue())
+        .collect(Collectors.joining(",", "{", "}"))
+        .getBytes(UTF_8);
   }
 
-  private static @Nullable Object typed(String key, String text, String type) {
-    if (type.equals("text")) {
-      return text;
+  /**
+   * A warning if an argument without a declared type stays a string, but looks like another value.
+   */
+  public static Optional<String> warning(String field) {
+    Matcher parts = FIELD.matcher(field);
+    if (!parts.matches() || !parts.group(2).isEmpty() || isEvident(parts.group(3))) {
+      return Optional.empty();
     }
-    List<@Nullable Object> parsed =
-        parse(type.equals("boolean") ? text.toLowerCase(Locale.ROOT) : text);
-    boolean fits =
-        parsed.size() == 1
-            && (!type.equals("number") || parsed.getFirst() instanceof Number)
-            && (!type.equals("boolean") || parsed.getFirst() instanceof Boolean);
-    if (!fits) {
-      throw new IllegalArgumentException(
-          "input '%s' is '%s', which is not of the type %s".formatted(key, text, type));
-    }
-    return parsed.getFirst();
+    String key = parts.group(1);
+    String text = parts.group(3);
+    Optional<String> typed =
+        KEYWORD.matcher(text).matches()
+            ? Optional.of(text.toLowerCase(Locale.ROOT) + " for that JSON value")
+            : WrittenJson.number(text.strip()).map(number -> number + " for a number");
+    return typed.map(
+        json ->
+            "%s stays a string; write %s:=%s, or %s:='%s' for a string"
+                .formatted(field, key, json, key, WrittenJson.quoted(text)));
+  }
+
+  private static String typed(String key, String text, String type) {
+    Optional<String> json =
+        switch (type) {
+          case "text" -> Optional.of(WrittenJson.quoted(text));
+          case "number" ->
+              WrittenJson.compact(text).filter(value -> parse(value) instanceof Number);
+          case "boolean" ->
+              WrittenJson.compact(text.toLowerCase(Locale.ROOT))
+                  .filter(value -> parse(value) instanceof Boolean);
+          default -> WrittenJson.compact(text);
+        };
+    return json.orElseThrow(
+        () ->
+            new IllegalArgumentException(
+                "input '%s' is '%s', which is not of the type %s".formatted(key, text, type)));
+  }
+
+  private static String guessed(String text) {
+    return isEvident(text) ? text : WrittenJson.quoted(text);
   }
 
   /**
    * A number or boolean only if it would be written the same again, so that 007 and 1.10 stay text.
    */
-  private static Object guessed(String text) {
-    for (Object value : parse(text)) {
-      if ((value instanceof Number || value instanceof Boolean) && value.toString().equals(text)) {
-        return value;
-      }
-    }
-    return text;
+  private static boolean isEvident(String text) {
+    Object value = parse(text);
+    return (value instanceof Number || value instanceof Boolean)
+        && String.valueOf(value).equals(text);
   }
 
-  /** The JSON value, or nothing if the text is none. */
-  private static List<@Nullable Object> parse(String text) {
+  /** The JSON value, or null if the text is none. */
+  private static @Nullable Object parse(String text) {
     try {
-      return new ArrayList<>(Json.object(("{\"v\":" + text + "}").getBytes(UTF_8)).values());
+      return WrittenJson.parse(text);
     } catch (IllegalArgumentException notJson) {
-      return List.of();
+      return null;
     }
   }
 }

@@ -1,0 +1,76 @@
+package io.mycelium.distribution.bundle;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The environment variables that a program gets for the fields of its input, or for its settings.
+ *
+ * @param faults why a variable lacks a field's value, by its name; they show no values
+ */
+public record FieldVariables(Map<String, String> values, Map<String, String> faults) {
+  private static final int MAX_VARIABLES = 256;
+  private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
+
+  /** A variable for each field: a string's text, or another value's JSON. */
+  public static FieldVariables ofInput(byte[] input) {
+    return of("MYCELIUM_INPUT_", InputFields.of(input), "standard input");
+  }
+
+  /** A variable for each of a component's settings. */
+  public static FieldVariables ofSettings(Map<String, String> settings) {
+    return of("MYCELIUM_SETTING_", new TreeMap<>(settings).entrySet(), "$MYCELIUM_SETTINGS");
+  }
+
+  /** The faults of those variables in which one value hides another. */
+  public List<String> conflicts() {
+    return faults.entrySet().stream()
+        .filter(fault -> values.containsKey(fault.getKey()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private static FieldVariables of(
+      String prefix, Collection<Map.Entry<String, String>> fields, String otherSource) {
+    Map<String, String> values = new HashMap<>();
+    Map<String, String> keys = new HashMap<>();
+    Map<String, String> faults = new LinkedHashMap<>();
+    for (Map.Entry<String, String> field : fields) {
+      String key = field.getKey();
+      String name = prefix + NOT_IN_A_NAME.matcher(key.toUpperCase(Locale.ROOT)).replaceAll("_");
+      String first = keys.get(name);
+      if (field.getValue().equals(values.get(name))) {
+        continue;
+      }
+      if (field.getValue().indexOf(0) >= 0) {
+        faults.put(
+            name,
+            "$%s can't hold the NUL character of '%s'; read it from %s"
+                .formatted(name, key, otherSource));
+      } else if (key.equals(first)) {
+        values.put(name, field.getValue());
+        faults.put(name, "the input has '%s' twice; remove one".formatted(key));
+      } else if (first != null) {
+        faults.put(
+            name,
+            "'%s' and '%s' share the variable $%s, which holds only the first; rename one"
+                .formatted(first, key, name));
+      } else if (values.size() == MAX_VARIABLES) {
+        faults.put(
+            name,
+            "only the first %d fields become variables %s*; read the others from %s"
+                .formatted(MAX_VARIABLES, prefix, otherSource));
+      } else {
+        keys.put(name, key);
+        values.put(name, field.getValue());
+      }
+    }
+    return new FieldVariables(values, faults);
+  }
+}
