@@ -16,18 +16,23 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * A field of a YAML file that people write. Every error names the file, the line and the field.
@@ -38,6 +43,18 @@ import org.yaml.snakeyaml.reader.ReaderException;
 public record YamlField(Path file, String name, int line, Node value) {
   private static final int MAX_ALIASES = 10_000;
   private static final int MAX_MERGED = 100;
+  private static final Tag UNTAGGED = new Tag("!untagged");
+
+  /**
+   * Guesses no strings and numbers, so that a tag such as {@code !!float} comes from the author.
+   */
+  private static final class NoGuesses extends Resolver {
+    @Override
+    public Tag resolve(NodeId kind, String text, boolean isPlain) {
+      Tag guess = super.resolve(kind, text, isPlain);
+      return isPlain && Set.of(Tag.STR, Tag.INT, Tag.FLOAT).contains(guess) ? UNTAGGED : guess;
+    }
+  }
 
   /** Parses a text whose lines end with a line feed. */
   static YamlField parse(Path file, String text) {
@@ -59,8 +76,15 @@ public record YamlField(Path file, String name, int line, Node value) {
       LoaderOptions options = new LoaderOptions();
       options.setCodePointLimit(Integer.MAX_VALUE);
       options.setMaxAliasesForCollections(MAX_ALIASES);
-      return StreamSupport.stream(
-              new Yaml(options).composeAll(new StringReader(text)).spliterator(), false)
+      DumperOptions writing = new DumperOptions();
+      Yaml yaml =
+          new Yaml(
+              new SafeConstructor(options),
+              new Representer(writing),
+              writing,
+              options,
+              new NoGuesses());
+      return StreamSupport.stream(yaml.composeAll(new StringReader(text)).spliterator(), false)
           .filter(root -> !root.getTag().equals(Tag.NULL))
           .map(root -> new YamlField(file, "", root.getStartMark().getLine() + 1, root))
           .toList();
@@ -187,8 +211,12 @@ public record YamlField(Path file, String name, int line, Node value) {
 
   /** An error of this field. */
   public RefusedException refusal(String problem) {
-    return new RefusedException(
-        "%s, line %d%s: %s"
-            .formatted(file, line, name.isEmpty() ? "" : ", field '%s'".formatted(name), problem));
+    return new RefusedException(located(problem));
+  }
+
+  /** A message about this field, after its file, line and name. */
+  public String located(String message) {
+    return "%s, line %d%s: %s"
+        .formatted(file, line, name.isEmpty() ? "" : ", field '%s'".formatted(name), message);
   }
 }

@@ -1,6 +1,7 @@
 package io.mycelium.cli.config;
 
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.fleet.client.ConfigClient;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class ApplyCommand extends FleetCommand {
   @Override
   public Integer call() {
     FleetDocument document = files.read();
+    Warnings.print(document.warnings(), err());
     ConfigClient client = new ConfigClient(fleet.client());
     List<FleetChangeFacts> changes =
         withProgress(

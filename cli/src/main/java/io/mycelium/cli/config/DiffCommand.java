@@ -1,6 +1,7 @@
 package io.mycelium.cli.config;
 
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.fleet.client.ConfigClient;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
@@ -22,7 +23,9 @@ public final class DiffCommand extends FleetCommand {
 
   @Override
   public Integer call() {
-    List<FleetChangeFacts> changes = files.checked(files.read(), new ConfigClient(fleet.client()));
+    FleetDocument document = files.read();
+    Warnings.print(document.warnings(), err());
+    List<FleetChangeFacts> changes = files.checked(document, new ConfigClient(fleet.client()));
     print(FleetFileOptions.shown(output, changes, "changes to make: "));
     return exitCode && FleetFileOptions.count(changes) > 0 ? ExitCodes.FAILED : ExitCodes.DONE;
   }

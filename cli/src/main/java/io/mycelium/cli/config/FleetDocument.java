@@ -10,9 +10,11 @@ import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFile.WebhookEntry;
 import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,15 +24,17 @@ import org.yaml.snakeyaml.nodes.Tag;
  * A fleet file that was read, with all its YAML documents joined.
  *
  * @param places the field of each entry, by its section and name
+ * @param warnings about values of inputs that stay strings
  */
-record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
+record FleetDocument(FleetFile file, Map<List<String>, YamlField> places, Set<String> warnings) {
   private static final String SETTINGS = "settings";
 
   static FleetDocument of(List<YamlField> documents) {
     ObjectNode all = Json.MAPPER.createObjectNode();
     Map<List<String>, YamlField> places = new HashMap<>();
+    Set<String> warnings = new LinkedHashSet<>();
     for (YamlField document : documents) {
-      JsonNode json = YamlRecords.read(document, FleetFile.class);
+      JsonNode json = YamlRecords.read(document, FleetFile.class, warnings::add);
       document
           .fields()
           .forEach(
@@ -54,7 +58,7 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
                                 .setAll((ObjectNode) json.path(section).path(name));
                           }));
     }
-    return new FleetDocument(Records.read(all, FleetFile.class), places);
+    return new FleetDocument(Records.read(all, FleetFile.class), places, warnings);
   }
 
   private static void place(
@@ -75,7 +79,7 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
         new TreeMap<>(Objects.requireNonNullElse(file.webhooks(), Map.of()));
     webhooks.replaceAll(
         (name, entry) -> entry.urlEnv().isEmpty() ? entry : withUrl(name, entry, environment));
-    return new FleetDocument(file.withWebhooks(webhooks), places);
+    return new FleetDocument(file.withWebhooks(webhooks), places, warnings);
   }
 
   private WebhookEntry withUrl(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.cli.bundle.YamlField;
+import io.mycelium.distribution.bundle.WrittenJson;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
@@ -12,15 +13,17 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
@@ -29,16 +32,20 @@ import org.yaml.snakeyaml.representer.Representer;
 final class YamlRecords {
   private static final int MAX_DEPTH = 24;
   private static final int MAX_VALUES = 1_000_000;
+  private static final String INTEGER = "[-+]?\\d+";
   private static final Pattern LITERAL =
       Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,900})(\\.(0|\\d{0,20}[1-9]))?");
 
+  private final Consumer<String> warnings;
   private int values;
 
-  private YamlRecords() {}
+  private YamlRecords(Consumer<String> warnings) {
+    this.warnings = warnings;
+  }
 
   /** The JSON for a type; refuses unknown, missing and mistyped fields with their lines. */
-  static JsonNode read(YamlField field, Class<?> type) {
-    return new YamlRecords().value(field, type, 0);
+  static JsonNode read(YamlField field, Class<?> type, Consumer<String> warnings) {
+    return new YamlRecords(warnings).value(field, type, 0);
   }
 
   private JsonNode value(YamlField field, Type type, int depth) {
@@ -52,18 +59,43 @@ final class YamlRecords {
     boolean free = raw == JsonNode.class;
     if (raw == Map.class || (free && field.value() instanceof MappingNode)) {
       ObjectNode map = Json.MAPPER.createObjectNode();
-      entries(field).forEach((key, each) -> map.set(key, value(each, item(type), depth + 1)));
+      entries(field).forEach((key, each) -> map.set(key, element(each, type, depth)));
       return map;
     }
     if (raw == List.class || (free && field.value() instanceof SequenceNode)) {
       return Json.MAPPER
           .createArrayNode()
-          .addAll(
-              field.items("[a, b]").stream()
-                  .map(each -> value(each, item(type), depth + 1))
-                  .toList());
+          .addAll(field.items("[a, b]").stream().map(each -> element(each, type, depth)).toList());
     }
     return raw.isRecord() ? record(field, raw, depth) : scalar(field, raw);
+  }
+
+  /** A value inside a map or list. Only inside free JSON does the spelling decide its type. */
+  private JsonNode element(YamlField field, Type container, int depth) {
+    JsonNode json = value(field, item(container), depth + 1);
+    if (raw(container) == JsonNode.class
+        && json.isTextual()
+        && !field.value().getTag().equals(Tag.STR)) {
+      String text = field.text();
+      typedSpelling(text)
+          .map(
+              typed ->
+                  "%s stays a string; write %s, or '%s' for a string".formatted(text, typed, text))
+          .map(field::located)
+          .ifPresent(warnings);
+    }
+    return json;
+  }
+
+  private static Optional<String> typedSpelling(String text) {
+    if (text.matches("(?i)true|false|null")) {
+      return Optional.of(text.toLowerCase(Locale.ROOT) + " for that JSON value");
+    }
+    return WrittenJson.number(text)
+        .map(
+            number ->
+                "%s %s for a number"
+                    .formatted(number.matches(INTEGER) ? "!!int" : "!!float", text));
   }
 
   /** The entries of a map, which has none if nothing follows its name. */
@@ -97,15 +129,26 @@ final class YamlRecords {
                   "a whole number like 8, without leading zeros"));
       case "boolean", "Boolean" -> Json.literal(matching(field, "true|false", "true or false"));
       case "byte[]" -> new BinaryNode(field.as(Base64.getDecoder()::decode));
-      case "JsonNode" ->
-          field.value() instanceof ScalarNode node
-                  && node.isPlain()
-                  && LITERAL.matcher(text).matches()
-                  && Json.write(Json.literal(text)).equals(text)
-              ? Json.literal(text)
-              : new TextNode(text);
+      case "JsonNode" -> freeScalar(field);
       default -> new TextNode(text);
     };
+  }
+
+  private static JsonNode freeScalar(YamlField field) {
+    String text = field.text();
+    Tag tag = field.value().getTag();
+    if (tag.equals(Tag.INT) || tag.equals(Tag.FLOAT)) {
+      return WrittenJson.number(
+              tag.equals(Tag.INT) ? matching(field, INTEGER, "a whole number") : text)
+          .map(Json::literal)
+          .orElseThrow(
+              () -> field.refusal("'%s' is not a number like 0.20 or 5e-8".formatted(text)));
+    }
+    return !tag.equals(Tag.STR)
+            && LITERAL.matcher(text).matches()
+            && Json.write(Json.literal(text)).equals(text)
+        ? Json.literal(text)
+        : new TextNode(text);
   }
 
   private static String matching(YamlField field, String pattern, String expected) {
@@ -130,6 +173,9 @@ final class YamlRecords {
           @Override
           protected Node representScalar(
               Tag tag, String text, DumperOptions.@Nullable ScalarStyle style) {
+            if (tag.equals(Tag.STR) && typedSpelling(text).isPresent()) {
+              return super.representScalar(tag, text, DumperOptions.ScalarStyle.SINGLE_QUOTED);
+            }
             // The escapes that a terminal's writer adds mean the same only within double quotes.
             return super.representScalar(
                 tag,

@@ -1,5 +1,6 @@
 package io.mycelium.cli.resident;
 
+import io.mycelium.cli.base.DistinctKeys;
 import io.mycelium.cli.task.InputFile;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
@@ -50,6 +51,7 @@ final class RuleOptions {
 
   @Option(
       names = "--option",
+      preprocessor = DistinctKeys.class,
       paramLabel = "KEY=VALUE",
       description = "An option of its tasks, for example not-on=node-1.")
   private Map<String, String> options = new HashMap<>();

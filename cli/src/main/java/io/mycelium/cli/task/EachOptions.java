@@ -2,6 +2,7 @@ package io.mycelium.cli.task;
 
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TransferProgress;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -63,6 +65,12 @@ final class EachOptions {
   private @Nullable String key;
 
   @Option(
+      names = "--line-type",
+      paramLabel = "TYPE",
+      description = "The type of every line: text, number or json (default: each as in KEY=VALUE).")
+  private LineArgument.@Nullable Type lineType;
+
+  @Option(
       names = "--parallel",
       paramLabel = "N",
       description =
@@ -102,6 +110,8 @@ final class EachOptions {
     boolean isJob = glob != null || list != null;
     require(glob == null || list == null, "give either --each or --each-line");
     require(key == null || list != null, "--as needs --each-line");
+    require(key == null || !key.contains("="), "--as takes only the name of a field, without '='");
+    require(lineType == null || list != null, "--line-type needs --each-line");
     require(parallel == null || isJob, "--parallel needs --each or --each-line");
     var _ = parallel();
     return isJob;
@@ -121,17 +131,41 @@ final class EachOptions {
   }
 
   /** Finds and checks all items, before anything is uploaded. */
-  Items read(Function<List<String>, byte[]> inputs, List<String> fields) {
+  Items read(RunInput inputs, List<String> fields) {
     if (glob == null) {
-      String prefix = Objects.requireNonNullElse(key, "line") + "=";
-      return lines(
-          Objects.requireNonNull(list),
-          line -> inputs.apply(Stream.concat(fields.stream(), Stream.of(prefix + line)).toList()));
+      return readLines(Objects.requireNonNull(list), inputs, fields);
     }
     require(
         fields.stream().allMatch(field -> field.contains("=") || !Files.exists(Path.of(field))),
         "the shell has expanded the glob; quote it, like --each 'books/*.txt'");
-    return files(FileGlob.of(glob), inputs.apply(fields));
+    return files(FileGlob.of(glob), inputs.read(fields, spec.commandLine().getErr()));
+  }
+
+  private Items readLines(Path file, RunInput inputs, List<String> fields) {
+    LineArgument argument = new LineArgument(Objects.requireNonNullElse(key, "line"), lineType);
+    Function<String, byte[]> input =
+        line ->
+            inputs
+                .encoder()
+                .apply(Stream.concat(fields.stream(), Stream.of(argument.of(line))).toList());
+    return lines(
+        file,
+        input,
+        text -> {
+          // Two values share a variable without harm while they are equal, as one line may be.
+          Stream<String> common =
+              text.lines()
+                  .filter(line -> !line.isBlank())
+                  .distinct()
+                  .limit(2)
+                  .flatMap(line -> inputs.warnings(fields, input.apply(line)).stream());
+          Stream<String> own =
+              inputs.guessesTypes()
+                  ? text.lines().map(argument::warning).flatMap(Optional::stream).limit(1)
+                  : Stream.empty();
+          Warnings.print(
+              Stream.concat(common, own).distinct().toList(), spec.commandLine().getErr());
+        });
   }
 
   /** Uploads the items with progress, and returns the digests of their pages. */
@@ -163,11 +197,15 @@ final class EachOptions {
                     }));
   }
 
-  static Items lines(Path file, Function<String, byte[]> input) {
+  /** The items of a file's lines; {@code review} gets its text once all are valid. */
+  static Items lines(Path file, Function<String, byte[]> input, Consumer<String> review) {
     boolean isPiped = file.toString().equals("-");
     Path name = isPiped ? Path.of("standard input") : file;
     try (InputStream in = isPiped ? System.in : Files.newInputStream(file)) {
-      return lines(text(in, name), name, input);
+      String text = text(in, name);
+      Items items = lines(text, name, input);
+      review.accept(text);
+      return items;
     } catch (IOException e) {
       throw LocalInputs.unreadable(name, e);
     }

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,7 +99,7 @@ public final class RunCommand extends FleetCommand {
       throw usage("--notify is for jobs and schedules; add --each or --each-line");
     }
     ApiClient client = fleet.client();
-    TaskSubmission task = files.upload(client, task(inputs(client).apply(fields)));
+    TaskSubmission task = files.upload(client, task(inputs(client).read(fields, err())));
     FleetClient tasks = new FleetClient(client);
     Optional<String> earlier = id == null ? Optional.empty() : EarlierWork.task(tasks, task.id());
     Task ended = run(client, task);
@@ -211,11 +210,11 @@ public final class RunCommand extends FleetCommand {
     return report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, folder);
   }
 
-  private Function<List<String>, byte[]> inputs(ApiClient client) {
-    Function<List<String>, byte[]> reader = RunInput.reader(client, component, versions, operation);
+  private RunInput inputs(ApiClient client) {
+    RunInput reader = RunInput.reader(client, component, versions, operation);
     // The order of the arguments must not change the key.
     return line().getParseResult().hasMatchedOption(TaskOptionTable.REUSE.flag())
-        ? given -> reader.apply(given.stream().sorted().toList())
+        ? reader.sorted()
         : reader;
   }
 

@@ -1,36 +1,63 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.mycelium.api.ComponentId;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.OperationArguments;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.ResourcesApi;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Reads the {@code key=value} arguments of an operation that the fleet describes. */
-final class RunInput {
-  private RunInput() {}
-
+/**
+ * Reads the {@code key=value} arguments of an operation that the fleet describes.
+ *
+ * @param encoder makes the input of all arguments
+ * @param guessesTypes false if the operation declares the types of its inputs
+ */
+record RunInput(Function<List<String>, byte[]> encoder, boolean guessesTypes) {
   /** Asks the fleet for a component's operations, and returns the reader of one's arguments. */
-  static Function<List<String>, byte[]> reader(
-      ApiClient client, String component, String versions, String operation) {
+  static RunInput reader(ApiClient client, String component, String versions, String operation) {
     ComponentId id = Refusals.ofIllegal(() -> new ComponentId(component));
     // A record would read inputs that are not declared as an empty declaration, which allows none.
     JsonNode operations =
         client.json(ResourcesApi.one(ResourceKind.COMPONENTS, id)).at("/facts/operations");
     // The operations are those of the latest release, and say nothing about another.
-    return fields ->
-        Refusals.ofIllegal(
-            () ->
-                versions.equals("*")
-                    ? of(operations, operation, fields)
-                    : OperationArguments.input(Optional.empty(), fields));
+    JsonNode known = versions.equals("*") ? operations : MissingNode.getInstance();
+    return new RunInput(
+        fields -> Refusals.ofIllegal(() -> of(known, operation, fields)),
+        !known.path(operation).path("inputs").isTextual());
+  }
+
+  /** The same reader, with an input that does not depend on the order of the arguments. */
+  RunInput sorted() {
+    return new RunInput(fields -> encoder.apply(fields.stream().sorted().toList()), guessesTypes);
+  }
+
+  /** Makes the input, and prints the warnings about it. */
+  byte[] read(List<String> fields, PrintWriter err) {
+    byte[] input = encoder.apply(fields);
+    Warnings.print(warnings(fields, input), err);
+    return input;
+  }
+
+  /** The warnings about these arguments, and about an input that has them. */
+  List<String> warnings(List<String> fields, byte[] input) {
+    return guessesTypes
+        ? Stream.concat(
+                fields.stream().map(OperationArguments::warning).flatMap(Optional::stream),
+                FieldVariables.ofInput(input).conflicts().stream())
+            .toList()
+        : List.of();
   }
 
   /**

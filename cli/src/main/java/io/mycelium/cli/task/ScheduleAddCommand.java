@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,13 +116,13 @@ final class ScheduleAddCommand extends FleetCommand {
       throw usage("--input-file is the whole input; leave out KEY=VALUE and --each-line");
     }
     ApiClient client = fleet.client();
-    Function<List<String>, byte[]> inputs =
+    RunInput inputs =
         file == null
             ? RunInput.reader(client, component, versions, operation)
-            : _ -> InputFile.read(file, false);
+            : new RunInput(_ -> InputFile.read(file, false), true);
     EachOptions.Items items = isJob ? each.read(inputs, fields) : null;
     TaskTemplate task =
-        template(client, items == null ? inputs.apply(fields) : items.commonInput());
+        template(client, items == null ? inputs.read(fields, err()) : items.commonInput());
     ScheduleBody body =
         new ScheduleBody(
             name,

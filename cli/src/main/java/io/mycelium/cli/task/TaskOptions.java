@@ -5,6 +5,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.OptionType;
 import io.mycelium.audit.option.TaskOption;
 import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.cli.base.DistinctKeys;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.Times;
@@ -35,6 +36,7 @@ public final class TaskOptions {
 
   @Option(
       names = "--option",
+      preprocessor = DistinctKeys.class,
       paramLabel = "KEY=VALUE",
       description = "Any option of a task, for example zone=east or on-cut-off=10min.")
   private Map<String, String> options = new HashMap<>();

@@ -3,8 +3,10 @@ package io.mycelium.cli.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
@@ -67,6 +69,7 @@ final class TaskSubmitCommand extends FleetCommand {
   public Integer call() {
     ApiClient client = fleet.client();
     TaskSubmission task = files.upload(client, scheduling.apply(task(), fleet));
+    Warnings.print(FieldVariables.ofInput(task.input()).conflicts(), err());
     boolean waits = waiting.isWanted() || files.wantsOutputs();
     if (!task.options().containsKey("node") && !output.isForPrograms()) {
       fleet.nodeHint("run the task there").ifPresent(this::note);

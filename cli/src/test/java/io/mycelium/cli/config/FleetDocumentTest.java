@@ -163,4 +163,22 @@ final class FleetDocumentTest {
     assertThat(Json.write(read((service + "    hosts: [a.example, no]").getBytes(UTF_8))))
         .contains("\"hosts\":[\"a.example\",\"no\"]");
   }
+
+  @Test
+  void input_withTags_hasTheirTypes() throws IOException {
+    String input = "    input: [!!float 0.20, !!float 5e-8, !!int 007, !!str 5, '0.20', '5e-8']";
+    FleetFile file = read((RESIDENT + input).getBytes(UTF_8));
+
+    assertThat(Json.write(file)).contains("[0.20,5E-8,7,\"5\",\"0.20\",\"5e-8\"]");
+  }
+
+  @Test
+  void input_withANumberThatStaysAString_hasAWarning() {
+    String text = RESIDENT + "    input: {a: [0.20, 0.5, '1.10', no]}\n    options: {cpus: 0.50}";
+
+    assertThat(FleetDocument.of(YamlField.documents(Path.of("f"), text)).warnings())
+        .singleElement()
+        .asString()
+        .contains("line 6", "0.20 stays a string; write !!float 0.20");
+  }
 }

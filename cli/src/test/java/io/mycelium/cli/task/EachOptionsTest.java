@@ -4,15 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.bundle.OperationArguments;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 final class EachOptionsTest {
   @Test
@@ -43,7 +51,8 @@ final class EachOptionsTest {
             line -> {
               lines.add(line);
               return new byte[0];
-            });
+            },
+            _ -> {});
 
     assertThat(lines).containsExactly("a", "b c");
   }
@@ -53,12 +62,12 @@ final class EachOptionsTest {
     Path blank = Files.writeString(folder.resolve("blank"), "\n");
     Path wide = Files.writeString(folder.resolve("wide"), "a\n\n" + "x".repeat(70_000));
 
-    assertThatThrownBy(() -> EachOptions.lines(blank, line -> line.getBytes(UTF_8)))
+    assertThatThrownBy(() -> EachOptions.lines(blank, line -> line.getBytes(UTF_8), _ -> {}))
         .hasMessageContaining("has 0 lines");
-    assertThatThrownBy(() -> EachOptions.lines(wide, line -> line.getBytes(UTF_8)))
+    assertThatThrownBy(() -> EachOptions.lines(wide, line -> line.getBytes(UTF_8), _ -> {}))
         .hasMessageContainingAll("line 3 of", "70000");
     Path many = Files.writeString(folder.resolve("many"), "a\n".repeat(2_000));
-    assertThatThrownBy(() -> EachOptions.lines(many, _ -> new byte[60_000]))
+    assertThatThrownBy(() -> EachOptions.lines(many, _ -> new byte[60_000], _ -> {}))
         .hasMessageContaining("120000000 bytes in all");
   }
 
@@ -82,5 +91,57 @@ final class EachOptionsTest {
     assertThat(FileGlob.of(folder + "/**/.env").names()).containsExactly(".env", "a/.env");
     assertThat(FileGlob.of(folder + "/**/.*").names()).containsExactly(".env", "a/.env");
     assertThat(FileGlob.of(folder + "/**/.ci/*").names()).containsExactly("a/.ci/b");
+  }
+
+  @Test
+  void lines_ofMixedTypes_giveOneWarning_unlessTheyHaveAType(@TempDir Path folder)
+      throws IOException {
+    Path list = Files.writeString(folder.resolve("list"), "0.5\n\n0.20\n.1 \n");
+
+    assertThat(warningsAndInputs(list, List.of()))
+        .containsOnlyOnce("warning")
+        .contains("lines like '0.20' stay strings", "{\"x\":0.5}{\"x\":\"0.20\"}");
+    assertThat(warningsAndInputs(list, List.of(), "--line-type=NUMBER"))
+        .isEqualTo("{\"x\":0.5}{\"x\":0.20}{\"x\":0.1}");
+    assertThat(warningsAndInputs(list, List.of(), "--line-type=TEXT"))
+        .isEqualTo("{\"x\":\"0.5\"}{\"x\":\"0.20\"}{\"x\":\".1 \"}");
+    assertThatThrownBy(() -> warningsAndInputs(list, List.of(), "--line-type=JSON"))
+        .hasMessageContainingAll("line 4 of", "not of the type json");
+  }
+
+  @Test
+  void commonArguments_thatStayStringsOrHideTheLine_areNamedOnce(@TempDir Path folder)
+      throws IOException {
+    Path list = Files.writeString(folder.resolve("list"), "a\nb\nc\n");
+
+    assertThat(warningsAndInputs(list, List.of("p=5e-8", "X=a", "q:=\"1.10\"", "r=0.5", "s=False")))
+        .containsOnlyOnce("p=5e-8 stays a string; write p:=5e-8 for a number, or p:='\"5e-8\"'")
+        .containsOnlyOnce("s:=false")
+        .containsOnlyOnce("'X' and 'x' share")
+        .hasLineCount(4);
+    assertThatThrownBy(() -> warningsAndInputs(list, List.of(), "--line-type=NUMBER"))
+        .hasMessageContainingAll("line 1 of", "'a' is not a number");
+  }
+
+  @CommandLine.Command
+  private static final class Host {
+    @CommandLine.Mixin final EachOptions each = new EachOptions();
+  }
+
+  private static String warningsAndInputs(Path list, List<String> fields, String... options) {
+    Host host = new Host();
+    StringWriter text = new StringWriter();
+    new CommandLine(host)
+        .setErr(new PrintWriter(text))
+        .parseArgs(
+            Stream.concat(Stream.of("--each-line=" + list, "--as=x"), Stream.of(options))
+                .toArray(String[]::new));
+    RunInput inputs =
+        new RunInput(
+            all -> Refusals.ofIllegal(() -> OperationArguments.input(Optional.empty(), all)), true);
+    host.each.read(inputs, fields).stream()
+        .apply(List.of(), _ -> {})
+        .forEach(item -> text.append(new String(Objects.requireNonNull(item.input()), UTF_8)));
+    return text.toString();
   }
 }

@@ -32,6 +32,9 @@ final class RunInputTest {
           put | key=a="b" tags=[1,"x"] | {"key":"a=\\"b\\"","tags":[1,"x"]}
           old | a=7 b=007 c=1.10 d=true e= f=null | {"a":7,"b":"007","c":"1.10","d":true,"e":"","f":"null"}
           old | a:="7" b:={"c":null} c=1,"x":2e1 | {"a":"7","b":{"c":null},"c":"1,\\"x\\":2e1"}
+          old | a:=0.20 b:=5e-8 c:=18446744073709551616 | {"a":0.20,"b":5e-8,"c":18446744073709551616}
+          old | a:=[0.12345678901234567891,"\\/1"] | {"a":[0.12345678901234567891,"/1"]}
+          put | key=a ttl=0.0001 | {"key":"a","ttl":0.0001}
           old | c=1,"x":2 | {"c":"1,\\"x\\":2"}
           """)
   void fields_becomeJsonOfTheDeclaredOrEvidentType(String operation, String fields, String json) {
@@ -50,6 +53,8 @@ final class RunInputTest {
           put    | key=a key=b    | repeats its key
           status | a=1            | the operation takes no inputs
           old    | word           | not like key=value
+          old    | a:=007         | not of the type json
+          old    | a:=1.5.5       | not of the type json
           old    | a:={           | not of the type json
           """)
   void fields_thatDoNotFit_areRefusedByName(String operation, String fields, String message) {

@@ -65,6 +65,7 @@ class TaskOptionsTest {
         "--cpus NaN|from 0 to 4096",
         "--where ssd|KEY=VALUE",
         "--where a=1,a=2|one value for each key",
+        "--option zone=a --option zone=b|'zone' twice",
         "--after=|task id",
         "--time-limit 5|30s",
         "--time-limit 5s --option time-limit=6s|give either",
