@@ -1,5 +1,6 @@
 package io.mycelium.pipelines;
 
+import java.util.HashMap;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.FileLists;
@@ -17,7 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
-/** The component. The input of each operation is a pipeline, or JSON with it as {@code text}. */
+/** The component. The input of each operation is a {@link Request}. */
 public final class Pipelines implements Component {
   private @Nullable ComponentContext context;
 
@@ -29,14 +30,15 @@ public final class Pipelines implements Component {
   @Override
   public byte[] run(TaskContext task) throws IOException, InterruptedException {
     ComponentContext node = Objects.requireNonNull(context);
-    Pipeline pipeline = PipelineReader.read(text(task.input()));
+    Request request = Request.read(task.input());
+String name = request.pipeline().name();
     Fleet fleet = new Fleet(node.steps(), task);
     try {
       return Json.bytes(
           switch (task.operation()) {
-            case "check" -> check(pipeline, fleet);
-            case "plan" -> plan(pipeline, fleet, new EarlierRun(node, pipeline.name()));
-            case "run" -> run(pipeline, fleet, new EarlierRun(node, pipeline.name()));
+            case "check" -> check(request, fleet);
+            case "plan" -> plan(request, fleet, new EarlierRun(node, name));
+            case "run" -> run(request, fleet, new EarlierRun(node, name));
             default ->
                 throw new TaskFailedException(
                     "unknown-operation",
@@ -50,28 +52,19 @@ public final class Pipelines implements Component {
     }
   }
 
-  private static String text(byte[] input) {
-    try {
-      if (Json.object(input).get("text") instanceof String text) {
-        return text;
-      }
-    } catch (IllegalArgumentException _) {
-      // It is YAML.
-    }
-    return new String(input, StandardCharsets.UTF_8);
-  }
+  
 
-  private static Map<String, Object> check(Pipeline pipeline, Fleet fleet) {
-    Runner runner = new Runner(pipeline, fleet, true, _ -> "");
+  private static Map<String, Object> check(Request request, Fleet fleet) {
+    Runner runner = new Runner(request, fleet, true, _ -> "");
     return Map.of(
         "name",
-        pipeline.name(),
+        request.pipeline().name(),
         "steps",
-        runner.steps().stream().map(run -> run.step.name()).toList());
+        runner.steps().stream().map(run -> run.step.name()).toList(), Warnings.FIELD, runner.warnings());
   }
 
-  private static Map<String, Object> plan(Pipeline pipeline, Fleet fleet, EarlierRun earlier) {
-    Runner runner = new Runner(pipeline, fleet, true, earlier::change);
+  private static Map<String, Object> plan(Request request, Fleet fleet, EarlierRun earlier) {
+    Runner runner = new Runner(request, fleet, true, earlier::change);
     runner.run();
     List<Map<String, Object>> rows = new ArrayList<>();
     for (StepRun run : runner.steps()) {
@@ -88,14 +81,16 @@ public final class Pipelines implements Component {
       Object count =
           changing.isEmpty() ? run.ran : run.ran == 0 ? "not known yet" : "at least " + run.ran;
       rows.add(
-          Map.of("name", run.step.name(), "would-run", count, "reused", run.reused, "why", why));
+          new HashMap<>(Map.of("name", run.step.name(), "would-run", count, "reused", run.reused, "why", why)));
     }
-    return Map.of("items", rows);
+    // The command prints only the rows as JSON.
+rows.getLast().put(Warnings.FIELD, runner.warnings());
+return Map.of("items", rows, Warnings.FIELD, runner.warnings());
   }
 
-  private static Map<String, Object> run(Pipeline pipeline, Fleet fleet, EarlierRun earlier)
+  private static Map<String, Object> run(Request request, Fleet fleet, EarlierRun earlier)
       throws IOException {
-    Runner runner = new Runner(pipeline, fleet, false, earlier::change);
+    Runner runner = new Runner(request, fleet, false, earlier::change);
     try {
       runner.run();
     } finally {
@@ -106,8 +101,9 @@ public final class Pipelines implements Component {
     }
     Files.write(fleet.task().outputs().resolve(Steps.OUTPUTS), FileLists.encode(runner.outputs()));
     return Map.of(
-        "pipeline", pipeline.name(),
-        "ran", runner.steps().stream().mapToInt(run -> run.ran).sum(),
+        "pipeline", request.pipeline().name(),
+        Warnings.FIELD, runner.warnings(),
+"ran", runner.steps().stream().mapToInt(run -> run.ran).sum(),
         "reused", runner.steps().stream().mapToInt(run -> run.reused).sum(),
         "steps",
             runner.steps().stream()

@@ -1,5 +1,6 @@
 package io.mycelium.pipelines;
 
+import java.util.stream.Stream;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.Steps;
@@ -25,38 +26,44 @@ final class Runner {
   private static final Duration RECORD_EVERY = Duration.ofSeconds(1);
   private static final int MAX_STARTED_AT_ONCE = 100;
 
-  /** The node adds this output to a task whose leftover processes it has killed. */
-  private static final String KILLED = ".mycelium-killed";
+  
 
   private final Pipeline pipeline;
-  private final Fleet fleet;
+  private final List<String> emptyFolders;
+private final Warnings warnings;
+private final Fleet fleet;
   private final boolean dryRun;
   private final Function<StepRun, String> changes;
   private final Map<String, StepRun> steps = new LinkedHashMap<>();
   private final Set<String> ownOpen = new HashSet<>();
   private final Set<String> counted = new HashSet<>();
-  private List<Source.Batch> inputs = List.of();
+  private final Set<String> checked = new HashSet<>();
+private List<Source.Batch> inputs = List.of();
   private @Nullable TaskFailedException failure;
   private Deadline nextRecord = Deadline.now();
 
   /** Resolves all steps; {@code changes} says what differs from the run before, if it knows. */
-  Runner(Pipeline pipeline, Fleet fleet, boolean dryRun, Function<StepRun, String> changes) {
-    this.pipeline = pipeline;
+  Runner(Request request, Fleet fleet, boolean dryRun, Function<StepRun, String> changes) {
+this.pipeline = request.pipeline();
+this.emptyFolders = request.emptyFolders();
+this.warnings = new Warnings(fleet.task(), request.strict());
     this.fleet = fleet;
     this.dryRun = dryRun;
     this.changes = changes;
     for (Pipeline.Step step : pipeline.steps()) {
-      try {
-        steps.put(
-            step.name(),
-            new StepRun(step, fleet.ask((port, run) -> port.resolve(run, step.work()))));
-      } catch (IllegalArgumentException e) {
-        throw step.at().refusal(String.valueOf(e.getMessage()));
-      }
-    }
-  }
+      boolean wantsStdout = readersOf(step.name()).stream().anyMatch(Source::namesStdout);
+steps.put(step.name(), StepRun.resolve(step, fleet, wantsStdout));
+}
+warnings.failIfFatal();
+}
 
-  Collection<StepRun> steps() {
+private List<Source> readersOf(String name) {
+return Stream.concat(pipeline.steps().stream().flatMap(step -> step.sources().stream()), pipeline.outputs().stream()).filter(source -> source.step().equals(name)).toList();
+}
+
+List<String> warnings() { return warnings.texts(); }
+
+Collection<StepRun> steps() {
     return steps.values();
   }
 
@@ -82,6 +89,7 @@ final class Runner {
     if (failure != null) {
       throw failure;
     }
+warnings.failIfFatal();
   }
 
   /** The outputs of a run that has succeeded, or lists of them. */
@@ -97,9 +105,21 @@ final class Runner {
       var _ = Source.gather(step.files().stream().filter(isInput).toList(), this::outputsOf);
       Optional.ofNullable(step.each())
           .filter(isInput)
-          .ifPresent(each -> each.requireMatch(each.items(inputs.getFirst()).size(), inputs));
-    }
-  }
+          .ifPresent(each -> each.requireMatch(each.items(inputs.getFirst()).size(), inputs)); }
+Omissions.ofInputs(readersOf(Source.INPUT), inputs, emptyFolders).forEach(warnings::add);
+warnings.failIfFatal();
+}
+
+/** Warns of the gaps in a step's outputs once they are complete, before any step gathers them. */
+private void checkOutputs(StepRun step) {
+String name = step.step.name();
+if (step.hasSucceeded() && checked.add(name)) {
+Omissions.ofStep(readersOf(name), step.outputs).forEach(warnings::add);
+if (!step.killed.isEmpty()) {
+warnings.add(new Warnings.Warning("the outputs of step %s may be incomplete, since processes of these tasks were killed".formatted(name), step.killed, "let the program wait for the processes that it starts"));
+}}}
+
+private boolean mayStart() { return failure == null && !warnings.areFatal(); }
 
   private List<Source.Batch> outputsOf(String step) {
     return step.equals(Source.INPUT) ? inputs : Objects.requireNonNull(steps.get(step)).outputs;
@@ -114,10 +134,11 @@ final class Runner {
     boolean advanced = false;
     for (StepRun step : steps.values()) {
       try {
-        if (failure == null) {
+        if (mayStart()) {
           step.read(this::isWhole, this::outputsOf, fleet);
           advanced |= start(step);
         }
+checkOutputs(step);
       } catch (TaskFailedException e) {
         fail(step, e);
       } catch (IllegalArgumentException e) {
@@ -127,7 +148,7 @@ final class Runner {
     List<String> open =
         steps.values().stream().flatMap(step -> step.open.keySet().stream()).distinct().toList();
     boolean waits =
-        failure == null && steps.values().stream().anyMatch(step -> !step.waiting.isEmpty());
+        mayStart() && steps.values().stream().anyMatch(step -> !step.waiting.isEmpty());
     if (!open.isEmpty()) {
       boolean canStart =
           steps.values().stream().anyMatch(step -> step.room() > 0 && !step.waiting.isEmpty());
@@ -224,7 +245,10 @@ final class Runner {
       for (StepRun step : steps.values()) {
         for (Steps.Item item :
             Objects.requireNonNullElse(step.open.remove(status.task()), List.<Steps.Item>of())) {
-          if (own) {
+          if (own && step.lacksStdout(status)) {
+step.mark(item.name(), status.task(), "ran");
+step.waiting.addFirst(item);
+} else if (own) {
             ended(step, item, status, true);
           } else {
             step.waiting.addFirst(item);
@@ -252,15 +276,7 @@ final class Runner {
     step.ran += hasRun ? 1 : 0;
     step.reused += hasRun ? 0 : 1;
     step.mark(item.name(), status.task(), hasRun ? "ran" : "reused");
-    List<Entry> files = fleet.expand(status.outputs());
-    if (files.stream().anyMatch(file -> file.name().equals(KILLED))) {
-      step.reason =
-          "its outputs may be incomplete, since processes of task %s were killed"
-              .formatted(status.task());
-    }
-    step.outputs.add(
-        new Source.Batch(
-            item.name(), files.stream().filter(file -> !file.name().equals(KILLED)).toList()));
+    step.addOutputs(item.name(), status, fleet);
   }
 
   /** Records small news in one call, so that no attempt finds the versions of only some steps. */

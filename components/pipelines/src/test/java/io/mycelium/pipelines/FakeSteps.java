@@ -34,6 +34,10 @@ final class FakeSteps implements Steps, TaskContext {
   final List<String> cancelled = new ArrayList<>();
   List<Entry> inputs = List.of();
   int mostOpen;
+final List<String> log = new ArrayList<>();
+
+/** Whether the node knows the option {@code stdout}. */
+boolean addsStdout = true;
 
   /** The attempt is told to stop after this many further calls. */
   int callsLeft = Integer.MAX_VALUE;
@@ -75,7 +79,8 @@ final class FakeSteps implements Steps, TaskContext {
 
   @Override
   public Resolved resolve(TaskId run, Step step) {
-    return new Resolved("1.0.0", "", "", "", 4);
+    if (!addsStdout && step.options().containsKey("stdout")) { throw new IllegalArgumentException("a step takes no option 'stdout'"); }
+return new Resolved("1.0.0", "", "", "", 4);
   }
 
   @Override
@@ -109,9 +114,11 @@ final class FakeSteps implements Steps, TaskContext {
       open.add(id);
       submitted.add(new Item(item.name(), files));
     }
-    return open.contains(id)
-        ? new Status(State.OPEN, id, true, "", List.of())
-        : Objects.requireNonNull(tasks.get(id));
+    if (open.contains(id)) { return new Status(State.OPEN, id, true, "", List.of()); }
+Status end = Objects.requireNonNull(tasks.get(id));
+List<Entry> passed = new ArrayList<>(end.outputs());
+if (step.options().containsKey("stdout")) { passed.add(file("./stdout", id)); }
+return new Status(end.state(), id, end.own(), "", passed);
   }
 
   @Override
@@ -156,7 +163,7 @@ final class FakeSteps implements Steps, TaskContext {
   public void progress(double fraction, String message) {}
 
   @Override
-  public void log(String line) {}
+  public void log(String line) { log.add(line); }
 
   @Override
   public boolean cancelled() {

@@ -1,0 +1,82 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskFailedException;
+import io.mycelium.api.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Gatherers;
+
+/**
+ * The warnings of one attempt. Clients read the field {@value #FIELD} of the task's status and
+ * result, which have size limits. The log has all warnings, with all names.
+ */
+final class Warnings {
+  static final String FIELD = "warnings";
+
+  private static final int MAX_RESULT_BYTES = TaskContext.MAX_RESULT_BYTES / 4;
+  private static final int MAX_STATUS_BYTES = TaskContext.MAX_STATUS_BYTES * 3 / 4;
+  private static final int MAX_NAMES = 10;
+
+  private final TaskContext task;
+  private final boolean strict;
+  private final List<String> texts = new ArrayList<>();
+
+  /** A problem with some items or files. */
+record Warning(String problem, List<String> names, String remedy) {
+String text() { return "%s: %s; %s".formatted(problem, Names.some(names, MAX_NAMES), remedy); }
+  }
+
+  Warnings(TaskContext task, boolean strict) {
+    this.task = task;
+    this.strict = strict;
+  }
+
+  void add(String text) {
+    texts.add(text);
+    task.log("warning: " + text);
+    task.status(Map.of(FIELD, within(MAX_STATUS_BYTES)));
+  }
+
+  void add(Warning warning) {
+    add(warning.text());
+    warning.names().stream()
+        .skip(MAX_NAMES)
+        .gather(Gatherers.windowFixed(MAX_NAMES))
+        .forEach(names -> task.log("  also: " + String.join(", ", names)));
+  }
+
+  /** The warnings for the task's result. */
+  List<String> texts() {
+    return within(MAX_RESULT_BYTES);
+  }
+
+  /** Whether the run must fail. */
+  boolean areFatal() {
+    return strict && !texts.isEmpty();
+  }
+
+  /** Throws the warnings of a strict run, if it has any. */
+  void failIfFatal() {
+    if (areFatal()) {
+      throw new TaskFailedException(
+          "strict",
+          "a strict run allows no warning: " + String.join("\n", within(MAX_STATUS_BYTES)));
+    }
+  }
+
+  private List<String> within(int maxBytes) {
+    List<String> first = new ArrayList<>();
+    int bytes = 0;
+    for (String text : texts) {
+      bytes += Json.bytes(text).length + 1;
+      if (bytes > maxBytes) {
+        first.add("'mycelium task logs %s' has further warnings".formatted(task.task()));
+        break;
+      }
+      first.add(text);
+    }
+    return first;
+  }
+}
