@@ -1,6 +1,8 @@
 package io.mycelium.cli.task;
 
 import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.Task;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Compares how two tasks have ended. */
@@ -16,15 +17,19 @@ final class RunDifferences {
   private RunDifferences() {}
 
   /** One line for each difference in the state, the result and the output files. */
-  static List<String> between(Task first, Task second, Function<Task, List<NamedFile>> outputs) {
+  static List<String> between(Task first, Task second, ApiClient client) {
     List<String> lines = new ArrayList<>();
     if (!first.state().equals(second.state())) {
       lines.add("state: %s, now %s".formatted(first.state(), second.state()));
     } else if (first.hasSucceeded() && !Arrays.equals(first.result(), second.result())) {
       lines.add("result: differs");
     }
-    Map<String, String> before = digests(outputs.apply(first));
-    Map<String, String> after = digests(outputs.apply(second));
+    // Equal lists need not be read, and those of an old task may have expired.
+    if (first.outputs().equals(second.outputs())) {
+      return lines;
+    }
+    Map<String, String> before = digests(first, client);
+    Map<String, String> after = digests(second, client);
     SortedSet<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     for (String name : names) {
@@ -37,7 +42,9 @@ final class RunDifferences {
     return lines;
   }
 
-  private static Map<String, String> digests(List<NamedFile> files) {
-    return files.stream().collect(Collectors.toMap(NamedFile::name, NamedFile::digest));
+  private static Map<String, String> digests(Task task, ApiClient client) {
+    return new FileTransfers(client)
+        .of(task.id()).expand(task.outputs()).stream()
+            .collect(Collectors.toMap(NamedFile::name, NamedFile::digest));
   }
 }

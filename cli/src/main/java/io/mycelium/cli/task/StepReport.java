@@ -18,8 +18,10 @@ import io.mycelium.fleet.routes.StepsApi.StepItemFacts;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,6 +56,7 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
       }
     }
     to.flush();
+    WarningPrinter.print(task, command.getErr());
     return task;
   }
 
@@ -73,6 +76,7 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
     Deadline end = Deadline.after(limit);
     ProgressLines lines = new ProgressLines(command.getErr(), "");
     Set<String> shown = new HashSet<>();
+    Map<String, StepFacts> last = new HashMap<>();
     while (true) {
       try {
         Task task = client.await(id, PROGRESS_EVERY);
@@ -84,10 +88,11 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
         }
         List<StepFacts> steps = task.state().equals("running") ? steps(client, id) : List.of();
         steps.stream()
-            .filter(step -> !step.state().equals("waiting"))
+            .filter(step -> !step.state().equals("waiting") || step.items() > 0)
+            .filter(step -> !step.equals(last.put(step.step(), step)))
             .map(step -> ProgressBar.of(fraction(step)) + " " + TerminalText.line(line(step)))
-            .filter(shown::add)
             .forEach(lines);
+        WarningPrinter.lines(task).filter(shown::add).forEach(lines);
         if (steps.isEmpty() || !task.reason().isEmpty()) {
           lines.accept(
               TerminalText.line(output.display().message(task.state() + " " + task.reason())));
@@ -111,7 +116,7 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
         : (double) (step.ran() + step.reused() + step.failed()) / step.items();
   }
 
-  private static List<StepFacts> steps(FleetClient client, TaskId id) {
+  static List<StepFacts> steps(FleetClient client, TaskId id) {
     return client.api().send(StepsApi.LIST_STEPS.at(id)).items().stream()
         .map(step -> step.as(StepFacts.class))
         .toList();
@@ -125,7 +130,13 @@ public record StepReport(FleetOptions fleet, OutputOptions output, CommandLine c
                 count(step.reused(), "reused"),
                 count(step.failed(), "failed"),
                 count(step.running(), "running"),
-                count(left, step.state().equals("running") ? "not started" : "not done"))
+                count(
+                    left,
+                    switch (step.state()) {
+                      case "running" -> "not started";
+                      case "waiting" -> "waiting";
+                      default -> "not done";
+                    }))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     return "%s: %s%s"

@@ -78,6 +78,11 @@ public sealed interface TaskStatusFacts extends ApiRecord {
   /** The structured status of a running attempt that has published one. */
   record Status(@Field(of = Object.class) JsonNode status) implements TaskStatusFacts {}
 
+  /** The warnings of a task that has some. */
+  record Warnings(
+      @Field("The texts in the field warnings of its JSON result or status") List<String> warnings)
+      implements TaskStatusFacts {}
+
   /** Why a failed task has failed. */
   record Failure(
       @Field("A stable code of the core or the component") String code,

@@ -345,6 +345,15 @@ final class ActorFleetCommands implements FleetCommands {
       return refused(
           Outcome.Reason.INVALID, "the new task needs another id than %s".formatted(task));
     }
+    if (registry
+        .manifest(known.body().loads().getFirst().component(), version)
+        .filter(release -> release.manifest().runsSteps())
+        .isPresent()) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s would reuse its steps instead of running them; rerun the task of each step, as 'mycelium task rerun' of version 0.4.0 or later does for a run that has succeeded"
+              .formatted(task));
+    }
     // The description has the files of the predecessors among its inputs.
     Work work = known.body().work();
     NetworkTask body =
