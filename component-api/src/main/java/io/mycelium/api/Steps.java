@@ -31,7 +31,9 @@ public interface Steps {
    *
    * @param versions a range; for {@link #start}, the version that {@link #resolve} has chosen
    * @param arguments each like {@code key=text} or {@code key:=JSON}
-   * @param options the options of a task; nodes may be given by name
+   * @param options the options of a task; nodes may be given by name. With {@code stdout=true},
+   *     {@link #start} adds the result of a task that wrote files to its outputs, as {@code
+   *     ./stdout}. Nodes before version 0.4.0 refuse that option
    * @param reuse whether earlier work is taken; if empty, only if the key covers all its inputs
    */
   record Step(

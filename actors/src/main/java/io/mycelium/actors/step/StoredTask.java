@@ -73,10 +73,15 @@ public record StoredTask(
     return first.encryption() != null;
   }
 
+  /** A result as the file {@code stdout}, which a run may ask of any of its tasks. */
+  public static TaskFile asFile(byte[] result) {
+    return TaskFile.of(StdoutFile.NAME, InlineFiles.identify(result));
+  }
+
   /** The file {@code stdout} that a task passes on if it has no output files; may be empty. */
   public static Optional<TaskFile> printed(List<TaskFile> outputs, byte[] result) {
     return outputs.stream().allMatch(file -> file.name().equals(KilledMarker.NAME))
-        ? Optional.of(TaskFile.of(StdoutFile.NAME, InlineFiles.identify(result)))
+        ? Optional.of(asFile(result))
         : Optional.empty();
   }
 }

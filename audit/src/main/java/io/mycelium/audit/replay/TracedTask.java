@@ -6,6 +6,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.step.StoredTask;
+import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.TaskId;
@@ -122,7 +123,10 @@ final class TracedTask {
         .filter(item -> item.result() != null)
         .forEach(item -> succeeded.add(item.number()));
     outputs = FileTrail.outputs(done);
-    Optional<TaskFile> printed = StoredTask.printed(outputs, done.result());
+    Optional<TaskFile> printed =
+        StepId.isOne(new TaskId(id))
+            ? Optional.of(StoredTask.asFile(done.result()))
+            : StoredTask.printed(outputs, done.result());
     encrypted = erasable ? printed.map(TaskFile::name).orElse("") : "";
     Stream.concat(lists.expand(outputs), printed.stream())
         .forEach(

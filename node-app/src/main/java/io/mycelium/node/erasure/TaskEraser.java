@@ -226,17 +226,27 @@ record TaskEraser(
 
   /**
    * A step or an item may have passed its result on as a file, which no event of its own names. Few
-   * items do, and a digest lets a reader test a guess, so theirs count only if the file exists.
+   * items and few steps with output files do, and a digest lets a reader test a guess, so theirs
+   * count only if the file exists.
    */
   private List<Digest> printed(List<TaskId> present, List<SealedWork.Task> earlier) {
-    List<Digest> ofItems = results(present, earlier, task -> JobName.ofTask(task).isPresent());
+    List<TaskReply.Description> steps = described(present, earlier, StepId::isOne);
+    Stream<Digest> ofItems =
+        described(present, earlier, task -> JobName.ofTask(task).isPresent()).stream()
+            .flatMap(task -> results(task).stream());
+    Stream<Digest> ofSteps =
+        steps.stream()
+            .flatMap(task -> Stream.ofNullable(task.result()))
+            .filter(result -> result.length > 0)
+            .map(Digest::of);
     return Stream.concat(
-            results(present, earlier, StepId::isOne).stream(), files.stored(ofItems).stream())
+            steps.stream().flatMap(task -> results(task).stream()),
+            files.stored(Stream.concat(ofItems, ofSteps).toList()).stream())
         .distinct()
         .toList();
   }
 
-  private List<Digest> results(
+  private List<TaskReply.Description> described(
       List<TaskId> present, List<SealedWork.Task> earlier, Predicate<TaskId> wanted) {
     List<Optional<TaskReply.Description>> all =
         new ArrayList<>(each(present.stream().filter(wanted).toList(), this::describe));
@@ -244,7 +254,7 @@ record TaskEraser(
         each(
             earlier.stream().filter(task -> wanted.test(task.id())).toList(),
             task -> keys.read(task.id()).flatMap(task::decrypted)));
-    return all.stream().flatMap(Optional::stream).flatMap(task -> results(task).stream()).toList();
+    return all.stream().flatMap(Optional::stream).toList();
   }
 
   private Optional<TaskReply.Description> describe(TaskId id) {

@@ -217,7 +217,8 @@ record JobQueries(
     JobPlan plan = job.plan();
     Recipe recipe = plan.recipe();
     int succeeded = job.items().succeeded();
-    int running = job.items().open().size();
+    Optional<String> wait = described.delay().isEmpty() ? Optional.empty() : whyNoneRuns(name, job);
+    int running = wait.isPresent() ? 0 : job.items().open().size();
     return Resource.of(
         name.value(),
         new JobFacts(
@@ -233,11 +234,24 @@ record JobQueries(
             job.parallel(),
             Objects.requireNonNull(job.submitted()).time(),
             job.submitter().name(),
-            job.isOpen() ? described.delay() : "",
+            job.isOpen() ? wait.orElse(described.delay()) : "",
             failures,
             recipe == null || failures == null || job.isOpen() ? null : reused(name),
             recipe == null ? null : recipe.leftOut(),
             failures == null ? null : content(plan)));
+  }
+
+  private Optional<String> whyNoneRuns(JobName name, JobState job) {
+    PlainItems reader = items(job.plan());
+    return new WaitingTasks(asking)
+        .whyNoneRuns(
+            job.items().open().stream()
+                .map(
+                    item ->
+                        job.plan().batch() > 1
+                            ? name.batch(job.plan(), item)
+                            : itemTasks.of(name, job, item, reader))
+                .map(TaskId::value));
   }
 
   private @Nullable String content(JobPlan plan) {

@@ -154,8 +154,7 @@ public final class PlannedFiles {
             .flatMap(
                 task ->
                     Stream.concat(
-                        task.outputs().stream(),
-                        StoredTask.printed(task.outputs(), task.result()).stream()))
+                        task.outputs().stream(), Stream.of(StoredTask.asFile(task.result()))))
             .toList();
   }
 }

@@ -21,22 +21,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /** Reads the steps of runs from the journal, and continues the last few readings. Calls block. */
 final class RunRecords {
   private static final int MAX_KEPT = 8;
+  private static final int ASKED_AT_ONCE = 16;
   private static final int LISTED_ITEMS = 500;
 
   private final JournalReader journal;
+  private final WaitingTasks waiting;
   private final SequencedMap<TaskId, SoftReference<Reading>> kept = new LinkedHashMap<>();
+
+  /**
+   * A step as the run has recorded it, with the number of items in each state and the open tasks.
+   */
+  private record Tally(StepsRecorded.Step step, Map<String, Integer> counts, List<String> open) {}
 
   private static final class Reading {
     private final RunSteps steps = new RunSteps();
     private long sequenceNr;
   }
 
-  RunRecords(JournalReader journal) {
+  RunRecords(JournalReader journal, WaitingTasks waiting) {
+    this.waiting = waiting;
     this.journal = journal;
   }
 
@@ -71,13 +80,14 @@ final class RunRecords {
   /** The steps of a task. A run that is stopped at once can't record that. */
   ListPage steps(TaskId run) {
     boolean isOpen = isOpen(run);
+    List<Tally> all =
+        read(run, steps -> steps.steps().stream().map(step -> tally(step, steps)).toList());
     return ListPage.of(
-        read(
-            run,
-            steps ->
-                steps.steps().stream()
-                    .map(step -> Resource.of(step.name(), facts(step, steps, isOpen)))
-                    .toList()));
+        all.stream()
+            .gather(
+                Gatherers.mapConcurrent(
+                    ASKED_AT_ONCE, tally -> Resource.of(tally.step().name(), facts(tally, isOpen))))
+            .toList());
   }
 
   private boolean isOpen(TaskId run) {
@@ -89,21 +99,36 @@ final class RunRecords {
     return task.filter(is -> is.state() instanceof TaskState.Open).isPresent();
   }
 
-  private static StepsApi.StepFacts facts(StepsRecorded.Step step, RunSteps steps, boolean isOpen) {
+  private static Tally tally(StepsRecorded.Step step, RunSteps steps) {
     Map<String, Integer> counts = new HashMap<>();
     steps.items(step.name()).forEach(item -> counts.merge(item.state(), 1, Integer::sum));
+    return new Tally(
+        step,
+        counts,
+        steps.items(step.name()).stream()
+            .filter(item -> item.state().equals("running"))
+            .map(StepsRecorded.Item::task)
+            .toList());
+  }
+
+  /** The record has each submitted task as running, so the tasks are asked whether they wait. */
+  private StepsApi.StepFacts facts(Tally tally, boolean isOpen) {
+    StepsRecorded.Step step = tally.step();
+    Map<String, Integer> counts = tally.counts();
+    Optional<String> wait = isOpen ? waiting.whyNoneRuns(tally.open().stream()) : Optional.empty();
+    String state = wait.isPresent() ? "waiting" : step.state();
     return new StepsApi.StepFacts(
         step.name(),
         step.needs(),
         step.release(),
         step.operation(),
-        !isOpen && step.state().matches("waiting|running") ? "stopped" : step.state(),
+        !isOpen && state.matches("waiting|running") ? "stopped" : state,
         step.items(),
         counts.getOrDefault("ran", 0),
         counts.getOrDefault("reused", 0),
         counts.getOrDefault("failed", 0),
-        isOpen ? counts.getOrDefault("running", 0) : 0,
-        step.reason());
+        isOpen && wait.isEmpty() ? tally.open().size() : 0,
+        wait.orElse(step.reason()));
   }
 
   /** A page of the items of a step, from a position among all of them. */

@@ -41,6 +41,9 @@ final class StepAdmission {
   /** A step is checked again after this time, and so follows tokens, settings and withdrawals. */
   private static final Duration VALID = Duration.ofSeconds(2);
 
+  /** The option of a step that is none of its tasks; see {@link Steps.Step}. */
+  static final String STDOUT = "stdout";
+
   private final NodeContext context;
   private final Launches launches;
   private final Map<Asked, Admitted> recent = new ConcurrentHashMap<>();
@@ -172,7 +175,8 @@ final class StepAdmission {
     TaskOptionTable.all().forEach(option -> known.put(option.name(), option));
     known.keySet().removeAll(Set.of("after", "after-job", "at", "batch", "offline", "reuse"));
     Map<String, String> options = new HashMap<>(step.options());
-    for (String name : step.options().keySet()) {
+    options.remove(STDOUT, "true");
+    for (String name : List.copyOf(options.keySet())) {
       TaskOption<?> option = known.get(name);
       if (option == null) {
         throw new IllegalArgumentException(

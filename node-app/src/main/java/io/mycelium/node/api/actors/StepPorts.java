@@ -38,6 +38,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -66,7 +67,7 @@ public final class StepPorts {
     this.shared = launches.shared();
     this.files = launches.admission().files();
     this.admission = new StepAdmission(ports.context(), launches);
-    this.records = new RunRecords(ports.context().journal());
+    this.records = new RunRecords(ports.context().journal(), new WaitingTasks(ports.asking()));
     ports
         .regions()
         .spread(
@@ -131,8 +132,7 @@ public final class StepPorts {
     return List.copyOf(all.subList(0, count));
   }
 
-  private static Steps.Status status(
-      Launch launch, String task, boolean own, List<TaskFile> outputs) {
+  private static Steps.Status status(Launch launch, String task, boolean own, List<Entry> outputs) {
     Steps.State state =
         switch (launch.status()) {
           case DELAYED -> Steps.State.NEW;
@@ -140,7 +140,7 @@ public final class StepPorts {
           case SUCCEEDED -> Steps.State.SUCCEEDED;
           case FAILED -> Steps.State.FAILED;
         };
-    return new Steps.Status(state, task, own, launch.reason(), ListedFiles.entries(outputs));
+    return new Steps.Status(state, task, own, launch.reason(), outputs);
   }
 
   private final class Port implements Steps {
@@ -274,13 +274,20 @@ public final class StepPorts {
         return status(Launches.refused(e), "", false, List.of());
       }
       StoredTask task = found.events();
-      List<TaskFile> outputs = List.of();
+      List<Entry> outputs = List.of();
       if (task != null && task.hasSucceeded()) {
         byte[] result = task.isErasable() ? shared.describe(found.task()).result() : task.result();
         if (result == null) {
           return status(Launch.delayed("the earlier task is erased"), "", false, outputs);
         }
-        outputs = FollowedJobs.passedOn(task.outputs(), result, files);
+        outputs =
+            new ArrayList<>(
+                ListedFiles.entries(FollowedJobs.passedOn(task.outputs(), result, files)));
+        if (step.options().containsKey(StepAdmission.STDOUT)
+            && StoredTask.printed(task.outputs(), result).isEmpty()) {
+          files.write(List.of(result));
+          outputs.add(StoredTask.asFile(result).entry().named("./stdout"));
+        }
       }
       return status(found.launch(), found.task().value(), found.isOwn(), outputs);
     }
@@ -332,7 +339,7 @@ public final class StepPorts {
                                   : Launch.failed("see its task"),
                               task.task().value(),
                               false,
-                              outputs(task))))
+                              ListedFiles.entries(outputs(task)))))
               .toList());
     }
 
