@@ -127,6 +127,20 @@ class PipelineTest(FleetTest):
             [step] = json.loads(plan)["items"]
             self.assertEqual((step["would-run"], step["reused"]), (0, 2))
 
+    def test_left_out_folder_is_a_warning_and_fails_a_strict_run(self):
+        self.write("in/full/a", "content")
+        (self.work / "in/empty").mkdir()
+        file = self.write("p.yaml", "steps: {twin: {run: probe/copy, each: input/in/*/}}")
+
+        run = self.fleet.pipeline(file, files=iter([self.work / "in"]))
+        with self.assertLogs("mycelium") as log:
+            run.result(LIMIT)
+            with self.raises(FailedError, "strict", "in/empty"):
+                self.fleet.pipeline(file, files=self.work / "in", strict=True).result(LIMIT)
+
+        self.assertIn("in/empty", log.output[0])
+        self.assertIn("in/empty", run.warnings()[0])
+
     def test_failure_has_the_log_of_the_step(self):
         run = self.fleet.pipeline(self.write("p.yaml", "steps: {load: {run: probe/fail}}"))
         with self.raises(FailedError, "step-failed", "load (task ", "| no such column"):

@@ -10,7 +10,7 @@ from ._api import LOG, Api, concerning, route
 from ._bodies import Args, Option, checked_id, encode_input, encode_options, pages, value_items
 from ._credentials import Json, Token
 from ._errors import RefusedError, UndecidedError
-from ._inputs import Paths, StrPath, job_inputs, local_path, task_inputs
+from ._inputs import Paths, StrPath, empty_folders, job_inputs, local_path, path_list, task_inputs
 from ._job import Job
 from ._progress import Meter, Progress, is_interactive
 from ._task import ENDED, Task
@@ -157,20 +157,32 @@ class Fleet:
             return self._start_job(job, work, items)
 
     def pipeline(
-        self, file: StrPath, *, files: Paths = (), id: str | None = None, dry_run: bool = False
+        self,
+        file: StrPath,
+        *,
+        files: Paths = (),
+        id: str | None = None,
+        dry_run: bool = False,
+        strict: bool = False,
     ) -> Task:
         """Starts the pipeline in a YAML file, with `files` as its source `input`.
 
         The outputs of the task are those of the pipeline. With `dry_run` no step starts, and the
-        task's result says in JSON which would run, and why.
+        task's result says in JSON which would run, and why. A wait logs the run's warnings, as when
+        a source leaves out items; with `strict`, they fail the run.
         """
         try:
             text = read_text(local_path(file))
         except UnicodeDecodeError as e:
             raise RefusedError(f"{file} is not valid {e.encoding}; save it as UTF-8") from None
         operation = "plan" if dry_run else "run"
+        paths = path_list(files)
+        extras = {"strict": bool(strict), "empty-folders": empty_folders(paths)}
+        args = {"text": text} | {name: value for name, value in extras.items() if value}
+        # An older runner would ignore the field.
+        versions = "[0.2.0,)" if strict else "*"
         try:
-            return self.submit("pipelines", operation, {"text": text}, files=files, id=id)
+            return self.submit("pipelines", operation, args, files=paths, id=id, versions=versions)
         except RefusedError as e:
             if e.code != "not-found":
                 raise

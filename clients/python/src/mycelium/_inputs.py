@@ -15,6 +15,8 @@ StrPath = str | os.PathLike[str]
 Paths = StrPath | Iterable[StrPath]
 
 _MAX_FILE_BYTES = 10 << 30
+# The names travel in a task's input, which has a size limit.
+_MAX_EMPTY_FOLDERS = 50
 
 
 def local_path(given: StrPath) -> Path:
@@ -23,10 +25,26 @@ def local_path(given: StrPath) -> Path:
     return path.expanduser() if path.parts[:1] == ("~",) else path
 
 
+def path_list(paths: Paths) -> list[StrPath]:
+    return [paths] if isinstance(paths, str | os.PathLike) else list(paths)
+
+
+def empty_folders(paths: list[StrPath]) -> list[str]:
+    """The outermost visible empty folders, which an upload leaves out, as a task would see them."""
+    names = (
+        found.relative_to(path.parent).as_posix()
+        for path in map(_absolute, filter(os.fspath, paths))
+        for found in islice(_walk(path, frozenset(), with_empty=True), MAX_FILES + 1)
+        if found.is_dir()
+    )
+    visible = sorted(name for name in names if "/." not in name)
+    return sorted(visible, key=lambda name: name.count("/"))[:_MAX_EMPTY_FOLDERS]
+
+
 def task_inputs(paths: Paths) -> dict[str, Path]:
     """A file keeps its last name, and the files of a folder their paths from its name on."""
     files: dict[str, Path] = {}
-    for given in [paths] if isinstance(paths, str | os.PathLike) else paths:
+    for given in path_list(paths):
         if not os.fspath(given):
             raise RefusedError("a path is empty; name a file or a folder")
         path = _absolute(given)
@@ -97,14 +115,14 @@ def _loop(link: Path) -> RefusedError:
     return RefusedError(f"the link {link} leads to a folder that holds it; remove the link")
 
 
-def _walk(path: Path, above: frozenset[Path]) -> Iterator[Path]:
-    if not path.is_dir():
+def _walk(path: Path, above: frozenset[Path], *, with_empty: bool = False) -> Iterator[Path]:
+    if not path.is_dir() or (with_empty and not any(path.iterdir())):
         yield path
     elif (real := path.resolve()) in above:
         raise _loop(path)
     else:
         for child in path.iterdir():
-            yield from _walk(child, above | {real})
+            yield from _walk(child, above | {real}, with_empty=with_empty)
 
 
 def _checked(files: dict[str, Path]) -> dict[str, Path]:

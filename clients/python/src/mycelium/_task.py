@@ -5,7 +5,7 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from ._api import Api, concerning, route
+from ._api import LOG, Api, concerning, route
 from ._credentials import Json
 from ._deadline import Deadline
 from ._errors import FailedError, RefusedError, WaitTimeoutError
@@ -14,6 +14,7 @@ from ._inputs import StrPath, local_path
 from ._logs import follow_log, log_end, read_log
 from ._outputs import Outputs
 from ._progress import Listener, Meter
+from ._text import printable
 
 ENDED = ("succeeded", "failed", "cancelled")
 
@@ -35,6 +36,7 @@ class Task:
         self._api = api
         self._listener = listener
         self._success = facts if facts and facts["state"] == "succeeded" else None
+        self._warned: set[str] = set()
 
     def __repr__(self) -> str:
         return f"<Task {self.id}>"
@@ -92,6 +94,10 @@ class Task:
         """The steps of a pipeline by name, each with "state", "ran", "reused" and "failed"."""
         return self._steps(None)
 
+    def warnings(self) -> list[str]:
+        """The warnings so far, such as the items that a source of a pipeline leaves out."""
+        return list(self.facts().get("warnings", []))
+
     def cancel(self) -> bool:
         """Asks the task to stop, also if it runs. False if it has succeeded or failed before."""
         try:
@@ -114,6 +120,7 @@ class Task:
             wait = min(deadline.left(), 1 if self._listener else _WAIT_SECONDS)
             target = route("tasks", self.id, wait=f"{int(wait * 1000)}ms")
             facts: Json = self._api.get(target, deadline)["facts"]
+            self._warn(facts)
             if self._listener:
                 meter.report(*self._progress(facts, deadline), is_last=facts["state"] in ENDED)
             if facts["state"] == "succeeded":
@@ -130,7 +137,14 @@ class Task:
             else:
                 # A busy node answers without waiting.
                 deadline.pause(pace.left())
+        self._warn(self._success)
         return self._success
+
+    def _warn(self, facts: Json) -> None:
+        for text in facts.get("warnings", []):
+            if text not in self._warned:
+                self._warned.add(text)
+                LOG.warning("task %s: %s", self.id, printable(text))
 
     def _progress(self, facts: Json, deadline: Deadline) -> tuple[int, int, str]:
         steps = self._steps(deadline) if _is_pipeline(facts) else {}
@@ -138,7 +152,9 @@ class Task:
             part = 1 if facts["state"] == "succeeded" else facts.get("progress", 0)
             return int(part * 100), 100, _state(facts)
         ended = {name: s["ran"] + s["reused"] + s["failed"] for name, s in steps.items()}
-        counts = ", ".join(f"{name} {ended[name]}/{s['items']}" for name, s in steps.items())
+        counts = ", ".join(
+            f"{name} {ended[name]}/{step['items']}{_waiting(step)}" for name, step in steps.items()
+        )
         return sum(ended.values()), sum(step["items"] for step in steps.values()), counts
 
     def _outputs(self, timeout: float | None, *, partial: bool) -> Outputs:
@@ -166,6 +182,10 @@ class Task:
 def _state(facts: Json) -> str:
     reason = facts.get("reason", "").partition("\n")[0]
     return f"{facts['state']} ({reason})" if reason else str(facts["state"])
+
+
+def _waiting(step: Json) -> str:
+    return f" {_state(step)}" if step["state"] == "waiting" and step["reason"] else ""
 
 
 def _is_pipeline(facts: Json) -> bool:

@@ -2,6 +2,7 @@ package io.mycelium.actors.job;
 
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskWarnings;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureCode;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,12 @@ public record Launch(Status status, String reason, @Nullable Shared shared) {
   public static Launch of(TaskReply.Description task) {
     return switch (task.phase()) {
       case SUBMITTED, PLACED, PREPARING, RUNNING, CANCELLING -> OPEN;
-      case SUCCEEDED -> new Launch(Status.SUCCEEDED, "");
+      case SUCCEEDED ->
+          new Launch(
+              Status.SUCCEEDED,
+              TaskWarnings.of(task).isEmpty()
+                  ? ""
+                  : "it has warnings; see 'mycelium describe task %s'".formatted(task.task()));
       // The message of an erasable task must stay out of the events of its job or schedule.
       case FAILED ->
           failed(

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskWarnings;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.option.TaskOptionTable;
@@ -118,6 +119,10 @@ public final class TaskView {
           shown.with(
               new TaskStatusFacts.Ran(
                   task.body().loads().getFirst().component() + "@" + task.version()));
+    }
+    List<String> warnings = TaskWarnings.of(task);
+    if (!warnings.isEmpty()) {
+      shown = shown.with(new TaskStatusFacts.Warnings(warnings));
     }
     if (task.result() == null) {
       return shown;

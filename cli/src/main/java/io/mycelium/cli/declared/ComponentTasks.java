@@ -11,6 +11,7 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.LocalInputs;
 import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.cli.task.Unfinished;
+import io.mycelium.cli.task.WarningPrinter;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.extension.Scope;
@@ -80,6 +81,7 @@ record ComponentTasks(
       }
       task = await(id, step.input().containsValue("{timeout}"));
     }
+    WarningPrinter.print(task, command.commandLine().getErr());
     return result(task);
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.cli.declared;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.cli.task.EmptyFolders;
 import io.mycelium.cli.task.InputFile;
 import io.mycelium.cli.task.StepReport;
 import io.mycelium.distribution.TextFile;
@@ -124,6 +125,9 @@ final class DeclaredCommand extends FleetCommand {
           }
           value(option, given).ifPresent(value -> scope.with(option.field(), value));
         });
+    if (!inputs.isEmpty()) {
+      scope.with("empty-folders", EmptyFolders.in(inputs));
+    }
     ComponentTasks tasks =
         new ComponentTasks(extension, fleet, fleet.client(), spec(), limit, inputs);
     String text = new Interpreter(tasks, fleet, output, scope, files).run(command.steps());

@@ -27,7 +27,8 @@ public final class Table {
   private static final Set<String> RELATIVE = Set.of("last-used", "retention-ends");
 
   /** Facts that keep their line breaks in a description. */
-  private static final Set<String> MULTILINE = Set.of("reason", "input", "result", "operations");
+  private static final Set<String> MULTILINE =
+      Set.of("reason", "input", "result", "operations", "warnings");
 
   /** Lists of objects that are shown as a small table. */
   private static final Set<String> NESTED =
@@ -90,6 +91,9 @@ public final class Table {
     }
     if (NESTED.contains(key) && value.path(0).isObject()) {
       return nested(value, display);
+    }
+    if (key.equals("warnings") && value.path(0).isTextual()) {
+      return value.valueStream().map(JsonNode::asText).collect(Collectors.joining("\n"));
     }
     if (key.equals("operations") && value.valueStream().anyMatch(JsonNode::isObject)) {
       return value.propertyStream().map(Table::operation).collect(Collectors.joining("\n"));

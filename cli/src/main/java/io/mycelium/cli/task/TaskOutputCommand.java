@@ -103,6 +103,7 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     if (result || stdout) {
       return printResult(client, task);
     }
+    WarningPrinter.print(task, err());
     String done = FileOptions.fetch(client, fleet, task, into, err());
     done(task.json(), done);
     if (!task.hasSucceeded()) {

@@ -1,11 +1,11 @@
 package io.mycelium.pipelines;
 
-import java.util.stream.Stream;
-import java.util.regex.Matcher;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 
 /**
  * A pattern for the names of files. A wildcard matches no dot at the beginning of a name.
@@ -20,11 +20,12 @@ record Glob(String text, Pattern pattern, String base, boolean ofFolders) {
   private static final String VISIBLE = "(?!\\.)";
   private static final int MAX_STARS = 8;
 
-/** A list of names in braces, in a part without wildcards. A list of extensions is none. */
-private static final Pattern NAMES = Pattern.compile("((?:.*/)?[^/*?.{]*)\\{([^/*?\\[\\]{}]+)}([^/*?{}]*(?:/.*)?)");
+  /** A list of names in braces, in a part without wildcards. A list of extensions is none. */
+  private static final Pattern NAMES =
+      Pattern.compile("((?:.*/)?[^/*?.{]*)\\{([^/*?\\[\\]{}]+)}([^/*?{}]*(?:/.*)?)");
 
-/** The folders up to the last one with a star. */
-private static final Pattern FOLDERS = Pattern.compile(".*\\*[^/]*/");
+  /** The folders up to the last one with a star. */
+  private static final Pattern FOLDERS = Pattern.compile(".*\\*[^/]*/");
 
   /** Knows {@code *}, {@code **}, {@code ?}, {@code [a-z]} and <code>{a,b}</code>. */
   static Glob of(String text) {
@@ -92,27 +93,40 @@ private static final Pattern FOLDERS = Pattern.compile(".*\\*[^/]*/");
   }
 
   /** The pattern for the last name of a file; empty if the glob takes whole folders. */
-String lastPart() { return text.substring(text.lastIndexOf('/') + 1); }
+  String lastPart() {
+    return text.substring(text.lastIndexOf('/') + 1);
+  }
 
-/** The folders that should each have a match, such as <code>*&#47;</code> of <code>*&#47;n</code>. */
-Optional<Glob> folders() {
-Matcher folders = FOLDERS.matcher(text);
-return folders.lookingAt() && !folders.group().contains("**") ? ifValid(folders.group()) : Optional.empty();
-}
+  /**
+   * The folders that should each have a match, such as <code>*&#47;</code> of <code>*&#47;n</code>.
+   */
+  Optional<Glob> folders() {
+    Matcher folders = FOLDERS.matcher(text);
+    return folders.lookingAt() && !folders.group().contains("**")
+        ? ifValid(folders.group())
+        : Optional.empty();
+  }
 
-/** A glob for each name that this one lists, as in <code>{a,b}.csv</code>. */
-List<Glob> alternatives() {
-Matcher list = NAMES.matcher(text);
-return list.matches() ? Stream.of(list.group(2).split(",", -1)).flatMap(name -> ifValid(list.group(1) + name + list.group(3)).stream()).toList() : List.of();
-}
+  /** A glob for each name that this one lists, as in <code>{a,b}.csv</code>. */
+  List<Glob> alternatives() {
+    Matcher list = NAMES.matcher(text);
+    return list.matches()
+        ? Stream.of(list.group(2).split(",", -1))
+            .flatMap(name -> ifValid(list.group(1) + name + list.group(3)).stream())
+            .toList()
+        : List.of();
+  }
 
-private static Optional<Glob> ifValid(String text) {
-try { return Optional.of(of(text)); } catch (IllegalArgumentException _) {
-// A piece of a valid glob may have an open bracket or an empty part.
-return Optional.empty(); }
-}
+  private static Optional<Glob> ifValid(String text) {
+    try {
+      return Optional.of(of(text));
+    } catch (IllegalArgumentException _) {
+      // A piece of a valid glob may have an open bracket or an empty part.
+      return Optional.empty();
+    }
+  }
 
-/**
+  /**
    * The file if it matches, or else the first of its folders that does.
    *
    * @param within the shortest folder that counts; empty for any

@@ -43,7 +43,8 @@ record NearMisses(Glob glob) {
             : Stream.concat(suffixes(deeper), prefixes).map(this::joined);
     return Stream.concat(Stream.of(item), similar)
         .anyMatch(
-            name -> files.stream().anyMatch(file -> glob.match(name + "/" + file, name).isPresent()));
+            name ->
+                files.stream().anyMatch(file -> glob.match(name + "/" + file, name).isPresent()));
   }
 
   /** The parts of a name below the glob's base, without leading dots; none for a literal glob. */

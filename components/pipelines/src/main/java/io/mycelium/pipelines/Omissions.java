@@ -1,6 +1,5 @@
 package io.mycelium.pipelines;
 
-import java.util.function.Predicate;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.TaskContext;
 import io.mycelium.pipelines.Source.Batch;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,7 +68,8 @@ final class Omissions {
 
   /** The same for the inputs of a run. */
   static List<Warning> ofInputs(
-      List<Source> sources, List<Batch> inputs, List<String> emptyFolders) { Omissions omissions = new Omissions(sources, inputs, emptyFolders);
+      List<Source> sources, List<Batch> inputs, List<String> emptyFolders) {
+    Omissions omissions = new Omissions(sources, inputs, emptyFolders);
     sources.forEach(omissions::check);
     if (sources.stream().noneMatch(Source::partial)) {
       omissions.checkUnread();
@@ -82,7 +83,7 @@ final class Omissions {
       return;
     }
     checkAlternatives(source);
-    
+
     if (files.getFirst().item().isEmpty()) {
       source.glob().folders().ifPresent(folders -> checkFolders(source, folders));
       checkFiles(source, _ -> true);

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param steps each after those that it reads
  * @param outputs the files of the run
  * @param warnings about values that may not mean what they seem to, each with its line and a remedy
+ * @param strict whether a warning fails every run
  */
-record Pipeline(String name, List<Step> steps, List<Source> outputs, List<String> warnings) {
+record Pipeline(
+    String name, List<Step> steps, List<Source> outputs, List<String> warnings, boolean strict) {
   /**
    * A step.
    *

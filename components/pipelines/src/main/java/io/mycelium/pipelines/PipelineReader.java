@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and checks the text of a pipeline. Pure. */
 final class PipelineReader {
-  static final List<String> FIELDS = List.of("pipeline", "steps", "outputs");
+  static final List<String> FIELDS = List.of("pipeline", "steps", "outputs", "strict");
   static final List<String> STEP_FIELDS =
       List.of("run", "versions", "files", "each", "with", "options", "parallel", "reuse");
 
@@ -64,7 +64,8 @@ final class PipelineReader {
         name == null ? "unnamed" : name(name.text(), name),
         List.copyOf(sorted.values()),
         outputs,
-        List.copyOf(warnings));
+        List.copyOf(warnings),
+        fields.containsKey("strict") && flag(fields.get("strict")));
   }
 
   private static boolean isJson(String text) {

@@ -1,6 +1,5 @@
 package io.mycelium.pipelines;
 
-import java.util.HashMap;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.FileLists;
@@ -9,9 +8,9 @@ import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskFailedException;
 import io.mycelium.api.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +30,7 @@ public final class Pipelines implements Component {
   public byte[] run(TaskContext task) throws IOException, InterruptedException {
     ComponentContext node = Objects.requireNonNull(context);
     Request request = Request.read(task.input());
-String name = request.pipeline().name();
+    String name = request.pipeline().name();
     Fleet fleet = new Fleet(node.steps(), task);
     try {
       return Json.bytes(
@@ -52,15 +51,15 @@ String name = request.pipeline().name();
     }
   }
 
-  
-
   private static Map<String, Object> check(Request request, Fleet fleet) {
     Runner runner = new Runner(request, fleet, true, _ -> "");
     return Map.of(
         "name",
         request.pipeline().name(),
         "steps",
-        runner.steps().stream().map(run -> run.step.name()).toList(), Warnings.FIELD, runner.warnings());
+        runner.steps().stream().map(run -> run.step.name()).toList(),
+        Warnings.FIELD,
+        runner.warnings());
   }
 
   private static Map<String, Object> plan(Request request, Fleet fleet, EarlierRun earlier) {
@@ -81,11 +80,13 @@ String name = request.pipeline().name();
       Object count =
           changing.isEmpty() ? run.ran : run.ran == 0 ? "not known yet" : "at least " + run.ran;
       rows.add(
-          new HashMap<>(Map.of("name", run.step.name(), "would-run", count, "reused", run.reused, "why", why)));
+          new HashMap<>(
+              Map.of(
+                  "name", run.step.name(), "would-run", count, "reused", run.reused, "why", why)));
     }
     // The command prints only the rows as JSON.
-rows.getLast().put(Warnings.FIELD, runner.warnings());
-return Map.of("items", rows, Warnings.FIELD, runner.warnings());
+    rows.getLast().put(Warnings.FIELD, runner.warnings());
+    return Map.of("items", rows, Warnings.FIELD, runner.warnings());
   }
 
   private static Map<String, Object> run(Request request, Fleet fleet, EarlierRun earlier)
@@ -101,24 +102,28 @@ return Map.of("items", rows, Warnings.FIELD, runner.warnings());
     }
     Files.write(fleet.task().outputs().resolve(Steps.OUTPUTS), FileLists.encode(runner.outputs()));
     return Map.of(
-        "pipeline", request.pipeline().name(),
-        Warnings.FIELD, runner.warnings(),
-"ran", runner.steps().stream().mapToInt(run -> run.ran).sum(),
-        "reused", runner.steps().stream().mapToInt(run -> run.reused).sum(),
+        "pipeline",
+        request.pipeline().name(),
+        Warnings.FIELD,
+        runner.warnings(),
+        "ran",
+        runner.steps().stream().mapToInt(run -> run.ran).sum(),
+        "reused",
+        runner.steps().stream().mapToInt(run -> run.reused).sum(),
         "steps",
-            runner.steps().stream()
-                .map(
-                    run ->
-                        Map.of(
-                            "step",
-                            run.step.name(),
-                            "ran",
-                            run.ran,
-                            "reused",
-                            run.reused,
-                            "why",
-                            run.reason))
-                .toList());
+        runner.steps().stream()
+            .map(
+                run ->
+                    Map.of(
+                        "step",
+                        run.step.name(),
+                        "ran",
+                        run.ran,
+                        "reused",
+                        run.reused,
+                        "why",
+                        run.reason))
+            .toList());
   }
 
   private static String summary(StepRun run) {

@@ -23,7 +23,7 @@ record Request(Pipeline pipeline, boolean strict, List<String> emptyFolders) {
                 : new String(input, StandardCharsets.UTF_8));
     return new Request(
         pipeline,
-        fields.get("strict") instanceof Boolean strict && strict,
+        pipeline.strict() || (fields.get("strict") instanceof Boolean strict && strict),
         fields.get("empty-folders") instanceof List<?> names
             ? names.stream().map(String::valueOf).toList()
             : List.of());

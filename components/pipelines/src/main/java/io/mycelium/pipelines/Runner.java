@@ -1,6 +1,5 @@
 package io.mycelium.pipelines;
 
-import java.util.stream.Stream;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.Steps;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a run, on one thread. A failure stops new tasks, and lets the open ones end. */
@@ -26,44 +26,49 @@ final class Runner {
   private static final Duration RECORD_EVERY = Duration.ofSeconds(1);
   private static final int MAX_STARTED_AT_ONCE = 100;
 
-  
-
   private final Pipeline pipeline;
   private final List<String> emptyFolders;
-private final Warnings warnings;
-private final Fleet fleet;
+  private final Warnings warnings;
+  private final Fleet fleet;
   private final boolean dryRun;
   private final Function<StepRun, String> changes;
   private final Map<String, StepRun> steps = new LinkedHashMap<>();
   private final Set<String> ownOpen = new HashSet<>();
   private final Set<String> counted = new HashSet<>();
   private final Set<String> checked = new HashSet<>();
-private List<Source.Batch> inputs = List.of();
+  private List<Source.Batch> inputs = List.of();
   private @Nullable TaskFailedException failure;
   private Deadline nextRecord = Deadline.now();
 
   /** Resolves all steps; {@code changes} says what differs from the run before, if it knows. */
   Runner(Request request, Fleet fleet, boolean dryRun, Function<StepRun, String> changes) {
-this.pipeline = request.pipeline();
-this.emptyFolders = request.emptyFolders();
-this.warnings = new Warnings(fleet.task(), request.strict());
+    this.pipeline = request.pipeline();
+    this.emptyFolders = request.emptyFolders();
+    this.warnings = new Warnings(fleet.task(), request.strict());
     this.fleet = fleet;
     this.dryRun = dryRun;
     this.changes = changes;
     for (Pipeline.Step step : pipeline.steps()) {
       boolean wantsStdout = readersOf(step.name()).stream().anyMatch(Source::namesStdout);
-steps.put(step.name(), StepRun.resolve(step, fleet, wantsStdout));
-}
-warnings.failIfFatal();
-}
+      steps.put(step.name(), StepRun.resolve(step, fleet, wantsStdout));
+    }
+    pipeline.warnings().forEach(warnings::add);
+    warnings.failIfFatal();
+  }
 
-private List<Source> readersOf(String name) {
-return Stream.concat(pipeline.steps().stream().flatMap(step -> step.sources().stream()), pipeline.outputs().stream()).filter(source -> source.step().equals(name)).toList();
-}
+  private List<Source> readersOf(String name) {
+    return Stream.concat(
+            pipeline.steps().stream().flatMap(step -> step.sources().stream()),
+            pipeline.outputs().stream())
+        .filter(source -> source.step().equals(name))
+        .toList();
+  }
 
-List<String> warnings() { return warnings.texts(); }
+  List<String> warnings() {
+    return warnings.texts();
+  }
 
-Collection<StepRun> steps() {
+  Collection<StepRun> steps() {
     return steps.values();
   }
 
@@ -89,7 +94,7 @@ Collection<StepRun> steps() {
     if (failure != null) {
       throw failure;
     }
-warnings.failIfFatal();
+    warnings.failIfFatal();
   }
 
   /** The outputs of a run that has succeeded, or lists of them. */
@@ -105,21 +110,31 @@ warnings.failIfFatal();
       var _ = Source.gather(step.files().stream().filter(isInput).toList(), this::outputsOf);
       Optional.ofNullable(step.each())
           .filter(isInput)
-          .ifPresent(each -> each.requireMatch(each.items(inputs.getFirst()).size(), inputs)); }
-Omissions.ofInputs(readersOf(Source.INPUT), inputs, emptyFolders).forEach(warnings::add);
-warnings.failIfFatal();
-}
+          .ifPresent(each -> each.requireMatch(each.items(inputs.getFirst()).size(), inputs));
+    }
+    Omissions.ofInputs(readersOf(Source.INPUT), inputs, emptyFolders).forEach(warnings::add);
+    warnings.failIfFatal();
+  }
 
-/** Warns of the gaps in a step's outputs once they are complete, before any step gathers them. */
-private void checkOutputs(StepRun step) {
-String name = step.step.name();
-if (step.hasSucceeded() && checked.add(name)) {
-Omissions.ofStep(readersOf(name), step.outputs).forEach(warnings::add);
-if (!step.killed.isEmpty()) {
-warnings.add(new Warnings.Warning("the outputs of step %s may be incomplete, since processes of these tasks were killed".formatted(name), step.killed, "let the program wait for the processes that it starts"));
-}}}
+  /** Warns of the gaps in a step's outputs once they are complete, before any step gathers them. */
+  private void checkOutputs(StepRun step) {
+    String name = step.step.name();
+    if (step.hasSucceeded() && checked.add(name)) {
+      Omissions.ofStep(readersOf(name), step.outputs).forEach(warnings::add);
+      if (!step.killed.isEmpty()) {
+        warnings.add(
+            new Warnings.Warning(
+                "the outputs of step %s may be incomplete, since processes of these tasks were killed"
+                    .formatted(name),
+                step.killed,
+                "let the program wait for the processes that it starts"));
+      }
+    }
+  }
 
-private boolean mayStart() { return failure == null && !warnings.areFatal(); }
+  private boolean mayStart() {
+    return failure == null && !warnings.areFatal();
+  }
 
   private List<Source.Batch> outputsOf(String step) {
     return step.equals(Source.INPUT) ? inputs : Objects.requireNonNull(steps.get(step)).outputs;
@@ -138,7 +153,7 @@ private boolean mayStart() { return failure == null && !warnings.areFatal(); }
           step.read(this::isWhole, this::outputsOf, fleet);
           advanced |= start(step);
         }
-checkOutputs(step);
+        checkOutputs(step);
       } catch (TaskFailedException e) {
         fail(step, e);
       } catch (IllegalArgumentException e) {
@@ -147,8 +162,7 @@ checkOutputs(step);
     }
     List<String> open =
         steps.values().stream().flatMap(step -> step.open.keySet().stream()).distinct().toList();
-    boolean waits =
-        mayStart() && steps.values().stream().anyMatch(step -> !step.waiting.isEmpty());
+    boolean waits = mayStart() && steps.values().stream().anyMatch(step -> !step.waiting.isEmpty());
     if (!open.isEmpty()) {
       boolean canStart =
           steps.values().stream().anyMatch(step -> step.room() > 0 && !step.waiting.isEmpty());
@@ -246,9 +260,9 @@ checkOutputs(step);
         for (Steps.Item item :
             Objects.requireNonNullElse(step.open.remove(status.task()), List.<Steps.Item>of())) {
           if (own && step.lacksStdout(status)) {
-step.mark(item.name(), status.task(), "ran");
-step.waiting.addFirst(item);
-} else if (own) {
+            step.mark(item.name(), status.task(), "ran");
+            step.waiting.addFirst(item);
+          } else if (own) {
             ended(step, item, status, true);
           } else {
             step.waiting.addFirst(item);

@@ -1,9 +1,5 @@
 package io.mycelium.pipelines;
 
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
-import java.util.Optional;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
@@ -13,8 +9,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Some outputs of a step, or some inputs of the run.
@@ -27,27 +27,32 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
   static final String INPUT = "input";
 
   /** Begins a partial source. */
-static final String SOME = "some ";
+  static final String SOME = "some ";
 
-/** The name of a task's standard output as a file. */
-static final String STDOUT = "stdout";
+  /** The name of a task's standard output as a file. */
+  static final String STDOUT = "stdout";
 
-private static final Pattern NAMES_STDOUT = Pattern.compile("(.*[{,*])?stdout([,}*].*)?");
-private static final int MAX_SHOWN = 3;
+  private static final Pattern NAMES_STDOUT = Pattern.compile("(.*[{,*])?stdout([,}*].*)?");
+  private static final int MAX_SHOWN = 3;
 
-Source(String step, Glob glob, String folder, Field at) { this(step, glob, folder, at, false); }
+  Source(String step, Glob glob, String folder, Field at) {
+    this(step, glob, folder, at, false);
+  }
 
-/**
- * The files of one task, under their own names.
- *
- * @param item empty outside of a fan-out
- * @param printed the standard output, if a source names it and it is not among the files
- */
-record Batch(String item, List<Entry> files, @Nullable Entry printed) {
-Batch(String item, List<Entry> files) { this(item, files, null); }
+  /**
+   * The files of one task, under their own names.
+   *
+   * @param item empty outside of a fan-out
+   * @param printed the standard output, if a source names it and it is not among the files
+   */
+  record Batch(String item, List<Entry> files, @Nullable Entry printed) {
+    Batch(String item, List<Entry> files) {
+      this(item, files, null);
+    }
 
-List<Entry> all() { return printed == null ? files : Stream.concat(files.stream(), Stream.of(printed)).toList(); }
-
+    List<Entry> all() {
+      return printed == null ? files : Stream.concat(files.stream(), Stream.of(printed)).toList();
+    }
 
     String nameOf(Entry file) {
       return item.isEmpty() ? file.name() : item + "/" + file.name();
@@ -57,35 +62,46 @@ List<Entry> all() { return printed == null ? files : Stream.concat(files.stream(
   /** Reads {@code STEP} or {@code STEP/GLOB}, which may follow {@link #SOME}. */
   static Source of(Field at, String folder) {
     boolean partial = at.text().startsWith(SOME);
-String[] parts = at.text().substring(partial ? SOME.length() : 0).split("/", 2);
+    String[] parts = at.text().substring(partial ? SOME.length() : 0).split("/", 2);
     try {
       FileNames.check(List.of(folder + "file"));
       return new Source(
           parts[0],
           parts.length == 1 || parts[1].isEmpty() ? Glob.ALL : Glob.of(parts[1]),
-          folder, at, partial); } catch (IllegalArgumentException e) {
+          folder,
+          at,
+          partial);
+    } catch (IllegalArgumentException e) {
       throw at.refusal(
           "'%s' is not like STEP or STEP/*.txt: %s".formatted(at.text(), e.getMessage()));
     }
   }
 
   /** The step with the glob. */
-String text() { return step + (glob.text().isEmpty() ? "" : "/" + glob.text()); }
+  String text() {
+    return step + (glob.text().isEmpty() ? "" : "/" + glob.text());
+  }
 
-boolean namesStdout() { return NAMES_STDOUT.matcher(glob.lastPart()).matches(); }
+  boolean namesStdout() {
+    return NAMES_STDOUT.matcher(glob.lastPart()).matches();
+  }
 
-/** Whether a file of a batch exists for this source. */
-boolean sees(Batch batch, Entry file) { return !file.equals(batch.printed()) || namesStdout(); }
+  /** Whether a file of a batch exists for this source. */
+  boolean sees(Batch batch, Entry file) {
+    return !file.equals(batch.printed()) || namesStdout();
+  }
 
-/** The name of the file, or of its folder, by which this source takes it. */
-Optional<String> match(Batch batch, Entry file) { return sees(batch, file) ? glob.match(batch.nameOf(file), batch.item()) : Optional.empty(); }
+  /** The name of the file, or of its folder, by which this source takes it. */
+  Optional<String> match(Batch batch, Entry file) {
+    return sees(batch, file) ? glob.match(batch.nameOf(file), batch.item()) : Optional.empty();
+  }
 
-/** The items that {@code each} makes of a task's files. */
-List<Steps.Item> items(Batch batch) {
-Map<String, List<Entry>> items = new TreeMap<>();
-for (Entry file : batch.all()) {
-String name = batch.nameOf(file);
-match(batch, file)
+  /** The items that {@code each} makes of a task's files. */
+  List<Steps.Item> items(Batch batch) {
+    Map<String, List<Entry>> items = new TreeMap<>();
+    for (Entry file : batch.all()) {
+      String name = batch.nameOf(file);
+      match(batch, file)
           .ifPresent(
               match ->
                   items
@@ -131,7 +147,7 @@ match(batch, file)
     List<Entry> files = new ArrayList<>();
     for (Batch batch : batches) {
       for (Entry file : batch.all()) {
-match(batch, file).ifPresent(_ -> files.add(file.named(folder + batch.nameOf(file))));
+        match(batch, file).ifPresent(_ -> files.add(file.named(folder + batch.nameOf(file))));
       }
     }
     requireMatch(files.size(), batches);
@@ -162,7 +178,7 @@ match(batch, file).ifPresent(_ -> files.add(file.named(folder + batch.nameOf(fil
 
   /** The error for a file of this source whose name is taken. */
   TaskFailedException clash(String name) {
-    
+
     // Without the field 'outputs', a last step is a source by itself.
     String list = at.path().matches("steps\\.[^.]+\\.files.*") ? "files" : "outputs";
     return at.refusal(

@@ -1,6 +1,5 @@
 package io.mycelium.pipelines;
 
-import java.util.TreeMap;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
@@ -12,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,17 +26,17 @@ final class StepRun {
 
   private static final int MAX_ITEMS = FileLists.MAX_FILES;
 
-/** The node adds this output to a task whose leftover processes it has killed. */
-private static final String KILLED = ".mycelium-killed";
+  /** The node adds this output to a task whose leftover processes it has killed. */
+  private static final String KILLED = ".mycelium-killed";
 
-/** The output that the option {@code stdout} adds; see {@link Steps.Step}. */
-private static final String PRINTED = "./stdout";
+  /** The output that the option {@code stdout} adds; see {@link Steps.Step}. */
+  private static final String PRINTED = "./stdout";
 
   final Pipeline.Step step;
   final Steps.Resolved resolved;
 
-/** Whether the node adds the standard output of each task to its files. */
-private final boolean getsStdout;
+  /** Whether the node adds the standard output of each task to its files. */
+  private final boolean getsStdout;
 
   /** The items that have no task yet, with their own files. */
   final Deque<Steps.Item> waiting = new ArrayDeque<>();
@@ -48,9 +48,9 @@ private final boolean getsStdout;
   final List<Source.Batch> outputs = new ArrayList<>();
 
   /** The tasks whose outputs may be incomplete. */
-final List<String> killed = new ArrayList<>();
+  final List<String> killed = new ArrayList<>();
 
-private final List<Steps.ItemState> unrecorded = new ArrayList<>();
+  private final List<Steps.ItemState> unrecorded = new ArrayList<>();
   private @Nullable Map<String, Entry> shared;
   private List<Entry> packed = List.of();
   private int batchesRead;
@@ -69,47 +69,76 @@ private final List<Steps.ItemState> unrecorded = new ArrayList<>();
   String delay = "";
 
   private StepRun(Pipeline.Step step, Fleet fleet, boolean getsStdout) {
-this.step = step;
-this.getsStdout = getsStdout;
-Steps.Step asked = work(step.work(), step.work().versions(), getsStdout);
-this.resolved = fleet.ask((port, run) -> port.resolve(run, asked));
-}
+    this.step = step;
+    this.getsStdout = getsStdout;
+    Steps.Step asked = work(step.work(), step.work().versions(), getsStdout);
+    this.resolved = fleet.ask((port, run) -> port.resolve(run, asked));
+  }
 
-/** Checks a step and chooses its version. */
-static StepRun resolve(Pipeline.Step step, Fleet fleet, boolean wantsStdout) {
-try { return new StepRun(step, fleet, wantsStdout); } catch (IllegalArgumentException e) {
-if (wantsStdout) {
-// A node of version 0.3.0 refuses the option. The run then warns of the missing files.
-return resolve(step, fleet, false);
-}
-throw step.at().refusal(String.valueOf(e.getMessage()));
-}}
+  /** Checks a step and chooses its version. */
+  static StepRun resolve(Pipeline.Step step, Fleet fleet, boolean wantsStdout) {
+    try {
+      return new StepRun(step, fleet, wantsStdout);
+    } catch (IllegalArgumentException e) {
+      if (wantsStdout) {
+        // A node of version 0.3.0 refuses the option. The run then warns of the missing files.
+        return resolve(step, fleet, false);
+      }
+      throw step.at().refusal(String.valueOf(e.getMessage()));
+    }
+  }
 
-/** The step for the version that was chosen. */
-Steps.Step work() { return work(step.work(), resolved.version(), getsStdout); }
+  /** The step for the version that was chosen. */
+  Steps.Step work() {
+    return work(step.work(), resolved.version(), getsStdout);
+  }
 
-private static Steps.Step work(Steps.Step asked, String versions, boolean withStdout) {
-Map<String, String> options = new TreeMap<>(asked.options());
-if (withStdout) { options.put(Source.STDOUT, "true"); }
-return new Steps.Step(asked.name(), asked.component(), versions, asked.operation(), asked.arguments(), options, asked.reuse());
-}
+  private static Steps.Step work(Steps.Step asked, String versions, boolean withStdout) {
+    Map<String, String> options = new TreeMap<>(asked.options());
+    if (withStdout) {
+      options.put(Source.STDOUT, "true");
+    }
+    return new Steps.Step(
+        asked.name(),
+        asked.component(),
+        versions,
+        asked.operation(),
+        asked.arguments(),
+        options,
+        asked.reuse());
+  }
 
-/** Whether {@link Steps#start} has yet to add the standard output to a task's end. */
-boolean lacksStdout(Steps.Status end) {
-return getsStdout && end.state() == Steps.State.SUCCEEDED && !hasFile(end.outputs(), Source.STDOUT);
-}
+  /** Whether {@link Steps#start} has yet to add the standard output to a task's end. */
+  boolean lacksStdout(Steps.Status end) {
+    return getsStdout
+        && end.state() == Steps.State.SUCCEEDED
+        && !hasFile(end.outputs(), Source.STDOUT);
+  }
 
-/** Takes the outputs of an item that has succeeded. */
-void addOutputs(String item, Steps.Status end, Fleet fleet) {
-List<Entry> files = fleet.expand(without(end.outputs(), PRINTED));
-if (hasFile(files, KILLED)) { killed.add(end.task()); }
-Entry printed = hasFile(files, Source.STDOUT) ? null : end.outputs().stream().filter(file -> file.name().equals(PRINTED)).map(file -> file.named(Source.STDOUT)).findFirst().orElse(null);
-outputs.add(new Source.Batch(item, without(files, KILLED), printed));
-}
+  /** Takes the outputs of an item that has succeeded. */
+  void addOutputs(String item, Steps.Status end, Fleet fleet) {
+    List<Entry> files = fleet.expand(without(end.outputs(), PRINTED));
+    if (hasFile(files, KILLED)) {
+      killed.add(end.task());
+    }
+    Entry printed =
+        hasFile(files, Source.STDOUT)
+            ? null
+            : end.outputs().stream()
+                .filter(file -> file.name().equals(PRINTED))
+                .map(file -> file.named(Source.STDOUT))
+                .findFirst()
+                .orElse(null);
+    outputs.add(new Source.Batch(item, without(files, KILLED), printed));
+  }
 
-private static boolean hasFile(List<Entry> files, String name) { return files.stream().anyMatch(file -> file.name().equals(name)); }
+  private static boolean hasFile(List<Entry> files, String name) {
+    return files.stream().anyMatch(file -> file.name().equals(name));
+  }
 
-private static List<Entry> without(List<Entry> files, String name) { return files.stream().filter(file -> !file.name().equals(name)).toList(); }
+  private static List<Entry> without(List<Entry> files, String name) {
+    return files.stream().filter(file -> !file.name().equals(name)).toList();
+  }
 
   boolean hasSucceeded() {
     return hasAllItems && outputs.size() == items;
@@ -193,7 +222,9 @@ private static List<Entry> without(List<Entry> files, String name) { return file
             ? "succeeded"
             : failed > 0 && open.isEmpty()
                 ? "failed"
-                : isOver ? "stopped" : items > 0 && (delay.isEmpty() || !open.isEmpty()) ? "running" : "waiting";
+                : isOver
+                    ? "stopped"
+                    : items > 0 && (delay.isEmpty() || !open.isEmpty()) ? "running" : "waiting";
     String why = failed > 0 ? "" : delay.isEmpty() || isOver ? reason : delay;
     if (unrecorded.isEmpty() && recorded.equals(state + items + why)) {
       return List.of();

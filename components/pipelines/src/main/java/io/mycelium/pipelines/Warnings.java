@@ -24,8 +24,10 @@ final class Warnings {
   private final List<String> texts = new ArrayList<>();
 
   /** A problem with some items or files. */
-record Warning(String problem, List<String> names, String remedy) {
-String text() { return "%s: %s; %s".formatted(problem, Names.some(names, MAX_NAMES), remedy); }
+  record Warning(String problem, List<String> names, String remedy) {
+    String text() {
+      return "%s: %s; %s".formatted(problem, Names.some(names, MAX_NAMES), remedy);
+    }
   }
 
   Warnings(TaskContext task, boolean strict) {

@@ -34,10 +34,10 @@ final class FakeSteps implements Steps, TaskContext {
   final List<String> cancelled = new ArrayList<>();
   List<Entry> inputs = List.of();
   int mostOpen;
-final List<String> log = new ArrayList<>();
+  final List<String> log = new ArrayList<>();
 
-/** Whether the node knows the option {@code stdout}. */
-boolean addsStdout = true;
+  /** Whether the node knows the option {@code stdout}. */
+  boolean addsStdout = true;
 
   /** The attempt is told to stop after this many further calls. */
   int callsLeft = Integer.MAX_VALUE;
@@ -79,8 +79,10 @@ boolean addsStdout = true;
 
   @Override
   public Resolved resolve(TaskId run, Step step) {
-    if (!addsStdout && step.options().containsKey("stdout")) { throw new IllegalArgumentException("a step takes no option 'stdout'"); }
-return new Resolved("1.0.0", "", "", "", 4);
+    if (!addsStdout && step.options().containsKey("stdout")) {
+      throw new IllegalArgumentException("a step takes no option 'stdout'");
+    }
+    return new Resolved("1.0.0", "", "", "", 4);
   }
 
   @Override
@@ -114,11 +116,15 @@ return new Resolved("1.0.0", "", "", "", 4);
       open.add(id);
       submitted.add(new Item(item.name(), files));
     }
-    if (open.contains(id)) { return new Status(State.OPEN, id, true, "", List.of()); }
-Status end = Objects.requireNonNull(tasks.get(id));
-List<Entry> passed = new ArrayList<>(end.outputs());
-if (step.options().containsKey("stdout")) { passed.add(file("./stdout", id)); }
-return new Status(end.state(), id, end.own(), "", passed);
+    if (open.contains(id)) {
+      return new Status(State.OPEN, id, true, "", List.of());
+    }
+    Status end = Objects.requireNonNull(tasks.get(id));
+    List<Entry> passed = new ArrayList<>(end.outputs());
+    if (step.options().containsKey("stdout")) {
+      passed.add(file("./stdout", id));
+    }
+    return new Status(end.state(), id, end.own(), "", passed);
   }
 
   @Override
@@ -163,7 +169,9 @@ return new Status(end.state(), id, end.own(), "", passed);
   public void progress(double fraction, String message) {}
 
   @Override
-  public void log(String line) { log.add(line); }
+  public void log(String line) {
+    log.add(line);
+  }
 
   @Override
   public boolean cancelled() {

@@ -3,10 +3,10 @@ package io.mycelium.pipelines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.api.json.Json;
-import java.nio.charset.StandardCharsets;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.Steps;
+import io.mycelium.api.json.Json;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -36,7 +36,11 @@ final class RunnerTest {
 
   private static Runner run(String pipeline, FakeSteps fleet, boolean dryRun) {
     Runner runner =
-        new Runner(Request.read(pipeline.getBytes(StandardCharsets.UTF_8)), new Fleet(fleet, fleet), dryRun, _ -> "");
+        new Runner(
+            Request.read(pipeline.getBytes(StandardCharsets.UTF_8)),
+            new Fleet(fleet, fleet),
+            dryRun,
+            _ -> "");
     runner.run();
     return runner;
   }
@@ -116,43 +120,68 @@ final class RunnerTest {
   }
 
   @Test
-void stdout_reachesOnlyTheSourcesThatNameIt_andChangesNoOtherTask() {
-for (int seed = 0; seed < 10; seed++) {
-FakeSteps fleet = fleet(seed, 2);
-Runner runner = run(CHAIN.replace("[merge,", "[pair/*/stdout, merge,"), fleet, false);
+  void stdout_reachesOnlyTheSourcesThatNameIt_andChangesNoOtherTask() {
+    for (int seed = 0; seed < 10; seed++) {
+      FakeSteps fleet = fleet(seed, 2);
+      Runner runner = run(CHAIN.replace("[merge,", "[pair/*/stdout, merge,"), fleet, false);
 
-assertThat(runner.outputs()).extracting(Entry::name).contains("0.txt/stdout", "1.txt/stdout");
-assertThat(runner.steps()).extracting(step -> step.ran).containsExactly(2, 2, 1);
-assertThat(runner.warnings()).isEmpty();
-assertThat(fleet.submitted.toString()).doesNotContain("stdout");
-}}
+      assertThat(runner.outputs()).extracting(Entry::name).contains("0.txt/stdout", "1.txt/stdout");
+      assertThat(runner.steps()).extracting(step -> step.ran).containsExactly(2, 2, 1);
+      assertThat(runner.warnings()).isEmpty();
+      assertThat(fleet.submitted.toString()).doesNotContain("stdout");
+    }
+  }
 
-@Test
-void stdout_onANodeWithoutTheOption_isTakenFromTheFiles() {
-FakeSteps fleet = fleet(0, 0);
-fleet.addsStdout = false;
+  @Test
+  void stdout_onANodeWithoutTheOption_isTakenFromTheFiles() {
+    FakeSteps fleet = fleet(0, 0);
+    fleet.addsStdout = false;
 
-assertThat(run("{steps: {a: {run: c/a, with: {stdout: 1}}}, outputs: a/stdout}", fleet, false).outputs()).hasSize(1);
-}
+    assertThat(
+            run("{steps: {a: {run: c/a, with: {stdout: 1}}}, outputs: a/stdout}", fleet, false)
+                .outputs())
+        .hasSize(1);
+  }
 
-@Test
-void omission_isAWarningWithAllNamesInTheLog_andStopsAStrictRunBeforeTheMerge() {
-FakeSteps fleet = fleet(6, 1);
-fleet.inputs = Stream.concat(fleet.inputs.stream(), IntStream.range(10, 22).mapToObj(n -> FakeSteps.file("old/" + n + ".txt", n))).toList();
-String nested = CHAIN.replace("input/*.txt", "input/**.txt");
-String strict = new String(Json.bytes(Map.of("text", nested, "strict", true)), StandardCharsets.UTF_8);
+  @Test
+  void omission_isAWarningWithAllNamesInTheLog_andStopsAStrictRunBeforeTheMerge() {
+    FakeSteps fleet = fleet(6, 1);
+    fleet.inputs =
+        Stream.concat(
+                fleet.inputs.stream(),
+                IntStream.range(10, 22).mapToObj(n -> FakeSteps.file("old/" + n + ".txt", n)))
+            .toList();
+    String nested = CHAIN.replace("input/*.txt", "input/**.txt");
+    String strict =
+        new String(Json.bytes(Map.of("text", nested, "strict", true)), StandardCharsets.UTF_8);
 
-assertThatThrownBy(() -> run(strict, fleet, false)).hasMessageContaining("old/10.txt");
-assertThat(fleet.tasks.keySet()).noneMatch(task -> task.startsWith("merge"));
-for (boolean dryRun : List.of(true, false)) {
-assertThat(run(nested, fleet, dryRun).warnings()).singleElement().asString().contains("line 4: 'pair/*/left'", "old/19.txt and 2 more", "'**'");
-}
-assertThat(fleet.log).contains("  also: old/20.txt, old/21.txt");
-for (String remedy : List.of("pair/**/left", "some pair/*/left")) {
-assertThat(run(strict.replace("pair/*/left", remedy), fleet, false).warnings()).isEmpty();
-}}
+    assertThatThrownBy(() -> run(strict, fleet, false)).hasMessageContaining("old/10.txt");
+    assertThat(fleet.tasks.keySet()).noneMatch(task -> task.startsWith("merge"));
+    for (boolean dryRun : List.of(true, false)) {
+      assertThat(run(nested, fleet, dryRun).warnings())
+          .singleElement()
+          .asString()
+          .contains("line 4: 'pair/*/left'", "old/19.txt and 2 more", "'**'");
+    }
+    assertThat(fleet.log).contains("  also: old/20.txt, old/21.txt");
+    for (String remedy : List.of("pair/**/left", "some pair/*/left")) {
+      assertThat(run(strict.replace("pair/*/left", remedy), fleet, false).warnings()).isEmpty();
+    }
+  }
 
-@Test
+  @Test
+  void valueThatStaysAString_isAWarning_andFailsAStrictPipelineBeforeAnyTask() {
+    String pipeline = "steps: {a: {run: c/a, with: {rate: 0.20}}}";
+    FakeSteps fleet = fleet(7, 0);
+    fleet.inputs = List.of();
+
+    assertThatThrownBy(() -> run(pipeline + "\nstrict: true", fleet, false))
+        .hasMessageContaining("0.20");
+    assertThat(fleet.tasks).isEmpty();
+    assertThat(run(pipeline, fleet, false).warnings()).singleElement().asString().contains("0.20");
+  }
+
+  @Test
   void dryRun_submitsNothing_andCountsWhatWouldRun() {
     FakeSteps fleet = fleet(5, 3);
     var _ = run(CHAIN, fleet, false);

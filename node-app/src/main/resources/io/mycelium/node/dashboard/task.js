@@ -74,6 +74,7 @@ export function taskView(id) {
     waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
     erased && notice('warn', 'This task was erased. Its input, result, files and logs are gone.'),
     hasEnded(task) && message && notice(task.state === 'failed' ? 'bad' : 'plain', el('pre.reason', named(message, String))),
+    task.warnings?.map((warning) => notice('warn', `Warning: ${warning}`)),
     logFirst && log,
     facts(['Submitted by', task.principal], ['Version', task.version], ['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
       ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
