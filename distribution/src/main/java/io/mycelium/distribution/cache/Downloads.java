@@ -9,6 +9,7 @@ import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -148,6 +149,8 @@ final class Downloads {
     Set<ComponentId> components =
         ContentRelease.components(inventory.releases(layout.root(), envelope));
     try {
+      // An operator may have deleted the whole cache.
+      Files.createDirectories(directory.path());
       ChunkSet shared = reuse.begin(layout, folder);
       List<Extent> here = inventory.extents(layout, folder.draft());
       room.makeFor(layout, components, here);

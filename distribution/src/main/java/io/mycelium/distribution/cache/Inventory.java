@@ -95,6 +95,16 @@ final class Inventory {
     trees.dropAll(root);
   }
 
+  /** Forgets the bundles whose folders another process has deleted. */
+  private void forgetDeleted() throws IOException {
+    for (Digest root : List.copyOf(bundles.keySet())) {
+      if (Files.notExists(directory.bundle(root).path())) {
+        LOG.warn("bundle {} has disappeared from the cache", root);
+        remove(root);
+      }
+    }
+  }
+
   Trees trees() {
     return trees;
   }
@@ -211,6 +221,7 @@ final class Inventory {
 
   /** All bundles by root. */
   List<Holding> holdings() throws IOException {
+    forgetDeleted();
     List<Holding> holdings = new ArrayList<>();
     for (Map.Entry<Digest, Summary> each : bundles.entrySet()) {
       BundleFolder folder = directory.bundle(each.getKey());
@@ -232,6 +243,7 @@ final class Inventory {
 
   /** All bundles, with the facts that eviction depends on. */
   List<StoredBundle> stored(RetentionPorts keeping, Predicate<Digest> fetching) throws IOException {
+    forgetDeleted();
     List<StoredBundle> stored = new ArrayList<>();
     for (Holding holding : holdings()) {
       Digest root = holding.root();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.TestContent;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import java.io.IOException;
@@ -333,5 +334,15 @@ class ComponentDiskCacheTest {
 
     assertThat(bundles).isDirectoryNotContaining("glob:**.new");
     assertThat(cache.holdings()).extracting(Holding::root).containsExactly(content.layout().root());
+  }
+
+  @Test
+  void bundle_thatWasDeletedFromTheDisk_isNotHeld_andCanBeStoredAgain() throws IOException {
+    content.storeIn(cache);
+    FileTree.delete(folder.resolve("bundles"));
+    assertThat(cache.holdings()).isEmpty();
+
+    content.storeIn(cache);
+    assertThat(cache.holdings()).hasSize(1);
   }
 }

@@ -105,6 +105,7 @@ public final class DataPlane implements AutoCloseable {
           SharedSource.EVERY,
           () -> Thread.startVirtualThread(() -> held.inSource(source.roots())));
     }
+    context.repeatBlocking("looking for deleted bundles", INVENTORIES_EVERY, held::dropDeleted);
     context.spawn(
         "peer-door",
         PeerEndpoint.create(

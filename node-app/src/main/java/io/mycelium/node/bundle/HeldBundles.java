@@ -72,13 +72,22 @@ public final class HeldBundles implements Bundles {
 
   /** Reads the list of complete bundles from the disk, and announces it. */
   synchronized void refresh() {
-    Set<Digest> now =
-        Stream.concat(
-                cache.holdings().stream().filter(Holding::complete).map(Holding::root),
-                inSource.stream())
-            .collect(Collectors.toUnmodifiableSet());
-    complete = now;
-    changed.accept(HoldingsFilter.of(now));
+    complete = onDisk();
+    changed.accept(HoldingsFilter.of(complete));
+  }
+
+  /** Stops offering the bundles that another process has deleted. */
+  synchronized void dropDeleted() {
+    if (!onDisk().containsAll(complete)) {
+      refresh();
+    }
+  }
+
+  private Set<Digest> onDisk() {
+    return Stream.concat(
+            cache.holdings().stream().filter(Holding::complete).map(Holding::root),
+            inSource.stream())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   @Override
