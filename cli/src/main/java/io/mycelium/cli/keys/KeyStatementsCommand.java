@@ -111,10 +111,15 @@ public abstract sealed class KeyStatementsCommand extends CommandGroup permits K
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Option(names = "--reason", required = true, description = "Why; the release log keeps it.")
           String reason) {
-    return by.tellAsRoot(
-        verb,
-        keys,
-        () -> new ReleaseStatement.RevokeNode(new NodeId(verb.fleet.nodeId(node)), reason));
+    int code =
+        by.tellAsRoot(
+            verb,
+            keys,
+            () -> new ReleaseStatement.RevokeNode(new NodeId(verb.fleet.nodeId(node)), reason));
+    verb.note(
+        "note: a revocation does not check for last copies. Afterwards, 'mycelium node remove %s --force' tells the components that keep data, and 'mycelium get problems' lists missing releases and files"
+            .formatted(node));
+    return code;
   }
 
   @Command(

@@ -10,6 +10,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.DrainWork;
+import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi.AppendedStatementFacts;
 import io.mycelium.fleet.routes.RemovalApi;
 import io.mycelium.fleet.routes.RemovalApi.RemovalOrder;
@@ -18,8 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,16 +126,61 @@ final class Removal {
       }
       losses.add(loss);
     }
+    lostAttempts().ifPresent(losses::add);
+    return losses;
+  }
+
+  private Optional<String> lostAttempts() {
     List<String> open = run.open(List.of()).stream().map(Resource::name).toList();
-    if (!open.isEmpty()) {
+    return open.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the attempts of %s end with %s, and their logs stay in its directory; 'mycelium node drain NODE --move' before a removal keeps them"
+                .formatted(named(open), node));
+  }
+
+  private static String named(List<String> all) {
+    return all.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+        + (all.size() > MAX_NAMED ? " and %d more".formatted(all.size() - MAX_NAMED) : "");
+  }
+
+  /** Notes on the losses that do not stop the removal of a member. */
+  private List<String> acceptedLosses() {
+    List<String> losses = new ArrayList<>();
+    try {
+      if (isListedAs(Set.of("lost", "unreachable")::contains)) {
+        losses.add(
+            "%s could not be asked for its files; outputs and logs of finished tasks that had no second copy are only in its directory"
+                .formatted(node));
+      }
+      if (order.force()) {
+        lostCopies(ports.lastCopies().apply(node)).ifPresent(losses::add);
+      }
+      lostAttempts().ifPresent(losses::add);
+    } catch (ApiException | UnavailableException e) {
       losses.add(
-          "the attempts of %s%s end with %s, and their logs stay in its directory; 'mycelium node drain NODE --move' before a removal keeps them"
-              .formatted(
-                  open.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
-                  open.size() > MAX_NAMED ? " and %d more".formatted(open.size() - MAX_NAMED) : "",
-                  node));
+          "it is not known what is lost with %s, so keep its directory: %s"
+              .formatted(node, e.getMessage()));
     }
     return losses;
+  }
+
+  private Optional<String> lostCopies(NodesApi.LastCopiesFacts last) {
+    List<String> lost = new ArrayList<>();
+    if (last.authorityKey()) {
+      lost.add("the authority's key");
+    }
+    if (!last.bundles().isEmpty()) {
+      lost.add("the bundles of " + named(last.bundles()));
+    }
+    if (last.files() > 0) {
+      lost.add("%d files of tasks".formatted(last.files()));
+    }
+    return lost.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "without %s, no running member has %s; keep its directory or a backup of it"
+                .formatted(node, String.join(", or ", lost)));
   }
 
   private void removeMember() {
@@ -144,8 +193,10 @@ final class Removal {
     }
     // The list is read first, since entities do not answer while they move off the node.
     List<String> keepers = keepers();
+    List<String> losses = acceptedLosses();
     revoke();
     removed = true;
+    run.note(losses);
     if (!keepers.isEmpty()) {
       var _ = await(this::hasLeft, DataSteps.LIMIT, "waiting until it has left the cluster");
       run.note(run.tell(keepers, "removed", DataSteps.LIMIT));
@@ -206,8 +257,12 @@ final class Removal {
   }
 
   private boolean hasLeft() {
+    return !isListedAs(state -> !state.equals("lost"));
+  }
+
+  private boolean isListedAs(Predicate<String> state) {
     return ports.list().apply(ResourceKind.NODES).stream()
-        .noneMatch(each -> each.name().equals(node.value()) && !each.text("state").equals("lost"));
+        .anyMatch(each -> each.name().equals(node.value()) && state.test(each.text("state")));
   }
 
   /** Whether the condition has come to hold within the limit. */

@@ -242,6 +242,7 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
   void node_thatWasRevoked_isShownWithTheReason() {
     String node = "ab".repeat(32);
     onFleet("keys", "revoke-node", node, "--reason", "its disk was stolen");
+    assertThat(err.toString()).contains("does not check for last copies", "node remove " + node);
 
     assertThat(log.revokedNodes())
         .singleElement()

@@ -43,6 +43,7 @@ final class NodeRemovalsTest implements RemovalPorts.Workers {
   private volatile boolean removed;
   private volatile boolean otherIsWorker;
   private volatile long lastFiles;
+  private volatile String state = "up";
   private volatile OptionalInt logs = OptionalInt.of(0);
 
   private RemovalApi.RemovalFacts finish(
@@ -56,6 +57,7 @@ final class NodeRemovalsTest implements RemovalPorts.Workers {
                 _ -> new NodesApi.LastCopiesFacts(false, List.of(), lastFiles),
                 (_, _) -> {
                   fleet.done.add("revoke");
+                  state = "lost";
                   return Outcome.done(
                       "7", new AppendedStatementFacts(7, true, "", true, null, null));
                 },
@@ -73,7 +75,9 @@ final class NodeRemovalsTest implements RemovalPorts.Workers {
 
   private List<Resource> list(ResourceKind kind) {
     return kind == ResourceKind.NODES
-        ? List.of(new Resource(OTHER.value(), Map.of("state", "up", "worker", otherIsWorker)))
+        ? List.of(
+            new Resource(OTHER.value(), Map.of("state", "up", "worker", otherIsWorker)),
+            new Resource(NODE.value(), Map.of("state", state)))
         : List.of(new Resource("unused", Map.of("operations", Map.of(ReleaseFacts.DRAIN, ""))));
   }
 
@@ -106,6 +110,25 @@ final class NodeRemovalsTest implements RemovalPorts.Workers {
         .singleElement()
         .asString()
         .contains("had the last copy of volume a");
+  }
+
+  @Test
+  void member_thatIsForcedOut_hasItsLossesNamed() {
+    lastFiles = 2;
+    fleet.run("busy");
+
+    assertThat(String.join("\n", finish(true, REVOCATION, ADMIN).work().notes()))
+        .contains("2 files of tasks", "keep its directory", "attempts of busy");
+  }
+
+  @Test
+  void member_thatIsLost_isNotSaidToHaveNoLastCopy() {
+    state = "lost";
+
+    assertThat(finish(false, REVOCATION, ADMIN).work().notes())
+        .singleElement()
+        .asString()
+        .contains("could not be asked", "finished tasks");
   }
 
   @Test
