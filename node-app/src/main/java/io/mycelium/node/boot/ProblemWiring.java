@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -10,7 +9,6 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
-import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.release.Publication;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.fleet.api.Problem;
@@ -19,7 +17,6 @@ import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.rotation.AuthorityReplacement;
-import io.mycelium.machine.settings.CacheSettings;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.machine.settings.ProblemTimes;
@@ -46,11 +43,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,13 +54,9 @@ final class ProblemWiring {
   /** How often the list is made while nobody asks for it. */
   private static final Duration EVERY = Duration.ofSeconds(30);
 
-  /** How long the healing of copies may take after its delay. */
-  private static final Duration HEALING = Duration.ofMinutes(5);
-
   private final InstantSource clock = InstantSource.system();
   private final NodeContext context;
   private final Optional<KnownRoster> roster;
-  private final BundleAccess access;
   private final Supplier<ProblemSettings> settings;
   private final Supplier<ProblemTimes> times;
   private final WriteProbe writes;
@@ -79,7 +69,6 @@ final class ProblemWiring {
 
     this.context = context;
     this.roster = roster;
-    this.access = features.dataPlane.access();
     this.settings = context.live().reading(ProblemSettings::from);
     this.times = context.live().reading(ProblemTimes::from);
     this.writes = features.writes;
@@ -124,7 +113,7 @@ final class ProblemWiring {
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
     board.add("ports", Duration.ofMinutes(1), this::ports);
-    board.add("copies", EVERY.dividedBy(2), this::copies);
+    new CopyChecks(context, features).addTo(board);
     roster
         .map(known -> known.admission().tokens())
         .ifPresent(all -> board.add("join tokens", ProblemBoard.FRESH, () -> joinTokens(all)));
@@ -288,56 +277,5 @@ final class ProblemWiring {
         .or(() -> Caps.of(subject, characters, SettingRules.MAX_CHARACTERS, "characters", remedy))
         .stream()
         .toList();
-  }
-
-  /** Finds bundles that lack copies. With one member, its source folder has all of them. */
-  private List<Finding> copies() {
-    if (roster.filter(known -> known.withoutWorkers().size() > 1).isEmpty()) {
-      return List.of();
-    }
-    List<NodeCard> cards = context.reachableCards();
-    Map<NodeId, CompletableFuture<Optional<PeerEndpoint.Inventory>>> held = new HashMap<>();
-    for (NodeCard card : cards) {
-      held.put(
-          card.node(),
-          context
-              .peers()
-              .inventoryOf(card.node())
-              .handle((inventory, _) -> Optional.ofNullable(inventory))
-              .toCompletableFuture());
-    }
-    List<CopyProblems.Copies> copies =
-        bundles()
-            .map(
-                bundle ->
-                    new CopyProblems.Copies(
-                        bundle.component() + "@" + bundle.bundleVersion(),
-                        machines(
-                            cards,
-                            node ->
-                                Objects.requireNonNull(held.get(node))
-                                    .join()
-                                    .filter(inventory -> inventory.has(bundle.root()))
-                                    .isPresent()),
-                        machines(
-                            cards,
-                            node ->
-                                context.registry().isOpen(bundle.root())
-                                    || access.refusal(bundle.root(), node).isEmpty())))
-            .toList();
-    CacheSettings cache = context.settings().cache();
-    return CopyProblems.ofBundles(copies, cache.rules().minCopies())
-        .filter(_ -> cache.rules().minCopies() > 0)
-        .map(finding -> finding.after(cache.healAfter().plus(HEALING)))
-        .stream()
-        .toList();
-  }
-
-  private static long machines(List<NodeCard> cards, Predicate<NodeId> counts) {
-    return cards.stream()
-        .filter(card -> counts.test(card.node()))
-        .map(card -> card.facts().host())
-        .distinct()
-        .count();
   }
 }

@@ -13,7 +13,10 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.node.api.actors.PlannedFiles;
@@ -58,25 +61,40 @@ public final class FileWiring {
     this.files = local.fleet();
     files.fetcher().early().follow(uploads);
     JournalReader journal = context.journal();
-    PlannedFiles planned =
-        new PlannedFiles(
-            journal,
-            KeyRecords.of(context),
-            files::read,
-            limits.retention(),
-            InstantSource.system());
+    Supplier<Optional<Set<Digest>>> ofWork = filesOfWork(files::read);
     SealedDigests sealed =
         new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
-    this.needed =
-        () ->
-            new OpenTaskFiles(journal, files::read)
-                .get()
-                .flatMap(planned::and)
-                .flatMap(sealed::and);
+    this.needed = () -> ofWork.get().flatMap(sealed::and);
     this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
     this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
     this.attempts = local.attempts(files, gate);
+  }
+
+  private Supplier<Optional<Set<Digest>>> filesOfWork(Function<StoredFile, byte[]> lists) {
+    JournalReader journal = context.journal();
+    PlannedFiles planned =
+        new PlannedFiles(
+            journal, KeyRecords.of(context), lists, limits.retention(), InstantSource.system());
+    return () -> new OpenTaskFiles(journal, lists).get().flatMap(planned::and);
+  }
+
+  /** A new search for the files that work needs and no running member has. */
+  public MissingFiles missing() {
+    return new MissingFiles(
+        filesOfWork(this::readUnlessMissing),
+        files.peers()::withoutCopy,
+        context.blocking(),
+        System::nanoTime);
+  }
+
+  /** A list whose holders are down counts as absent, so that it is itself found missing. */
+  private byte[] readUnlessMissing(StoredFile list) {
+    if (!files.peers().withoutCopy(List.of(list.digest())).isEmpty()) {
+      throw new FileStoreException(
+          FileStoreException.Reason.ABSENT, "no running member has " + list.digest());
+    }
+    return files.read(list);
   }
 
   /** The members that keep files. */
@@ -162,7 +180,11 @@ public final class FileWiring {
 
   /** How many files the fleet would lose with a node. Blocks. */
   public long lastCopies(NodeId node) {
-    return isTooOld(reach, node) ? 0 : keeper.lastCopies(node);
+    try {
+      return isTooOld(reach, node) ? 0 : keeper.lastCopies(node);
+    } catch (FileStoreException e) {
+      throw new UnavailableException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** How many files are on this node only, since no other node takes them. */

@@ -16,6 +16,9 @@ public final class CopyProblems {
   private static final int MAX_NAMED = 3;
   private static final Duration VOLUME_GRACE = Duration.ofMinutes(1);
 
+  /** A bundle is stored just after its publication, and a member may miss one question. */
+  private static final Duration NO_COPY_GRACE = Duration.ofSeconds(10);
+
   private CopyProblems() {}
 
   /**
@@ -27,11 +30,12 @@ public final class CopyProblems {
    */
   public record Copies(String name, long holders, long eligible) {}
 
-  /** One problem for all bundles with fewer copies than are wanted and possible. */
+  /** One problem for all bundles that have a copy, but fewer than are wanted and possible. */
   public static Optional<Finding> ofBundles(List<Copies> bundles, int wanted) {
     List<String> lacking =
         bundles.stream()
-            .filter(each -> each.holders() < Math.max(1, Math.min(wanted, each.eligible())))
+            .filter(
+                each -> each.holders() > 0 && each.holders() < Math.min(wanted, each.eligible()))
             .sorted(Comparator.comparingLong(Copies::holders).thenComparing(Copies::name))
             .map(each -> "%s has %d".formatted(each.name(), each.holders()))
             .toList();
@@ -45,8 +49,40 @@ public final class CopyProblems {
                     .formatted(
                         lacking.size(),
                         lacking.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))),
-                "start the members that are down, and run 'mycelium release preheat COMPONENT VERSION --copies %d'; withdraw a release that nobody has with 'mycelium release yank'"
-                    .formatted(Math.max(1, wanted))));
+                "start the members that are down, and run 'mycelium release preheat COMPONENT VERSION --copies %d'"
+                    .formatted(wanted)));
+  }
+
+  /** One problem for all bundles without a copy. */
+  public static Optional<Finding> ofMissingBundles(List<Copies> bundles) {
+    return withoutCopy(
+        "releases",
+        "releases",
+        bundles.stream().filter(each -> each.holders() == 0).map(Copies::name).sorted().toList(),
+        "start the members that are down, or publish the same content again; 'mycelium release preheat' fetches a release from a trusted source, and 'mycelium release yank' withdraws one");
+  }
+
+  /** One problem for all files that work needs and that have no copy. */
+  public static Optional<Finding> ofMissingFiles(List<Digest> missing) {
+    return withoutCopy(
+        "needed-files",
+        "files of open work or schedules",
+        missing.stream().map(Digest::hex).toList(),
+        "start the members that are down, or give the same content to any task with --file; or else cancel the work, or replace the schedule");
+  }
+
+  private static Optional<Finding> withoutCopy(
+      String subject, String kind, List<String> names, String remedy) {
+    String says =
+        "%s that no running member has: %d (%s)"
+            .formatted(
+                kind,
+                names.size(),
+                names.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")));
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Finding.of(ProblemCode.COPIES_MISSING, subject, says, remedy).after(NO_COPY_GRACE));
   }
 
   /** The problem of a member that has the only copy of this many files of tasks. */

@@ -236,7 +236,9 @@ final class FleetProblemsTest {
             new CopyProblems.Copies("d@1", 2, 3));
 
     assertThat(CopyProblems.ofBundles(bundles, 2).orElseThrow().problem().says())
-        .endsWith("2 (c@1 has 0, b@1 has 1)");
+        .endsWith("1 (b@1 has 1)");
+    assertThat(CopyProblems.ofMissingBundles(bundles).orElseThrow().problem().says())
+        .endsWith("1 (c@1)");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.mycelium.actors.agent.peer.CopyPlacement;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,13 @@ public record FileNodes(NodeId self, Map<NodeId, Node> reachable, int members) {
   /** The reachable nodes without this one, in the order of their ids. */
   List<NodeId> others() {
     return reachable.keySet().stream().filter(node -> !node.equals(self)).sorted().toList();
+  }
+
+  /** The view in which only this node and the accepted ones can be reached. */
+  FileNodes among(Predicate<NodeId> accepted) {
+    Map<NodeId, Node> kept = new HashMap<>(reachable);
+    kept.keySet().removeIf(node -> !node.equals(self) && !accepted.test(node));
+    return new FileNodes(self, kept, members);
   }
 
   /** Whether a reachable node is in the zone of this one. */

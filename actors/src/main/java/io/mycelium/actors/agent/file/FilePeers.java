@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -128,6 +129,23 @@ public record FilePeers(
   /** Surveys one file without renewing it. */
   public Survey survey(Digest digest) {
     return survey(List.of(digest), false, ANSWER_LIMIT);
+  }
+
+  /** The nodes that answer now, this one included. */
+  Set<NodeId> answering() {
+    return survey(FileFolder.EMPTY.digest()).answered();
+  }
+
+  /** Those of the files that no node which answers has, sorted. */
+  public List<Digest> withoutCopy(Collection<Digest> digests) {
+    List<Digest> sought = digests.stream().filter(digest -> folder.find(digest).isEmpty()).toList();
+    Survey survey = survey(sought, false, ANSWER_LIMIT);
+    return sought.stream().filter(digest -> !survey.copies().containsKey(digest)).sorted().toList();
+  }
+
+  /** The same without the other nodes that are not accepted. */
+  FilePeers among(Predicate<NodeId> accepted) {
+    return new FilePeers(folder, () -> nodes.get().among(accepted), names, line, budgets);
   }
 
   /** The failure for a file that a survey has not found. */
