@@ -88,7 +88,7 @@ record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owne
         Restart=on-failure
         RestartSec=5
 
-        # Only the warden gets SIGTERM. It gives the node 20 s to leave, and then exits with 128 + 15.
+        # Only the warden gets SIGTERM. It gives the node 35 s to leave, and then exits with 128 + 15.
         KillMode=mixed
         TimeoutStopSec=45
         SuccessExitStatus=143

@@ -2,8 +2,8 @@ package io.mycelium.machine.warden;
 
 import io.mycelium.distribution.Deadline;
 import io.mycelium.machine.lease.LeaseWatch;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -22,15 +22,20 @@ final class NodeShutdown {
    *
    * @param ids the ids of the nodes that were ready, by name
    */
-  static void finish(WardenPlan plan, List<NodeProcess> running, Map<String, String> ids) {
+  static void finish(WardenPlan plan, Map<String, NodeProcess> running, Map<String, String> ids) {
     Deadline end = Deadline.after(STOP_LIMIT);
-    for (NodeProcess process : running) {
-      if (!process.awaitEnd(end.left())) {
-        LOG.warn("process {} did not end in {}, killed", process.mark().pid(), STOP_LIMIT);
-        process.kill();
-        process.awaitEnd(KILL_LIMIT);
-      }
-    }
+    running.forEach(
+        (name, process) -> {
+          Path node = plan.fleet().node(name);
+          if (!HandoverReport.awaitEnd(node, process.mark(), end)) {
+            LOG.warn("process {} did not end in time, killed", process.mark().pid());
+            process.kill();
+            process.awaitEnd(KILL_LIMIT);
+          }
+          HandoverReport.read(node, process.mark())
+              .filter(report -> !report.warning().isEmpty())
+              .ifPresent(report -> LOG.warn("{}: {}", name, report.warning()));
+        });
     // A killed node could not end the processes that its components started.
     ids.entrySet().stream()
         .map(id -> LeaseWatch.endAll(plan.fleet().node(id.getKey()), id.getValue()))

@@ -48,7 +48,7 @@ public final class OrphanNodes {
       nodes.forEach(node -> node.process().running().ifPresent(ProcessHandle::destroy));
       Deadline end = Deadline.after(END_LIMIT);
       for (WardenState.NodeState node : nodes) {
-        if (!node.process().awaitEnd(end.left())) {
+        if (!HandoverReport.awaitEnd(node.directory(root), node.process(), end)) {
           node.process().running().ifPresent(ProcessHandle::destroyForcibly);
           node.process().awaitEnd(KILL_LIMIT);
         }

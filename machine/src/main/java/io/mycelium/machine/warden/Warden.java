@@ -8,7 +8,6 @@ import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.machine.warden.NodeStatus.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -360,7 +359,7 @@ public final class Warden implements AutoCloseable {
     if (stopped.getCount() == 0) {
       return;
     }
-    List<NodeProcess> running = new ArrayList<>();
+    Map<String, NodeProcess> running = new TreeMap<>();
     Map<String, String> ids = new HashMap<>();
     loop.now(
         () -> {
@@ -371,7 +370,7 @@ public final class Warden implements AutoCloseable {
                   Optional.ofNullable(node.ready())
                       .ifPresent(ready -> ids.put(name, ready.node())));
           processes.forEach(this::stop);
-          running.addAll(processes.values());
+          running.putAll(processes);
         });
     NodeShutdown.finish(plan, running, ids);
     control.close();

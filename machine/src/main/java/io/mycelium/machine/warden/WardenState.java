@@ -98,6 +98,11 @@ public record WardenState(
       return phase.equals("ready");
     }
 
+    /** The node's directory in this fleet directory. */
+    public Path directory(Path root) {
+      return root.resolve("nodes").resolve(name);
+    }
+
     /** Whether the node was told to stay down. */
     @JsonIgnore
     public boolean isHeld() {

@@ -42,8 +42,13 @@ public final class OrderlyStop {
             .getShutdownReason()
             .filter(CoordinatedShutdown.clusterLeavingReason()::equals)
             .isPresent()
-        || Thread.getAllStackTraces().keySet().stream()
-            .anyMatch(thread -> SIGNAL_THREADS.contains(thread.getName()));
+        || isSignalled();
+  }
+
+  /** Whether a signal is ending this process. */
+  public static boolean isSignalled() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> SIGNAL_THREADS.contains(thread.getName()));
   }
 
   private static CompletionStage<Done> record(

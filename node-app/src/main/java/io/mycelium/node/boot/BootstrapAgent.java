@@ -48,8 +48,10 @@ public final class BootstrapAgent implements RunningNode {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapAgent.class);
 
   private final BasicNetworking networking;
+  private final LiveNode node;
 
-  private BootstrapAgent(BasicNetworking networking) {
+  private BootstrapAgent(BasicNetworking networking, LiveNode node) {
+    this.node = node;
     this.networking = networking;
   }
 
@@ -157,7 +159,7 @@ public final class BootstrapAgent implements RunningNode {
     channel.report(
         new ControlLine.Ready(
             identity.nodeId(), networking.artery(), node.dataPort(), node.httpPort()));
-    return new BootstrapAgent(networking);
+    return new BootstrapAgent(networking, node);
   }
 
   private static NodeContext context(
@@ -228,6 +230,7 @@ public final class BootstrapAgent implements RunningNode {
 
   @Override
   public void stop() {
+    node.handOver();
     networking.close();
   }
 }

@@ -28,6 +28,7 @@ final class LiveNode implements AutoCloseable {
   private final NodeFeatures features;
   private final MemberApi api;
   private final HttpApi http;
+  private final HandoverWiring handover;
   private volatile Readiness readiness = new Readiness(false, "this node is starting");
 
   /**
@@ -65,6 +66,8 @@ final class LiveNode implements AutoCloseable {
 
     long incarnation = join(agent);
     OrderlyStop.install(context, incarnation, agent);
+    this.handover = new HandoverWiring(context, features, roster);
+    handover.runOnSignal();
     entities.startWakers();
     context.spawn(
         "standing",
@@ -127,6 +130,13 @@ final class LiveNode implements AutoCloseable {
 
   private boolean isOnBoard() {
     return context.spores().current().cards().containsKey(context.node());
+  }
+
+  /** Gives this machine's last copies to other members, while the node still works. Blocks. */
+  void handOver() {
+    if (!context.isStopping()) {
+      handover.run();
+    }
   }
 
   /** The port of the data plane. */

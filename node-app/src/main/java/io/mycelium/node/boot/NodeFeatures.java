@@ -48,10 +48,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The features of a member that its node agent needs, opened in the order in which they depend on
@@ -79,6 +81,7 @@ final class NodeFeatures implements AutoCloseable {
   final SubmissionPace pace = new SubmissionPace(System::nanoTime);
   private final NodeContext context;
   private final MemberChannels channels;
+  private @Nullable HealingWiring healing;
 
   /** Keeps the lease and opens the cache and the data plane; loads no component yet. */
   NodeFeatures(NodeContext context, HttpSettings api, Optional<KnownRoster> roster) {
@@ -153,13 +156,19 @@ final class NodeFeatures implements AutoCloseable {
             UPKEEP);
     dataPlane.start(started.bundles());
     files.start();
-    HealingWiring.start(context, started.bundles(), dataPlane);
+    healing = new HealingWiring(context, started.bundles(), dataPlane);
+    healing.start();
     security.start();
     address.start();
     RoleWiring.start(context, agent::memory);
     new ReserverWiring(context).start();
     context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
     return started.agent();
+  }
+
+  /** The copying of bundles; only after {@link #start}. */
+  HealingWiring healing() {
+    return Objects.requireNonNull(healing);
   }
 
   private Map<Facility, Object> facilities(Manifest manifest) {

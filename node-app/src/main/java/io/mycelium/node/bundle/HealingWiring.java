@@ -1,13 +1,14 @@
 package io.mycelium.node.bundle;
 
+import io.mycelium.actors.agent.peer.BundleHandover;
 import io.mycelium.actors.agent.peer.CopyHealer;
-import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.PreheatReply;
 import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -18,6 +19,10 @@ import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Wires the healing of copies to the bundles of this node and to the instances of the others. */
 public final class HealingWiring {
@@ -26,34 +31,59 @@ public final class HealingWiring {
 
   private final NodeContext context;
   private final HeldBundles bundles;
+  private final DataPlane dataPlane;
 
-  private HealingWiring(NodeContext context, HeldBundles bundles) {
+  /** Starts nothing yet. */
+  public HealingWiring(NodeContext context, HeldBundles bundles, DataPlane dataPlane) {
+    this.dataPlane = dataPlane;
     this.context = context;
     this.bundles = bundles;
   }
 
   /** Starts the rounds, unless the settings turn them off. */
-  public static void start(NodeContext context, HeldBundles bundles, DataPlane dataPlane) {
+  public void start() {
     CacheSettings settings = context.settings().cache();
     if (settings.healAfter().isZero() || settings.rules().minCopies() < 2) {
       return;
     }
-    HealingWiring wiring = new HealingWiring(context, bundles);
-    PeerEndpoints peers = context.peers();
     CopyHealer healer =
         new CopyHealer(
-            new CopyHealer.Ports(
-                context.node(),
-                wiring::held,
-                context::reachableCards,
-                peers::inventoryOf,
-                dataPlane.access(),
-                wiring::preheat,
-                System::nanoTime),
+            ports(context::reachableCards),
             settings.rules().minCopies(),
             settings.healAfter(),
-            dataPlane.source().enabled());
+            dataPlane.source().enabled(),
+            context.names().get().nameOfId().keySet().stream()
+                .map(NodeId::new)
+                .collect(Collectors.toSet()));
     context.repeatBlocking("healing copies", ROUND_EVERY, healer::round);
+  }
+
+  /** The handover of this node's bundles to the members that stay. Blocks. */
+  public BundleHandover handover(Predicate<NodeId> stays) {
+    // A bundle may have been published since the folder was last listed.
+    bundles.inSource(dataPlane.source().roots());
+    return new BundleHandover(
+        ports(
+            () ->
+                context.reachableCards().stream()
+                    .filter(card -> stays.test(card.node()))
+                    .toList()));
+  }
+
+  private CopyHealer.Ports ports(Supplier<List<NodeCard>> cards) {
+    return new CopyHealer.Ports(
+        context.node(),
+        this::held,
+        cards,
+        node ->
+            context
+                .peers()
+                .inventoryOf(node)
+                .toCompletableFuture()
+                .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS),
+        dataPlane.access(),
+        this::preheat,
+        System::nanoTime);
   }
 
   private List<CopyHealer.Held> held() {

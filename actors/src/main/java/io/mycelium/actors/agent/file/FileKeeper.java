@@ -11,8 +11,10 @@ import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -58,6 +60,7 @@ public final class FileKeeper {
   private final SettledClock settled;
   private final Lock makingRoom = new ReentrantLock();
   private long fullUntilMs;
+  private final Set<NodeId> known;
   private @Nullable FileNodes seen;
   private long dueMs = Long.MAX_VALUE;
   private long passedMs;
@@ -85,6 +88,7 @@ public final class FileKeeper {
     this.limits = limits;
     this.needed = needed;
     this.settled = settled;
+    this.known = new HashSet<>(peers.names().get().keySet());
   }
 
   /** Makes a pass if one is due: regularly, and soon after the nodes have changed. One caller. */
@@ -95,7 +99,7 @@ public final class FileKeeper {
       seen = now;
       dueMs = Math.min(dueMs, folder.nowMs() + limits.healAfter().toMillis());
     }
-    if (folder.nowMs() >= dueMs || folder.nowMs() < passedMs) {
+    if (noteNewMembers(now) || folder.nowMs() >= dueMs || folder.nowMs() < passedMs) {
       passedMs = folder.nowMs();
       dueMs = folder.nowMs() + RETRY_AFTER.toMillis();
       uploads.dropIdle(FileUploads.KEPT);
@@ -110,6 +114,17 @@ public final class FileKeeper {
       lossesCheckedMs = folder.nowMs();
       lost = findLost(now);
     }
+  }
+
+  /** Whether a member that is new to the fleet has its card, and answers for the first time. */
+  private boolean noteNewMembers(FileNodes nodes) {
+    List<NodeId> joined =
+        nodes.others().stream()
+            .filter(node -> !known.contains(node))
+            .filter(node -> Objects.requireNonNull(nodes.reachable().get(node)).incarnation() > 0)
+            .toList();
+    return !joined.isEmpty()
+        && known.addAll(joined.stream().filter(peers.answering()::contains).toList());
   }
 
   private List<Digest> findLost(FileNodes nodes) {
@@ -254,23 +269,28 @@ public final class FileKeeper {
   }
 
   /**
-   * How many files the fleet would lose with a node. A node that does not answer may have any file,
-   * so the count is then of the files that open tasks need and no other node has.
+   * How many files the fleet would lose with a node. A node that is down may have any file, so the
+   * count is then of the files that open work needs and no other node has. Fails if neither can be
+   * told.
    */
   public long lastCopies(NodeId node) {
-    return peers
-        .lastCopies(node)
-        .orElseGet(
-            () -> {
-              List<Digest> wanted = needed.get().map(List::copyOf).orElse(List.of());
-              FilePeers.Survey survey = peers.survey(wanted, false, FilePeers.ANSWER_LIMIT);
-              return wanted.stream()
-                  .filter(
-                      digest ->
-                          survey.copies().getOrDefault(digest, Map.of()).keySet().stream()
-                              .allMatch(node::equals))
-                  .count();
-            });
+    Optional<Long> answer = peers.lastCopies(node);
+    if (answer.isPresent()) {
+      return answer.get();
+    }
+    if (peers.nodes().get().reachable().containsKey(node)) {
+      throw new FileStoreException(
+          FileStoreException.Reason.UNAVAILABLE, "it has not counted its files in time; try again");
+    }
+    Set<Digest> wanted =
+        needed
+            .get()
+            .orElseThrow(
+                () ->
+                    new FileStoreException(
+                        FileStoreException.Reason.UNAVAILABLE,
+                        "it is down, and the list of the files that open work needs can't be read"));
+    return peers.withoutCopy(wanted).size();
   }
 
   /** How many files of this node have no copy on another node that answers. */

@@ -66,7 +66,21 @@ public final class CopyHealer {
       Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories,
       BundleAccess access,
       BiFunction<NodeId, ReleaseFacts, CompletionStage<PreheatReply>> preheat,
-      LongSupplier nanos) {}
+      LongSupplier nanos) {
+    /** Whether a node is not drained, and has the room and the right for a bundle. */
+    boolean couldTake(NodeCard card, ReleaseFacts release) {
+      return !card.facts().drained()
+          && card.facts().capacity().diskFreeBytes() >= release.contentBytes()
+          && access.refusal(release.root(), card.node()).isEmpty();
+    }
+
+    /** Orders a node to fetch a bundle; returns whether it is arriving. Blocks. */
+    boolean preheats(NodeId node, ReleaseFacts release) {
+      return answer(preheat.apply(node, release)).orElse(null)
+              instanceof PreheatReply.Accepted(Bundle.Phase phase)
+          && phase != Bundle.Phase.DISCOVERING;
+    }
+  }
 
   /** A node's bundles when its card had this digest of them. */
   private record Listed(Digest holdings, PeerEndpoint.Inventory inventory) {}
@@ -82,6 +96,7 @@ public final class CopyHealer {
   private final boolean acrossMachines;
   private final Map<NodeId, Listed> listed = new HashMap<>();
   private final Set<NodeId> silent = new HashSet<>();
+  private final Set<NodeId> known;
   private final Map<Copy, Orders> orders = new HashMap<>();
   private Map<Digest, Long> shortSinceNanos = Map.of();
 
@@ -92,8 +107,11 @@ public final class CopyHealer {
    * @param after how long copies must be missing, so that a restart of a node costs no download
    * @param acrossMachines whether the fleet has no source folder that all its nodes read; then
    *     every release needs its copies, each on another machine
+   * @param known the fleet's nodes so far, running or not; any other ends the delay when it joins
    */
-  public CopyHealer(Ports ports, int copies, Duration after, boolean acrossMachines) {
+  public CopyHealer(
+      Ports ports, int copies, Duration after, boolean acrossMachines, Set<NodeId> known) {
+    this.known = new HashSet<>(known);
     this.acrossMachines = acrossMachines;
     this.ports = ports;
     this.copies = copies;
@@ -107,15 +125,17 @@ public final class CopyHealer {
         ports.cards().get().stream().collect(Collectors.toMap(NodeCard::node, card -> card));
     listed.keySet().retainAll(cards.keySet());
     silent.clear();
+    boolean joined = known.addAll(cards.keySet());
     orders.values().removeIf(given -> now - given.lastNanos() >= PASS_OVER.toNanos());
     Map<Digest, Long> stillShort = new HashMap<>();
     int ordered = 0;
     for (ReleaseFacts release : inUse(ports.held().get())) {
       List<NodeCard> holders = holders(release, cards.values());
       List<NodeId> missing = missing(release, holders, cards.values());
-      // The delay runs without a candidate too, so that a machine that joins gets its copy at once.
+      // The delay runs without a candidate too, so a machine that returns gets its copy at once.
       if (!missing.isEmpty() || (acrossMachines && places(holders).size() < copies)) {
-        long since = shortSinceNanos.getOrDefault(release.root(), now);
+        long since =
+            joined ? now - after.toNanos() : shortSinceNanos.getOrDefault(release.root(), now);
         stillShort.put(release.root(), since);
         if (!missing.isEmpty() && now - since >= after.toNanos() && ordered++ < MAX_BUNDLES) {
           missing.forEach(node -> order(release, Objects.requireNonNull(cards.get(node)), now));
@@ -199,30 +219,20 @@ public final class CopyHealer {
 
   private boolean couldTake(NodeCard card, ReleaseFacts release) {
     Orders given = orders.get(new Copy(release.root(), card.node()));
-    return !card.facts().drained()
-        && card.facts().capacity().diskFreeBytes() >= release.contentBytes()
-        && (given == null || given.count() < MAX_ORDERS)
-        && ports.access().refusal(release.root(), card.node()).isEmpty();
+    return (given == null || given.count() < MAX_ORDERS) && ports.couldTake(card, release);
   }
 
   private void order(ReleaseFacts release, NodeCard card, long now) {
     Copy copy = new Copy(release.root(), card.node());
     // The card is some seconds behind a download that has just ended.
-    if (lists(card, release.root()) || preheats(card.node(), release)) {
+    if (lists(card, release.root()) || ports.preheats(card.node(), release)) {
       orders.remove(copy);
     } else {
       orders.merge(copy, new Orders(1, now), (last, _) -> new Orders(last.count() + 1, now));
     }
   }
 
-  /** Gives the order; returns whether the bundle is arriving. */
-  private boolean preheats(NodeId node, ReleaseFacts release) {
-    return answer(ports.preheat().apply(node, release)).orElse(null)
-            instanceof PreheatReply.Accepted(Bundle.Phase phase)
-        && phase != Bundle.Phase.DISCOVERING;
-  }
-
-  private static <T> Optional<T> answer(CompletionStage<T> question) {
+  static <T> Optional<T> answer(CompletionStage<T> question) {
     return question.handle((value, _) -> Optional.ofNullable(value)).toCompletableFuture().join();
   }
 }

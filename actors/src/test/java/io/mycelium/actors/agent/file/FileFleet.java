@@ -79,6 +79,7 @@ final class FileFleet implements AutoCloseable {
   /** Whether each further node has a zone of its own, and budgets. */
   volatile boolean metered;
 
+  volatile Duration healAfter = Duration.ZERO;
   volatile long budgetBytes = 1000;
   volatile long freeBytes = Long.MAX_VALUE / 2;
 
@@ -106,7 +107,7 @@ final class FileFleet implements AutoCloseable {
       id = new NodeId(Digest.of(name.getBytes(StandardCharsets.UTF_8)).hex());
       directory = root.resolve(name);
       card = new FileNodes.Node(metered ? name : "zone", host, false, starts.incrementAndGet());
-      FileLimits limits = new FileLimits(maxBytes, 0, RETENTION, Duration.ZERO);
+      FileLimits limits = new FileLimits(maxBytes, 0, RETENTION, healAfter);
       folder =
           new FileFolder(
               directory, limits, _ -> freeBytes, () -> Instant.ofEpochMilli(nowMs.get()));

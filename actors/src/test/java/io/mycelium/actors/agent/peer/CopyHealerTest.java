@@ -45,23 +45,23 @@ final class CopyHealerTest {
   private CopyHealer healer = healer(false);
 
   private CopyHealer healer(boolean acrossMachines) {
-    return new CopyHealer(
-        new CopyHealer.Ports(
-            self,
-            () -> held,
-            () -> List.copyOf(cards.values()),
-            node ->
-                CompletableFuture.completedStage(
-                    PeerEndpoint.Inventory.of(disks.getOrDefault(node, Set.of()))),
-            (_, node) -> Optional.of("restricted").filter(_ -> notEntitled.contains(node)),
-            (node, release) -> {
-              orders.add(Map.entry(node, release));
-              return CompletableFuture.completedStage(new PreheatReply.Accepted(answer));
-            },
-            () -> nanos),
-        2,
-        AFTER,
-        acrossMachines);
+    return new CopyHealer(ports(), 2, AFTER, acrossMachines, cards.keySet());
+  }
+
+  private CopyHealer.Ports ports() {
+    return new CopyHealer.Ports(
+        self,
+        () -> held,
+        () -> List.copyOf(cards.values()),
+        node ->
+            CompletableFuture.completedStage(
+                PeerEndpoint.Inventory.of(disks.getOrDefault(node, Set.of()))),
+        (_, node) -> Optional.of("restricted").filter(_ -> notEntitled.contains(node)),
+        (node, release) -> {
+          orders.add(Map.entry(node, release));
+          return CompletableFuture.completedStage(new PreheatReply.Accepted(answer));
+        },
+        () -> nanos);
   }
 
   private static ReleaseFacts release(String version, int root) {
@@ -98,7 +98,9 @@ final class CopyHealerTest {
     return orders.stream().map(Map.Entry::getKey).toList();
   }
 
+  /** Starts with a healer that knows all nodes. */
   private List<NodeId> roundAfterTheDelay() {
+    healer = healer(false);
     assertThat(round(Duration.ZERO)).isEmpty();
     return round(AFTER);
   }
@@ -140,6 +142,7 @@ final class CopyHealerTest {
     NodeId failing = node("south");
     NodeId last = node("north");
     answer = Bundle.Phase.DISCOVERING;
+    healer = healer(false);
     assertThat(round(Duration.ZERO)).isEmpty();
 
     for (int i = 0; i < CopyHealer.MAX_ORDERS; i++) {
@@ -162,15 +165,16 @@ final class CopyHealerTest {
 
   @Test
   void machine_thatJoinsLater_getsEveryVersionAtOnce_whateverTheFirstMachineHas() {
-    healer = healer(true);
     held = List.of(new CopyHealer.Held(OLD, false), new CopyHealer.Held(NEW, false));
     var _ = node("north", OLD, NEW);
-    assertThat(roundAfterTheDelay()).isEmpty();
+    healer = healer(true);
+    assertThat(round(Duration.ZERO)).isEmpty();
 
     host = "10.0.0.2";
     NodeId joined = node("north");
 
     assertThat(round(Duration.ZERO)).containsExactly(joined, joined);
+    assertThat(round(Duration.ZERO)).as("until it has them").containsExactly(joined, joined);
   }
 
   @Test
@@ -193,5 +197,34 @@ final class CopyHealerTest {
                   2))
           .isEmpty();
     }
+  }
+
+  @Test
+  void handover_triesEachNode_untilOneHasTheLastCopy() {
+    cards.remove(self);
+    held = List.of(new CopyHealer.Held(OLD, false), new CopyHealer.Held(NEW, false));
+    NodeId first = node("north", OLD);
+    NodeId second = node("north");
+    answer = Bundle.Phase.DISCOVERING;
+    BundleHandover handover = new BundleHandover(ports());
+
+    for (int i = 0; i <= CopyHealer.MAX_ORDERS; i++) {
+      assertThat(handover.round(last -> assertThat(last).containsExactly(NEW))).isTrue();
+    }
+    assertThat(orders).containsOnly(Map.entry(first, NEW), Map.entry(second, NEW));
+
+    disks.put(second, Set.of(NEW.root()));
+    assertThat(handover.round(last -> assertThat(last).isEmpty())).isFalse();
+  }
+
+  @Test
+  void handover_withoutANodeThatMayTakeIt_namesTheReleaseAndEnds() {
+    cards.remove(self);
+    notEntitled.add(node("north"));
+    List<ReleaseFacts> last = new ArrayList<>();
+
+    assertThat(new BundleHandover(ports()).round(last::addAll)).isFalse();
+    assertThat(last).containsExactly(NEW);
+    assertThat(orders).isEmpty();
   }
 }

@@ -1,0 +1,101 @@
+package io.mycelium.actors.agent.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.actors.agent.file.FileFleet.Node;
+import io.mycelium.distribution.file.StoredFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The only copy of a file when members join, stop or are removed. */
+final class LastFileCopiesTest {
+  private static final ActorTestKit ACTORS = ActorTestKit.create();
+  private static final int MIB = 1 << 20;
+
+  private final Path temp;
+  private final FileFleet fleet;
+  private final RandomGenerator random = new SplittableRandom(43);
+
+  LastFileCopiesTest(@TempDir Path temp) {
+    this.temp = temp;
+    this.fleet = new FileFleet(ACTORS, temp);
+  }
+
+  @AfterEach
+  void stopNodes() {
+    fleet.close();
+  }
+
+  @AfterAll
+  static void stopActors() {
+    ACTORS.shutdownTestKit();
+  }
+
+  private StoredFile keep(Node node, int sizeBytes) throws IOException {
+    byte[] content = new byte[sizeBytes];
+    random.nextBytes(content);
+    StoredFile file = node.files.add(Files.write(temp.resolve("output"), content));
+    node.files.keep(List.of(file));
+    return file;
+  }
+
+  @Test
+  void round_copiesToANewMemberAtOnce_butWaitsForOneThatRestarts() throws IOException {
+    fleet.healAfter = Duration.ofSeconds(30);
+    fleet.start("known").stop();
+    Node first = fleet.start("a");
+    StoredFile file = keep(first, 9);
+    fleet.after(Duration.ZERO);
+
+    fleet.start("known");
+    fleet.after(Duration.ZERO);
+    assertThat(fleet.holders(file)).hasSize(1);
+
+    fleet.start("new");
+    fleet.after(Duration.ZERO);
+    assertThat(fleet.holders(file)).hasSize(2);
+  }
+
+  @Test
+  void lastCopies_ofAStoppedNode_areUnknownWhileTheNeededFilesAre() {
+    Node stopped = fleet.start("a");
+    Node asked = fleet.start("b");
+    stopped.stop();
+    fleet.needed = Optional.empty();
+
+    assertThatThrownBy(() -> asked.keeper.lastCopies(stopped.id))
+        .hasMessageContaining("can't be read");
+  }
+
+  @Test
+  void handover_ignoresCopiesOnItsMachine_andNamesWhatNoNodeTakes() throws IOException {
+    Node first = fleet.start("a");
+    fleet.start("beside");
+    StoredFile input = keep(first, 9);
+    StoredFile output = keep(first, 9);
+    StoredFile large = keep(first, 2 * MIB);
+    FileHandover alone = new FileHandover(first.files.peers(), _ -> false);
+    alone.run(Set.of(input.digest()));
+    assertThat(alone.remaining()).containsExactly(input.digest());
+
+    Node far = fleet.start("far", "other", MIB);
+    FileHandover handover = new FileHandover(first.files.peers(), far.id::equals);
+    handover.run(Set.of(input.digest()));
+
+    assertThat(List.of(input, output)).allMatch(far::has);
+    assertThat(handover.remaining()).containsExactly(large.digest());
+  }
+}
