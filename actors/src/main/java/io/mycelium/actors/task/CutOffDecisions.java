@@ -51,6 +51,13 @@ final class CutOffDecisions {
     return lost;
   }
 
+  /** A clause for the cancellation of a task whose lost attempt may continue; otherwise empty. */
+  static String stillRunning(NetworkTask body, boolean isCutOff) {
+    return isCutOff && continuation(body).isPositive()
+        ? "; its attempt may still run on the lost node, until the time of on-cut-off is over"
+        : "";
+  }
+
   /** How long the task must wait before its next attempt; zero if the last one has ended. */
   static Duration hold(TaskState.Waiting waiting) {
     return waiting.losses().held()

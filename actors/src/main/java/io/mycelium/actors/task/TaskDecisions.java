@@ -157,8 +157,9 @@ final class TaskDecisions {
       return List.of();
     }
     if (current instanceof TaskState.Running running && running.cancelling()) {
+      String why = reason + CutOffDecisions.stillRunning(running.order().body(), !orderly);
       return List.of(
-          new TaskEvent.Cancelled(attempt, cut("lost while stopping: " + reason), null, true));
+          new TaskEvent.Cancelled(attempt, cut("lost while stopping: " + why), null, true));
     }
     TaskEvent lost = new TaskEvent.AttemptLost(attempt, cut(reason), orderly);
     int counted = current.losses().counted() + 1;
@@ -399,7 +400,10 @@ final class TaskDecisions {
   /** Cancels the task; empty when there is nothing left to cancel. */
   static List<TaskEvent> cancel(TaskState state, String principal) {
     return switch (state) {
-      case TaskState.Waiting waiting -> List.of(cancelled(waiting.attempt(), principal));
+      case TaskState.Waiting waiting -> {
+        String note = CutOffDecisions.stillRunning(waiting.order().body(), waiting.losses().held());
+        yield List.of(cancelled(waiting.attempt(), principal + note));
+      }
       case TaskState.Placed placed -> List.of(cancelled(placed.attempt(), principal));
       case TaskState.Running running when !running.cancelling() ->
           List.of(new TaskEvent.CancelRequested(running.attempt(), principal));

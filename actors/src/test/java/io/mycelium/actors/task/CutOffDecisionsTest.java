@@ -81,4 +81,16 @@ class CutOffDecisionsTest {
     assertThat(((Placement.Here) TaskDecisions.placement(waiting, FLEET)).node())
         .isNotEqualTo(placed().node());
   }
+
+  @Test
+  void cancel_thatCannotReachTheAttempt_saysThatItMayStillRun() {
+    TaskState stopping = fold(running(), TaskDecisions.cancel(running(), "olga"));
+
+    assertThat(
+            List.of(
+                TaskDecisions.cancel(nodeEnded(running(), false), "olga"),
+                TaskDecisions.lost(stopping, 1, "lost")))
+        .allSatisfy(events -> assertThat(events.toString()).contains("may still run"));
+    assertThat(TaskDecisions.cancel(placed(), "olga").toString()).doesNotContain("may still run");
+  }
 }
