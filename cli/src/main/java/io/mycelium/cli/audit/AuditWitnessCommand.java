@@ -89,6 +89,9 @@ public final class AuditWitnessCommand extends FleetCommand {
     } catch (IOException e) {
       throw Refusals.cannotBe("written", file, e);
     }
+    if (last.isEmpty()) {
+      note("note: %s is new, so the log was compared with no earlier signature".formatted(file));
+    }
     String authority = verdict.trust().authorityDigest().hex();
     Map<String, Object> facts =
         Map.of(

@@ -47,6 +47,10 @@ public final class ConfigCommand extends CommandGroup {
     SettingFacts setting = Answers.facts(answer, SettingFacts.class);
     String note =
         setting.overruled() ? "; but on %s, %s".formatted(setting.node(), setting.effect()) : "";
+    if (key.equals("journal.retention")) {
+      verb.note(
+          "note: work that ended longer ago than a retention can't be retried or reused, and runs again if its id is submitted again; 0s keeps all");
+    }
     return verb.done(answer, "set " + Answers.name(answer) + note);
   }
 

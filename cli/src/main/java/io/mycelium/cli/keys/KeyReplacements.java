@@ -180,6 +180,8 @@ record KeyReplacements(
     }
     note.accept(
         "note: the old key still opens the earlier values in the journal; after a theft, set each secret anew");
+    note.accept(
+        "note: earlier backups lack the new key; take one now on each member that has no backup schedule");
     return verb.done(key, "all secrets and webhooks are encrypted with a new key");
   }
 
