@@ -82,6 +82,17 @@ public record HostOffer(
                 .formatted(parts[0], parts[1]));
   }
 
+  /** A warning if programs that are not named can read the folder, or a part of it. */
+  public Optional<String> visibilityWarning(List<Path> visiblePaths) {
+    return Stream.concat(Sandbox.SYSTEM.stream().map(Path::of), visiblePaths.stream())
+        .filter(visible -> path.startsWith(visible) || visible.startsWith(path))
+        .findFirst()
+        .map(
+            visible ->
+                "%s overlaps %s, which every program without an image can read: to keep it to %s, move it out of the system's folders and of visible-paths"
+                    .formatted(setting(), visible, components));
+  }
+
   /** One capability for each of its components. */
   public List<String> capabilities() {
     return components.stream().map(component -> kind.capability(name, component)).toList();

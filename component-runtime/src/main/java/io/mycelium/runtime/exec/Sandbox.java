@@ -49,7 +49,7 @@ public final class Sandbox {
   private static final String AWAIT_OTHERS =
       "while kill -0 -1; do command -p sleep %s; done; exit 0".formatted(STEP_SECONDS);
 
-  private static final List<String> SYSTEM =
+  static final List<String> SYSTEM =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
 
   /** The rest of {@code /etc} may hold keys and passwords that the node's user can read. */

@@ -37,6 +37,14 @@ final class HostOffersTest {
   }
 
   @Test
+  void folder_thatAllProgramsSee_hasAWarning() {
+    HostOffer system = new HostOffer(FOLDERS, "a", Path.of("/usr/share/a"), false, List.of(DEMO));
+    assertThat(system.visibilityWarning(List.of()).orElseThrow()).contains("a overlaps /usr");
+    assertThat(offer("data", false).visibilityWarning(List.of(folder))).isPresent();
+    assertThat(offer("data", false).visibilityWarning(List.of(folder.resolve("b")))).isEmpty();
+  }
+
+  @Test
   void folder_behindALink_isWithheld_untilItsOwnPathIsNamed() throws Exception {
     Path real = Files.createDirectories(folder.resolve("disk/data")).toRealPath();
     link("disk/up", "..");

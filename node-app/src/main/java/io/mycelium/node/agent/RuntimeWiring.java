@@ -88,6 +88,9 @@ final class RuntimeWiring implements AutoCloseable {
             System::nanoTime);
     this.sandbox =
         new Sandbox(settings.programs(), folders.fleet(), System.getenv().getOrDefault("PATH", ""));
+    settings.programs().offers().stream()
+        .flatMap(offer -> offer.visibilityWarning(settings.programs().visiblePaths()).stream())
+        .forEach(LOG::warn);
     this.programTier =
         new ProgramTier(
             new ProgramTier.Settings(
