@@ -24,7 +24,8 @@ final class FolderNotes {
 
   private static final Pattern SECRET_NAME =
       Pattern.compile(
-          "(.*/)?([^/]*\\.(env|envrc|p12|pfx)|\\.env\\.(?![^/]*(example|sample|template|dist)$)[^/]+)");
+          "(.*/)?([^/]*\\.(env|envrc|p12|pfx)|\\.env\\.(?![^/]*(example|sample|template|dist)$)[^/]+"
+              + "|\\.(netrc|pgpass|git-credentials|vault-token|aws/credentials|docker/config\\.json|kube/config))");
 
   /** The first line of a key with some of its data, also inside a text of JSON. */
   private static final Pattern KEY =
@@ -34,11 +35,15 @@ final class FolderNotes {
   /** The files in which package managers keep the addresses of private channels. */
   private static final Pattern CHANNELS =
       Pattern.compile(
-          "(.*/)?(\\.(conda|mamba)rc|(environment|conda)[^/]*\\.ya?ml|requirements[^/]*\\.txt|[^/]+\\.lock)");
+          "(.*/)?(\\.(conda|mamba|npm|pypi)rc|(environment|conda)[^/]*\\.ya?ml|requirements[^/]*\\.txt|[^/]+\\.lock)");
 
-  /** An address with a password or a conda token, other than a variable that stands for one. */
+  /**
+   * A password or a token in an address or a setting, other than a variable that stands for one.
+   */
   private static final Pattern LOGIN =
-      Pattern.compile("https?://([^/\\s:@]*:[^/\\s$]+@|[^\\s\"]+/t/[\\w-]+/)");
+      Pattern.compile(
+          "https?://([^/\\s:@]*:[^/\\s$]+@|[^\\s\"]+/t/[\\w-]+/)"
+              + "|(?m:^password|_password|_auth|_authToken) *= *+\"?+[^\\s$]");
 
   /** Libraries are public, and many have keys for their tests. */
   private static final Pattern LIBRARY = Pattern.compile("(^|/)(node_modules|site-packages)/");
@@ -66,7 +71,7 @@ final class FolderNotes {
         gitIgnored(content));
     add(
         notes,
-        "warning: the bundle has what looks like secrets, and every node can read it: %s. List them in .myceliumignore, and pass values with 'mycelium secret set'.",
+        "warning: the bundle has what looks like secrets, and every node can read it: %s. List them in .myceliumignore, and pass values with 'mycelium secret set'. Replace any that you have published.",
         secrets);
     add(
         notes,

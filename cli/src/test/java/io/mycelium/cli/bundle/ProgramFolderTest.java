@@ -199,6 +199,19 @@ final class ProgramFolderTest {
   }
 
   @Test
+  void hiddenFiles_withLogins_areNamed() throws IOException {
+    write(".netrc", "machine a password b");
+    write(".aws/credentials", "[default]");
+    write(".npmrc", "//npm.example/:_authToken=abc");
+    write("other/.npmrc", "//npm.example/:_authToken=${TOKEN}");
+
+    assertThat(notes(PLAIN))
+        .singleElement()
+        .asString()
+        .contains("can read it: .netrc, .npmrc, .aws/credentials.", "Replace any");
+  }
+
+  @Test
   void virtualEnvironment_isRefusedWithAWayThatWorks() throws IOException {
     write(".venv/pyvenv.cfg", "");
     Files.createSymbolicLink(write(".venv/bin/activate", "").resolveSibling("python"), temp);
