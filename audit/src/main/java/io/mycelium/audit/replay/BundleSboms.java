@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
@@ -22,7 +23,6 @@ import java.util.stream.Stream;
 /** Reads SBOMs from the chunks of bundles, which it checks against the signed manifests. */
 public record BundleSboms(Chunks chunks) implements Sboms {
   private static final String PURL = "pkg:\\S+";
-  private static final int MAX_BYTES = 16 << 20;
 
   /** The chunks that are at hand. */
   @FunctionalInterface
@@ -78,18 +78,26 @@ public record BundleSboms(Chunks chunks) implements Sboms {
   }
 
   /** The package URLs of a CycloneDX document, also those of nested components. */
-  static Optional<List<String>> purls(byte[] document) {
+  public static Optional<List<String>> purls(byte[] document) {
     try {
-      JsonNode sbom = Json.MAPPER.readTree(document);
-      return sbom.path("bomFormat").asText().equals("CycloneDX")
-          ? Optional.of(
-              Stream.of(sbom.at("/metadata/component"), sbom.path("components"))
-                  .flatMap(
-                      part -> Stream.concat(part.findValuesAsText("purl").stream(), generic(part)))
-                  .filter(purl -> purl.matches(PURL))
-                  .distinct()
-                  .toList())
-          : Optional.empty();
+      JsonNode sbom =
+          Json.MAPPER
+              .reader()
+              .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .readTree(document);
+      if (!sbom.path("bomFormat").asText().equals("CycloneDX")
+          || (sbom.hasNonNull("components") && !sbom.path("components").isArray())) {
+        return Optional.empty();
+      }
+      Stream<String> listed =
+          Stream.of(sbom.at("/metadata/component"), sbom.path("components"))
+              .flatMap(part -> Stream.concat(part.findValuesAsText("purl").stream(), generic(part)))
+              .filter(purl -> purl.matches(PURL));
+      Stream<String> omitted =
+          sbom.path("compositions").findValuesAsText("aggregate").stream()
+              .filter(aggregate -> aggregate.startsWith("incomplete"))
+              .map(_ -> Unidentified.purl(FILE, ""));
+      return Optional.of(Stream.concat(listed, omitted).distinct().toList());
     } catch (IOException notJson) {
       return Optional.empty();
     }

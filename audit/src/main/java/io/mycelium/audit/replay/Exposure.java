@@ -34,7 +34,7 @@ final class Exposure {
 
   private final History history;
   private final ReleaseLog releases;
-  private final Sboms sboms;
+  private final BundleLibraries known;
   private final Set<String> notes;
 
   /** One stay of a bundle on a node's disk, or of a slot in its memory. */
@@ -58,43 +58,24 @@ final class Exposure {
   Exposure(History history, ReleaseLog releases, Sboms sboms, Set<String> notes) {
     this.history = history;
     this.releases = releases;
-    this.sboms = sboms;
+    this.known = new BundleLibraries(bundles().toList(), sboms);
     this.notes = notes;
   }
 
-  /** All libraries, and the bundles whose libraries are unknown. */
+  /** All libraries, and the bundles that may have more. */
   AuditApi.Libraries libraries() {
-    Map<Digest, List<String>> known = sboms.of(releases);
-    List<Resource> unknown =
-        bundles()
-            .filter(bundle -> !known.containsKey(bundle.root()))
-            .map(
-                bundle ->
-                    Resource.of(
-                        name(bundle),
-                        new AuditApi.UnknownBundleFacts(name(bundle), whyUnknown(bundle))))
-            .toList();
     return new AuditApi.Libraries(
-        known.values().stream().flatMap(List::stream).distinct().sorted().toList(),
-        unknown,
-        List.copyOf(notes));
-  }
-
-  private static String whyUnknown(Manifest bundle) {
-    if (!Sboms.isIn(bundle)) {
-      return "it has no " + Sboms.FILE;
-    }
-    return Sboms.isOpenIn(bundle)
-        ? "its SBOM is not CycloneDX, or its content was not at hand"
-        : "it is restricted or encrypted";
+        bundles().flatMap(known::of).distinct().sorted().toList(),
+        bundles()
+            .flatMap(bundle -> known.unknown(bundle).stream())
+            .map(facts -> Resource.of(facts.bundle(), facts))
+            .toList(),
+        List.copyOf(notes),
+        Sboms.SEARCHED);
   }
 
   private Stream<Manifest> bundles() {
     return releases.bundles().map(release -> release.verified().manifest());
-  }
-
-  private static String name(Manifest bundle) {
-    return bundle.component() + "@" + bundle.declaration().bundleVersion();
   }
 
   /** The stays of the bundles that have one of these libraries, up to a time. */
@@ -121,7 +102,7 @@ final class Exposure {
         "Sources of bundles, backups and the runs of a worker without a link are not covered.");
     return new AuditApi.ExposureList(
         time,
-        affected.values().stream().flatMap(List::stream).map(Exposure::name).toList(),
+        affected.values().stream().flatMap(List::stream).map(BundleLibraries::name).toList(),
         rows,
         List.copyOf(notes));
   }
@@ -137,7 +118,7 @@ final class Exposure {
   }
 
   private List<String> among(Manifest bundle, List<String> purls) {
-    return sboms.libraries(bundle).orElse(List.of()).stream().filter(purls::contains).toList();
+    return known.of(bundle).filter(purls::contains).toList();
   }
 
   private Resource row(String node, Manifest bundle, List<String> libraries, Stay stay) {
@@ -145,10 +126,10 @@ final class Exposure {
       notes.add("A row names its first %d tasks, and counts all attempts.".formatted(MAX_TASKS));
     }
     return Resource.of(
-        node + "/" + name(bundle),
+        node + "/" + BundleLibraries.name(bundle),
         new AuditApi.ExposureFacts(
             node,
-            name(bundle),
+            BundleLibraries.name(bundle),
             libraries,
             stay.place,
             stay.from,

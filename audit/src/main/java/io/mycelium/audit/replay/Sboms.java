@@ -15,6 +15,18 @@ public interface Sboms {
   /** The name of the CycloneDX file in a bundle. */
   String FILE = "sbom.cdx.json";
 
+  /** The size of the largest SBOM that is read. */
+  int MAX_BYTES = 16 << 20;
+
+  /** The types of package that {@code publish} searches an image for. */
+  List<String> SEARCHED = List.of("apk", "conda", "deb", "maven", "npm", "pypi");
+
+  /** The types that 0.3.0 searched for too. It did not record them. */
+  List<String> ALWAYS_SEARCHED = List.of("apk", "conda", "deb", "pypi");
+
+  /** The folder of an image's bundle with an entry for each type that was searched for. */
+  String SEARCHED_FOLDER = "searched/";
+
   /** Knows none. */
   Sboms NONE = _ -> Optional.empty();
 
@@ -28,6 +40,14 @@ public interface Sboms {
         .map(release -> release.verified().manifest())
         .forEach(bundle -> libraries(bundle).ifPresent(purls -> all.put(bundle.root(), purls)));
     return all;
+  }
+
+  /** The types of package that an image's release records; none if 0.3.0 published it. */
+  static List<String> searchedIn(Manifest image) {
+    return image.entries().stream()
+        .filter(entry -> entry.path().startsWith(SEARCHED_FOLDER))
+        .map(entry -> entry.path().substring(SEARCHED_FOLDER.length()))
+        .toList();
   }
 
   /** Whether a bundle has an SBOM that every viewer may read. */

@@ -2,13 +2,19 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import io.mycelium.audit.replay.Sboms;
+import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.AuditApi.UnknownBundleFacts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -19,9 +25,14 @@ import java.util.stream.Stream;
  * The versions of libraries that an auditor asks about.
  *
  * @param id the advisory's id; empty for a package URL that was typed
+ * @param libraries the libraries that it names
  * @param lacksPackage whether it has an entry that names no package, or no entry at all
  */
-record Advisory(String id, Function<PackageUrl, Verdict> affects, boolean lacksPackage) {
+record Advisory(
+    String id,
+    List<PackageUrl> libraries,
+    Function<PackageUrl, Verdict> affects,
+    boolean lacksPackage) {
   private static final Pattern BOUND =
       Pattern.compile("(<=|>=|<|>|=)?\\s*(\\w[\\w.+:~!-]*)[\\s,]*");
 
@@ -54,6 +65,31 @@ record Advisory(String id, Function<PackageUrl, Verdict> affects, boolean lacksP
     }
   }
 
+  /** The bundles that were not searched for every type of package that the advisories name. */
+  static List<Resource> unsearched(List<Advisory> advisories, AuditApi.Libraries known) {
+    Set<String> types =
+        advisories.stream()
+            .flatMap(advisory -> advisory.libraries().stream())
+            .map(PackageUrl::type)
+            .collect(Collectors.toSet());
+    List<Resource> bundles = new ArrayList<>();
+    for (Resource bundle : known.unknown()) {
+      List<String> searched =
+          Answers.facts(Json.MAPPER.valueToTree(bundle), UnknownBundleFacts.class).searched();
+      if (searched.isEmpty() || !searched.containsAll(types)) {
+        bundles.add(bundle);
+      }
+    }
+    if (known.searchable().isEmpty() && !Sboms.ALWAYS_SEARCHED.containsAll(types)) {
+      UnknownBundleFacts images =
+          new UnknownBundleFacts(
+              "any image",
+              "a node before 0.4.0 does not say what images were searched for: upgrade it, or pass an export with --file");
+      bundles.add(Resource.of(images.bundle(), images));
+    }
+    return bundles;
+  }
+
   /** Reads {@code PURL[@RANGE]}; a range is a version, or bounds such as {@code >=2.0,<2.17.1}. */
   static Advisory typed(String text) {
     PackageUrl asked =
@@ -81,7 +117,7 @@ record Advisory(String id, Function<PackageUrl, Verdict> affects, boolean lacksP
                 bounds.stream()
                     .map(bound -> meets(found, bound))
                     .reduce(Verdict.AFFECTED, Verdict::and));
-    return new Advisory("", entry::affects, false);
+    return new Advisory("", List.of(asked), entry::affects, false);
   }
 
   private static Verdict meets(PackageUrl found, MatchResult bound) {
@@ -141,6 +177,7 @@ record Advisory(String id, Function<PackageUrl, Verdict> affects, boolean lacksP
             .collect(Collectors.groupingBy(entry -> entry.name().shortName()));
     return new Advisory(
         id,
+        affected.valueStream().flatMap(Advisory::names).toList(),
         found ->
             byName.getOrDefault(found.shortName(), List.of()).stream()
                 .map(entry -> entry.affects(found))

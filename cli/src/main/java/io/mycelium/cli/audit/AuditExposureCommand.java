@@ -69,13 +69,15 @@ final class AuditExposureCommand extends QueryCommand {
     Instant at = source.covered(time);
     ObjectNode answer = (ObjectNode) source.ask(new AuditQuery.Libraries());
     AuditApi.Libraries known = Records.read(answer, AuditApi.Libraries.class);
-    answer.remove("purls");
+    answer.remove(List.of("purls", "searchable"));
+    List<Resource> unknown = Advisory.unsearched(advisories, known);
+    answer.set("unknown", Json.MAPPER.valueToTree(unknown));
     Findings found = Findings.of(advisories, known.purls());
-    Verdict ofUnknown = known.unknown().isEmpty() ? Verdict.CLEAR : Verdict.NO_SBOM;
+    Verdict ofUnknown = unknown.isEmpty() ? Verdict.CLEAR : Verdict.NO_SBOM;
     answer.put("verdict", found.verdict().or(ofUnknown).word());
     ArrayNode undecided = answer.putArray("undecided");
     found.listUndecided(undecided);
-    boolean isDecided = undecided.isEmpty() && known.unknown().isEmpty();
+    boolean isDecided = undecided.isEmpty() && unknown.isEmpty();
     answer.put("time", at.toString()).set("libraries", Json.MAPPER.valueToTree(found.purls()));
     answer.putArray("bundles");
     answer.putArray("items");
@@ -87,7 +89,7 @@ final class AuditExposureCommand extends QueryCommand {
       ObjectNode facts = Answers.editable(row).put("verdict", own.verdict().word());
       own.advisories().forEach(facts.putArray("advisories")::add);
     }
-    answer(answer, () -> text(answer, found.purls(), undecided, known.unknown()));
+    answer(answer, () -> text(answer, found.purls(), undecided, unknown));
     return ExitCodes.of(isDecided);
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.audit.replay.Unidentified;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +20,13 @@ record Findings(List<Finding> all) {
   static Findings of(List<Advisory> advisories, List<String> purls) {
     List<Finding> all = new ArrayList<>();
     for (String purl : purls) {
+      String prefix = Unidentified.prefixOf(purl).orElse(null);
+      if (prefix != null) {
+        advisories.stream()
+            .filter(each -> each.libraries().stream().anyMatch(name -> name.mayBeginWith(prefix)))
+            .forEach(each -> all.add(new Finding(purl, each.id(), Verdict.UNIDENTIFIED)));
+        continue;
+      }
       List<PackageUrl> names = PackageUrl.namesOf(purl);
       if (names.isEmpty()) {
         all.add(new Finding(purl, "", Verdict.UNREADABLE));

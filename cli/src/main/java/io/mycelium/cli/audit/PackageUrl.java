@@ -113,6 +113,13 @@ record PackageUrl(String library, String version) {
         : Verdict.CLEAR;
   }
 
+  /** Whether the library's full type and name may begin with a prefix. */
+  boolean mayBeginWith(String prefix) {
+    return library.startsWith(prefix.toLowerCase(Locale.ROOT))
+        || type().equals(GENERIC)
+        || (prefix.startsWith(type() + "/") && INCOMPLETE.matcher(library).matches());
+  }
+
   private boolean mayBe(PackageUrl other) {
     return type().equals(GENERIC)
         || (type().equals(other.type()) && INCOMPLETE.matcher(library).matches());

@@ -10,7 +10,8 @@ enum Verdict {
   SIMILAR_NAME("the name is the same, but its ecosystem or namespace is not known"),
   UNREADABLE("the package URL can't be read"),
   NO_PACKAGE("an entry of the advisory names no package; name the library by its package URL"),
-  NO_SBOM("a bundle has no readable SBOM"),
+  UNIDENTIFIED("this file may hold the library, since not all of its content was identified"),
+  NO_SBOM("a bundle has no readable SBOM for this type of package"),
   AFFECTED("");
 
   private final String reason;

@@ -3,6 +3,9 @@ package io.mycelium.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.audit.replay.Sboms;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.AuditApi;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,11 +26,30 @@ final class AdvisoryTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"deb/debian/a,0", "npm/a,1", "golang/a,1", "generic/a,1"})
+  void image_isUndecided_forATypeThatWasNotSearched_alsoOnAnOlderNode(String name, int bundles) {
+    List<Advisory> asked = List.of(Advisory.typed("pkg:deb/b"), Advisory.typed("pkg:" + name));
+    Resource image = Resource.of("a", new AuditApi.UnknownBundleFacts("a", "", List.of("deb")));
+    var current = new AuditApi.Libraries(List.of(), List.of(image), List.of(), Sboms.SEARCHED);
+    var older = new AuditApi.Libraries(List.of(), List.of(), List.of());
+
+    assertThat(Advisory.unsearched(asked, current)).hasSize(bundles);
+    assertThat(Advisory.unsearched(asked, older)).hasSize(bundles);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "pkg:maven/a/b|pkg:maven/a/b@1?type=jar|AFFECTED",
         "pkg:maven/a/b|pkg:maven/a/bc@1|CLEAR",
+        "pkg:maven/a/b|pkg:generic/unidentified?file_name=x&prefix=maven/|UNIDENTIFIED",
+        "pkg:maven/a.c/b|pkg:generic/unidentified?file_name=x&prefix=maven/a|UNIDENTIFIED",
+        "pkg:maven/b|pkg:generic/unidentified?file_name=x&prefix=maven/a|UNIDENTIFIED",
+        "pkg:maven/c/b|pkg:generic/unidentified?file_name=x&prefix=maven/a|CLEAR",
+        "pkg:npm/b|pkg:generic/unidentified?file_name=x&prefix=maven/|CLEAR",
+        "pkg:generic/b|pkg:generic/unidentified?file_name=x&prefix=maven/|UNIDENTIFIED",
+        "pkg:npm/b|pkg:generic/unidentified?file_name=x&prefix=|UNIDENTIFIED",
         "pkg:maven/a/b@1.2|pkg:maven/a/b@1.2.0|AFFECTED",
         "pkg:maven/a/b@>=2.0,<2.17.1|pkg:maven/a/b@2.9|AFFECTED",
         "pkg:maven/a/b@>=2.0 <2.17.1|pkg:maven/a/b@2.17.1|CLEAR",

@@ -157,7 +157,7 @@ public final class AuditApi {
               "/v1/audit/libraries",
               "listLibraries",
               json(Libraries.class),
-              "The libraries in the SBOMs of all releases, and the bundles without a readable SBOM")
+              "The libraries in the SBOMs of all releases, and the bundles that may have more")
           .with(PROGRESS);
 
   public static final Operation<Void, ExposureList> GET_EXPOSURE =
@@ -358,11 +358,28 @@ public final class AuditApi {
   public record Libraries(
       List<String> purls,
       @Field(of = UnknownBundleFacts.class) List<Resource> unknown,
-      @Field(required = true) List<String> notes)
-      implements ApiRecord {}
+      @Field(required = true) List<String> notes,
+      @Field("The types of package that this version searches images for; left out before 0.4.0")
+          List<String> searchable)
+      implements ApiRecord {
+    /** The answer of a node that does not say what images were searched for. */
+    public Libraries(List<String> purls, List<Resource> unknown, List<String> notes) {
+      this(purls, unknown, notes, List.of());
+    }
+  }
 
-  /** A bundle without a readable SBOM. */
-  public record UnknownBundleFacts(String bundle, String reason) implements ApiRecord {}
+  /** A bundle without a readable SBOM, or an image, whose SBOM has only some types of package. */
+  public record UnknownBundleFacts(
+      String bundle,
+      String reason,
+      @Field("The types of package, such as npm, for which its libraries are known")
+          List<String> searched)
+      implements ApiRecord {
+    /** A bundle of which no library is known. */
+    public UnknownBundleFacts(String bundle, String reason) {
+      this(bundle, reason, List.of());
+    }
+  }
 
   /** The bundles that have some libraries, and their stays on nodes. */
   public record ExposureList(

@@ -3,9 +3,23 @@ package io.mycelium.audit.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class BundleSbomsTest {
+  @Test
+  void purls_ofAnSbomThatIsNotWhole_showThat() {
+    String sbom =
+        """
+        {"bomFormat": "CycloneDX", "compositions": [{"aggregate": "incomplete"}]}""";
+
+    assertThat(BundleSboms.purls(sbom.getBytes(StandardCharsets.UTF_8)).orElseThrow())
+        .containsExactly(Unidentified.purl(Sboms.FILE, ""));
+    for (String bad : List.of("", sbom + sbom, sbom.replace("]}", "], \"components\": 1}"))) {
+      assertThat(BundleSboms.purls(bad.getBytes(StandardCharsets.UTF_8))).isEmpty();
+    }
+  }
+
   @Test
   void purls_ofSoftwareWithoutOne_areGeneric() {
     String sbom =
