@@ -159,6 +159,45 @@ final class ImagePublishingEndToEnd {
         .doesNotContain("my-token");
   }
 
+  @Test
+  void postLinkScripts_runInOrderAtTheFinalPrefix_andAFailureIsRefused() throws Exception {
+    write(
+        "linked",
+        "component.yaml",
+        "component: linked\nconda: a.lock\noperations: {main: {command: [cat, /opt/env/ran]}}\n");
+    shell(
+        """
+        mkdir -p scripts/noarch; echo @EXPLICIT >linked/a.lock
+        package() {
+          mkdir -p scripts/$1/{bin,info}; echo "$3" >scripts/$1/bin/.$1-post-link.sh
+          echo bin/.$1-post-link.sh >scripts/$1/info/files
+          printf '{"name":"%s","version":"1","build":"0","build_number":0,"depends":[%s]}' \\
+            "$1" "$2" >scripts/$1/info/index.json
+          tar -cf - -C scripts/$1 info bin | busybox bzip2 >scripts/noarch/$1-1-0.tar.bz2
+          echo "file://$PWD/scripts/noarch/$1-1-0.tar.bz2" >>linked/a.lock
+        }
+        record='printf "<$PKG_NAME at $PREFIX>" >>$PREFIX/ran'
+        package data '"tool >=1"' "$record"'; echo no cache >$PREFIX/.messages.txt'
+        package tool '' "$record"
+        package broken '' 'echo no http://me:secret@host/file >&2; exit 3'
+        """);
+    String publish =
+        "HOME=$WORK/home MAMBA_ROOT_PREFIX=$WORK/home MAMBA_NO_RC=true mycelium publish linked";
+    assertThat(shell("! " + publish))
+        .contains("script of broken failed with status 3", "no http://host/file", "skip-post-link");
+    assertThat(shell("! " + publish + " --platform linux-s390x"))
+        .contains("publish on one that is linux-s390x");
+    assertThat(shell("echo 'skip-post-link: [broken]' >>linked/component.yaml; " + publish))
+        .contains("script of data says: no cache", "linked.conda 0.1.0 has");
+    assertThat(done("run", "linked", "main"))
+        .contains("<tool at /opt/env><data at /opt/env>")
+        .containsOnlyOnce("<tool");
+    assertThat(FLEET.fleet().verbs().refused("audit", "exposure", "pkg:npm/a"))
+        .doesNotContain("linked.conda");
+    assertThat(FLEET.fleet().verbs().refused("audit", "exposure", "pkg:cran/a"))
+        .containsPattern("linked.conda@\\S+ +only these types");
+  }
+
   /** The bytes of all statements of the release log. */
   private static List<String> statements() {
     List<String> all = new ArrayList<>();

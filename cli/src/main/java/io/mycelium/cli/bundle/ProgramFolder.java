@@ -2,7 +2,10 @@ package io.mycelium.cli.bundle;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.audit.replay.Sboms;
+import io.mycelium.cli.image.CondaEnvironment;
 import io.mycelium.cli.image.ImageSource;
+import io.mycelium.cli.image.ProgramSbom;
 import io.mycelium.cli.image.RegistryOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.FileTree;
@@ -30,7 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasVersion whether the file names its version
  * @param fileCount the number of files that the bundle holds
  * @param notes warnings to show the author before signing, safe for a terminal
- * @param packs the temporary folder of the packs; null if the bundle has none
+ * @param packs the temporary folder of the packs and of a completed SBOM
  * @param images its image and conda environment, on whose releases the bundle must yet be made to
  *     depend
  */
@@ -50,7 +52,7 @@ public record ProgramFolder(
     boolean hasVersion,
     int fileCount,
     List<String> notes,
-    @Nullable Path packs,
+    Path packs,
     List<ImageSource> images)
     implements AutoCloseable {
   /** The name of the file that describes a program. */
@@ -73,6 +75,7 @@ public record ProgramFolder(
           "env",
           "image",
           "conda",
+          CondaEnvironment.SKIP_FIELD,
           "user",
           "folders",
           "devices",
@@ -187,35 +190,44 @@ public record ProgramFolder(
       boolean hasVersion,
       SandboxFields sandbox)
       throws IOException {
-    ProgramTree tree = content.tree();
-    List<String> notes =
-        Stream.of(FolderNotes.of(content), variables.notes(), sandbox.notes())
-            .flatMap(List::stream)
-            .map(TerminalText::line)
-            .toList();
-    Optional<PreparedBundle> plain =
-        variables.needsPacks() ? Optional.empty() : PreparedBundle.ofPlainFiles(declared, tree);
-    if (plain.isPresent()) {
-      return new ProgramFolder(
-          plain.get(), hasVersion, tree.files().size(), notes, null, sandbox.sources());
-    }
+    List<String> notes = new ArrayList<>(FolderNotes.of(content));
+    notes.addAll(variables.notes());
+    notes.addAll(sandbox.notes());
     Path packs = Files.createTempDirectory("mycelium-packs");
     packs.toFile().deleteOnExit();
     try {
-      PreparedBundle packed = PackWriter.pack(declared, tree, BundleAttestations.FILES, packs);
+      ProgramTree tree = withCompletedSbom(content.tree(), packs, notes::add);
+      Optional<PreparedBundle> plain =
+          variables.needsPacks() ? Optional.empty() : PreparedBundle.ofPlainFiles(declared, tree);
       return new ProgramFolder(
-          packed, hasVersion, tree.files().size(), notes, packs, sandbox.sources());
+          plain.isPresent()
+              ? plain.get()
+              : PackWriter.pack(declared, tree, BundleAttestations.FILES, packs),
+          hasVersion,
+          tree.files().size(),
+          notes.stream().map(TerminalText::line).toList(),
+          packs,
+          sandbox.sources());
     } catch (IOException | RuntimeException e) {
       FileTree.delete(packs);
       throw e;
     }
   }
 
+  private static ProgramTree withCompletedSbom(ProgramTree tree, Path work, Consumer<String> notes)
+      throws IOException {
+    Optional<byte[]> sbom = ProgramSbom.completed(tree.files(), notes);
+    if (sbom.isEmpty()) {
+      return tree;
+    }
+    Map<String, Path> files = new TreeMap<>(tree.files());
+    files.put(Sboms.FILE, Files.write(work.resolve(Sboms.FILE), sbom.get()));
+    return new ProgramTree(files, tree.executables(), tree.links());
+  }
+
   @Override
   public void close() throws IOException {
-    if (packs != null) {
-      FileTree.delete(packs);
-    }
+    FileTree.delete(packs);
   }
 
   private static Program.Operation operation(

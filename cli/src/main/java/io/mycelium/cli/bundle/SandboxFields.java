@@ -52,13 +52,24 @@ final class SandboxFields {
             "image",
             access,
             (text, given) -> new ContainerImage(text, folder, chosen, given.registry()));
+    List<String> skipped = skippedScripts();
     var _ =
         open(
             "conda",
             access,
             (text, given) ->
-                new CondaEnvironment(folder.resolve(text), chosen, given.status(), notes::add));
+                new CondaEnvironment(
+                    folder.resolve(text), chosen, skipped, given.status(), notes::add));
     this.platform = sources.isEmpty() ? asked : chosen;
+  }
+
+  private List<String> skippedScripts() {
+    YamlField field = fields.get(CondaEnvironment.SKIP_FIELD);
+    if (field != null && !fields.containsKey("conda")) {
+      throw field.refusal(
+          "it applies only to a conda environment: add 'conda', or remove this line");
+    }
+    return field == null ? List.of() : field.list("[gdk-pixbuf]");
   }
 
   private <T extends ImageSource> @Nullable T open(

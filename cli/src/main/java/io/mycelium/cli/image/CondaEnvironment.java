@@ -2,10 +2,12 @@ package io.mycelium.cli.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.cli.image.PostLinkScripts.Installed;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +26,11 @@ import java.util.stream.Collectors;
 
 /** The packages of an explicit lock file, which the author's micromamba installs into one layer. */
 public final class CondaEnvironment implements ImageSource {
+  /** The field of {@code component.yaml} with the packages whose post-link scripts do not run. */
+  public static final String SKIP_FIELD = "skip-post-link";
+
+  private static final String MICROMAMBA = System.getenv().getOrDefault("MAMBA_EXE", "micromamba");
+  private static final String SKIP_SCRIPTS = "--skip-run-link-scripts";
   private static final String EXPLICIT = "@EXPLICIT";
   private static final int MAX_FILE_BYTES = 1 << 20;
   private static final int MAX_COMMENT_BYTES = 16 << 10;
@@ -44,15 +51,23 @@ public final class CondaEnvironment implements ImageSource {
   private static final Pattern URL = Pattern.compile("\\w+://[^\\s\"',\\]]+");
 
   private final Path file;
+  private final String platform;
+  private final List<String> skipped;
   private final String subdir;
   private final Path lock;
   private final String packages;
 
   /** Reads a lock file. For an {@code environment.yml}, it first writes one if that has changed. */
   public CondaEnvironment(
-      Path file, String platform, Consumer<String> status, Consumer<String> notes)
+      Path file,
+      String platform,
+      List<String> skipped,
+      Consumer<String> status,
+      Consumer<String> notes)
       throws IOException {
     this.file = file;
+    this.platform = platform;
+    this.skipped = skipped.stream().distinct().sorted().toList();
     this.subdir =
         Optional.ofNullable(SUBDIRS.get(platform))
             .orElseThrow(
@@ -145,9 +160,7 @@ public final class CondaEnvironment implements ImageSource {
   }
 
   private String create(WorkFolder work, Path file, String... options) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(System.getenv().getOrDefault("MAMBA_EXE", "micromamba"), "create", "--yes"));
+    List<String> command = new ArrayList<>(List.of(MICROMAMBA, "create", "--yes"));
     command.addAll(
         List.of(
             "--platform",
@@ -179,10 +192,15 @@ public final class CondaEnvironment implements ImageSource {
 
   @Override
   public Image image() {
+    // The digest ignores the skipped scripts, so that a revocation holds whichever they are.
+    String without =
+        skipped.isEmpty()
+            ? ""
+            : " with %s %s"
+                .formatted(
+                    SKIP_FIELD, Digest.of(String.join(" ", skipped).getBytes(UTF_8)).shortForm());
     return new Image(
-        String.valueOf(lock.getFileName()),
-        Digest.of(withoutLogins(packages).getBytes(UTF_8)),
-        true);
+        lock.getFileName() + without, Digest.of(withoutLogins(packages).getBytes(UTF_8)), true);
   }
 
   /** Also the other locks and the {@code environment.yml} beside it, since any may have logins. */
@@ -209,19 +227,24 @@ public final class CondaEnvironment implements ImageSource {
   }
 
   @Override
-  public List<Layer> layers(Path folder, Consumer<String> status) throws IOException {
+  public List<Layer> layers(Path folder, Consumer<String> status, Consumer<String> notes)
+      throws IOException {
     Path layer = folder.resolve("environment.tar");
     try (WorkFolder work = new WorkFolder()) {
       status.accept(
           "installing %d packages with micromamba".formatted(packages.lines().count() - 1));
-      var _ =
-          create(
-              work,
-              Files.writeString(work.path().resolve("lock.txt"), packagesWithLogins()),
-              "--relocate-prefix",
-              Image.CONDA_PREFIX,
-              "--no-allow-softlinks");
+      List<String> options =
+          new ArrayList<>(List.of("--relocate-prefix", Image.CONDA_PREFIX, "--no-allow-softlinks"));
+      // Micromamba would run the scripts in the temporary folder, and ignore their failures.
+      boolean defersScripts =
+          work.run(List.of(MICROMAMBA, "create", "--help")).contains(SKIP_SCRIPTS);
+      if (defersScripts) {
+        options.add(SKIP_SCRIPTS);
+      }
+      Path urls = Files.writeString(work.path().resolve("lock.txt"), packagesWithLogins());
+      var _ = create(work, urls, options.toArray(String[]::new));
       Path env = work.path().resolve("env");
+      runScripts(new PostLinkScripts(work, env), defersScripts, status, notes);
       try (DirectoryStream<Path> records =
           Files.newDirectoryStream(env.resolve("conda-meta"), Files::isRegularFile)) {
         for (Path record : records) {
@@ -232,5 +255,45 @@ public final class CondaEnvironment implements ImageSource {
       var _ = work.run(List.of("tar", "-cf", layer.toString(), "-C", env.toString(), "."));
     }
     return List.of(new Layer(layer, null));
+  }
+
+  private void runScripts(
+      PostLinkScripts scripts, boolean deferred, Consumer<String> status, Consumer<String> notes)
+      throws IOException {
+    for (Installed each : scripts.packagesWith("pre-link")) {
+      notes.accept(
+          "warning: %s has a pre-link script, which is not supported".formatted(each.name()));
+    }
+    List<Installed> due =
+        scripts.packagesWith("post-link").stream()
+            .filter(each -> !skipped.contains(each.name()))
+            .toList();
+    if (due.isEmpty()) {
+      return;
+    }
+    try {
+      requireMachineFor(scripts, deferred);
+    } catch (IOException e) {
+      throw new IOException(
+          "the post-link scripts of %s can't run: %s. If the program works without them, list these packages under '%s' in component.yaml"
+              .formatted(due.stream().map(Installed::name).toList(), e.getMessage(), SKIP_FIELD),
+          e);
+    }
+    for (Installed each : due) {
+      status.accept("running the script of " + each.name());
+      scripts.run(each, notes);
+    }
+  }
+
+  private void requireMachineFor(PostLinkScripts scripts, boolean deferred) throws IOException {
+    if (!platform.equals(Platform.HERE)) {
+      throw new IOException(
+          "this machine is %s, so publish on one that is %s".formatted(Platform.HERE, platform));
+    }
+    if (!deferred) {
+      throw new IOException(
+          "micromamba lacks %s, so update it to 2.9 or later".formatted(SKIP_SCRIPTS));
+    }
+    scripts.requireMount();
   }
 }

@@ -215,7 +215,8 @@ public final class ContainerImage implements ImageSource {
 
   /** The configuration has the digest of each layer's content, so that of its blob adds nothing. */
   @Override
-  public List<Layer> layers(Path work, Consumer<String> status) throws IOException {
+  public List<Layer> layers(Path work, Consumer<String> status, Consumer<String> notes)
+      throws IOException {
     List<Layer> fetched = new ArrayList<>();
     try (ImageStore store = stores.get()) {
       for (JsonNode layer : layers) {

@@ -53,6 +53,9 @@ final class ImageContent {
     if (!packages.isEmpty()) {
       files.put(Sboms.FILE, Files.write(work.resolve(Sboms.FILE), packages.sbom()));
     }
+    for (String type : Sboms.SEARCHED) {
+      files.put(Sboms.SEARCHED_FOLDER + type, Files.writeString(work.resolve(type + ".txt"), type));
+    }
   }
 
   /** Adds a last layer with {@link Image#ENV_FILE}, unless there are no variables. */

@@ -3,6 +3,7 @@ package io.mycelium.cli.image;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.replay.Sboms;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.keys.Statements;
@@ -10,6 +11,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.LogExcerpt;
 import io.mycelium.distribution.release.Release;
@@ -68,10 +70,16 @@ public record ImageReleases(
           newest.flatMap(is -> is.verified().manifest().image()).map(Image::digest);
       boolean same = before.equals(Optional.of(source.image().digest()));
       WithdrawnImages withdrawn = WithdrawnImages.of(log, name, isDevelopment);
+      Optional<String> outdated =
+          same
+              ? whyOutdated(newest.orElseThrow().verified().manifest(), source.image())
+              : Optional.empty();
+      outdated.ifPresent(why -> notes.accept("%s needs a new version: %s".formatted(name, why)));
       Optional<Release> reused =
           newest.filter(
               is ->
                   same
+                      && outdated.isEmpty()
                       && is.isUsable()
                       && !withdrawn.hasDigestOf(source.image())
                       && is.declaration().retention().equals(declared.retention())
@@ -96,6 +104,19 @@ public record ImageReleases(
     return program.withDependencies(images);
   }
 
+  /** Why a release that has the digest of an image can't be reused for it. */
+  static Optional<String> whyOutdated(Manifest release, Image wanted) {
+    if (Sboms.searchedIn(release).isEmpty()) {
+      return Optional.of(
+          wanted.conda()
+              ? "Mycelium 0.3.0 built it, so its post-link scripts may have failed"
+              : "Mycelium 0.3.0 did not list its jars and npm packages");
+    }
+    return wanted.conda() && !release.image().equals(Optional.of(wanted))
+        ? Optional.of("the lock's name or '%s' has changed".formatted(CondaEnvironment.SKIP_FIELD))
+        : Optional.empty();
+  }
+
   /** The releases of which a key has signed every bundle. */
   public static List<Release> signedBy(KeyId key, List<Release> releases) {
     return releases.stream()
@@ -109,7 +130,7 @@ public record ImageReleases(
     try (WorkFolder work = new WorkFolder()) {
       withdrawn.refuseDigestOf(source.image());
       ImageContent content =
-          new ImageContent(source.layers(work.path(), status), work.path(), status);
+          new ImageContent(source.layers(work.path(), status, notes), work.path(), status);
       content.addEnv(source.env(), work.path());
       PreparedBundle image =
           new PreparedBundle(

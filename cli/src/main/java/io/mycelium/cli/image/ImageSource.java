@@ -23,7 +23,7 @@ public interface ImageSource {
   }
 
   /** Fetches or builds its layers, lowest first, with an empty folder for their files. */
-  List<Layer> layers(Path work, Consumer<String> status) throws IOException;
+  List<Layer> layers(Path work, Consumer<String> status, Consumer<String> notes) throws IOException;
 
   /**
    * A tar archive, plain or compressed.

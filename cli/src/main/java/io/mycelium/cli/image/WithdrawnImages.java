@@ -1,6 +1,7 @@
 package io.mycelium.cli.image;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.bundle.Chunk;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Layout;
 import io.mycelium.distribution.bundle.Manifest;
@@ -53,9 +54,22 @@ record WithdrawnImages(List<Release> bundles) {
   /** The digest of an index also changes with its labels and its other platforms. */
   void refuseFilesOf(PreparedBundle image) throws IOException {
     if (!bundles.isEmpty()) {
-      Layout layout = image.layout();
-      refuse(manifest -> manifest.layout().hasFilesOf(layout));
+      List<Chunk> layers = layerChunks(image.layout());
+      refuse(manifest -> layerChunks(manifest.layout()).equals(layers));
     }
+  }
+
+  /**
+   * Leaves out the list of packages, which depends on the version of {@code publish}. The layers
+   * are the first entries, and each is cut on its own.
+   */
+  static List<Chunk> layerChunks(Layout image) {
+    long count =
+        image.entries().stream()
+            .filter(entry -> entry.path().startsWith(Image.LAYERS))
+            .mapToLong(entry -> Math.ceilDiv(entry.lengthBytes(), image.chunkBytes()))
+            .sum();
+    return image.chunks().stream().limit(count).toList();
   }
 
   private void refuse(Predicate<Manifest> isSame) throws IOException {

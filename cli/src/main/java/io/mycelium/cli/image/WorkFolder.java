@@ -27,8 +27,29 @@ final class WorkFolder implements AutoCloseable {
     return path;
   }
 
+  /** The exit status of a program, its standard output and its standard error. */
+  record Ended(int status, String output, String errors) {}
+
   /** Runs a program of the author's machine, and returns its standard output. */
   String run(List<String> command) throws IOException {
+    Ended ended = attempt(command);
+    if (ended.status() != 0) {
+      throw new IOException(
+          "%s failed with status %d:%n%s"
+              .formatted(
+                  command.getFirst(), ended.status(), quoted(ended.output() + ended.errors())));
+    }
+    return ended.output();
+  }
+
+  /** The end of a program's output, without the logins in its URLs. */
+  static String quoted(String output) {
+    String said = CondaEnvironment.withoutLogins(output).strip();
+    return said.substring(Math.max(0, said.length() - MAX_QUOTED_LENGTH));
+  }
+
+  /** Runs a program that may fail. */
+  Ended attempt(List<String> command) throws IOException {
     Path out = path.resolve("stdout");
     Path err = path.resolve("stderr");
     Process process;
@@ -47,19 +68,10 @@ final class WorkFolder implements AutoCloseable {
     running = process;
     process.getOutputStream().close();
     int status = process.onExit().join().exitValue();
-    String output = TextFile.lenient(Files.readAllBytes(out));
-    if (status != 0) {
-      String said =
-          CondaEnvironment.withoutLogins(output + TextFile.lenient(Files.readAllBytes(err)))
-              .strip();
-      throw new IOException(
-          "%s failed with status %d:%n%s"
-              .formatted(
-                  command.getFirst(),
-                  status,
-                  said.substring(Math.max(0, said.length() - MAX_QUOTED_LENGTH))));
-    }
-    return output;
+    return new Ended(
+        status,
+        TextFile.lenient(Files.readAllBytes(out)),
+        TextFile.lenient(Files.readAllBytes(err)));
   }
 
   private void delete() {

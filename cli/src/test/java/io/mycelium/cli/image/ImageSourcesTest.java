@@ -387,7 +387,7 @@ final class ImageSourcesTest {
 
   private CondaEnvironment lock(String text) throws IOException {
     return new CondaEnvironment(
-        Files.writeString(temp.resolve("a.lock"), text), ARM, _ -> {}, _ -> {});
+        Files.writeString(temp.resolve("a.lock"), text), ARM, List.of(), _ -> {}, _ -> {});
   }
 
   private ContainerImage open(String reference, String platform) throws IOException {
@@ -396,7 +396,7 @@ final class ImageSourcesTest {
 
   private ImageContent content(ImageSource source) throws IOException {
     Path work = Files.createTempDirectory(temp, "work");
-    return new ImageContent(source.layers(work, _ -> {}), work, _ -> {});
+    return new ImageContent(source.layers(work, _ -> {}, _ -> {}), work, _ -> {});
   }
 
   /** Writes an image for two platforms, and returns the digest of its index. */

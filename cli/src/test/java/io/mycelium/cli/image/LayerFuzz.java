@@ -79,7 +79,8 @@ public final class LayerFuzz {
     StringBuilder outcome = new StringBuilder().append(content.size());
     for (Path file : content.files().values()) {
       try (InputStream in = Files.newInputStream(file)) {
-        InputStream plain = file.toString().endsWith(".json") ? in : new GZIPInputStream(in);
+        InputStream plain =
+            file.toString().matches(".*\\.(json|txt)") ? in : new GZIPInputStream(in);
         outcome.append(Digest.of(plain.readNBytes(1 << 20)));
       }
     }
