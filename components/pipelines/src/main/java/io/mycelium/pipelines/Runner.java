@@ -121,6 +121,9 @@ final class Runner {
     String name = step.step.name();
     if (step.hasSucceeded() && checked.add(name)) {
       Omissions.ofStep(readersOf(name), step.outputs).forEach(warnings::add);
+      if (!dryRun) {
+        StepChanges.warning(step, fleet).ifPresent(warnings::add);
+      }
       if (!step.killed.isEmpty()) {
         warnings.add(
             new Warnings.Warning(

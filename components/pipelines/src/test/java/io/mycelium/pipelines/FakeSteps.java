@@ -34,6 +34,10 @@ final class FakeSteps implements Steps, TaskContext {
   final List<String> cancelled = new ArrayList<>();
   List<Entry> inputs = List.of();
   int mostOpen;
+
+  /** The digest of the settings once a task exists. */
+  String laterSettings = "";
+
   final List<String> log = new ArrayList<>();
 
   /** Whether the node knows the option {@code stdout}. */
@@ -82,7 +86,7 @@ final class FakeSteps implements Steps, TaskContext {
     if (!addsStdout && step.options().containsKey("stdout")) {
       throw new IllegalArgumentException("a step takes no option 'stdout'");
     }
-    return new Resolved("1.0.0", "", "", "", 4);
+    return new Resolved("1.0.0", "", tasks.isEmpty() ? "" : laterSettings, "", 4);
   }
 
   @Override

@@ -194,4 +194,17 @@ final class RunnerTest {
         .containsExactly("1/3 its input files are new, first for 3.txt", "0/3 ", "0/0 ");
     assertThat(fleet.tasks).hasSize(7);
   }
+
+  @Test
+  void settings_thatChangeDuringARun_giveAWarning_butNotInTheNextRun() {
+    String pipeline = "steps: {fit: {run: c/fit, each: input}}";
+    FakeSteps fleet = fleet(1, 3);
+    fleet.laterSettings = "other";
+
+    assertThat(run(pipeline, fleet, false).warnings())
+        .singleElement()
+        .asString()
+        .contains("the settings of c changed before step fit ended");
+    assertThat(run(pipeline, fleet, false).warnings()).isEmpty();
+  }
 }
