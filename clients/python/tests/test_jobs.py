@@ -2,6 +2,7 @@
 
 import json
 
+import numpy as np
 from support import DATA, LIMIT, FleetTest
 
 from mycelium import FailedError, Fleet, RefusedError, WaitTimeoutError
@@ -23,7 +24,7 @@ class JobTest(FleetTest):
         self.assertFalse(job.cancel())
 
     def test_more_results_than_one_answer_holds(self):
-        job = self.fleet.map("probe", "flaky", range(205), batch=103)
+        job = self.fleet.map("probe", "flaky", np.arange(205), batch=103, parallel=np.int64(2))
         self.assertEqual(job.results(LIMIT), [b"%d" % number for number in range(205)])
 
     def test_several_pages_of_items_wait_and_are_cancelled(self):

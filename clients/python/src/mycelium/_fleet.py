@@ -16,6 +16,7 @@ from ._progress import Meter, Progress, is_interactive
 from ._task import ENDED, Task
 from ._text import read_text
 from ._uploads import Upload
+from ._values import from_numpy
 
 _MAX_JOB_ID = 100
 _MAX_PARALLEL = 1_000
@@ -120,6 +121,9 @@ class Fleet:
         A dict is added to `args`, and any other value becomes the field `key`. The items are
         named `line-1`, `line-2` and so on. `parallel` is the most tasks at a time, and
         `batch=100` suits short programs. The other arguments are those of `submit`.
+
+        NumPy's arrays and scalars are converted. Give a DataFrame as `table.to_dict("records")`.
+        An item that replaces a field of `args` causes a warning.
         """
         items = value_items(values, key, args or {})
         with concerning("job", id := _job_id(id)):
@@ -220,7 +224,7 @@ class Fleet:
         if parallel is not None:
             if not 1 <= parallel <= _MAX_PARALLEL:
                 raise RefusedError(f"parallel is {parallel}; give 1 to {_MAX_PARALLEL}")
-            job["parallel"] = parallel
+            job["parallel"] = from_numpy(parallel)
         known = self._api.get(route("components", component))["facts"].get("operations")
         # The operations are those of the latest release, and say nothing about another.
         if known and versions == "*" and operation not in known:
