@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ._api import Api, concerning, route
+from ._api import LOG, Api, concerning, route
 from ._credentials import Json
 from ._deadline import Deadline
 from ._errors import FailedError, RefusedError, WaitTimeoutError
@@ -31,6 +31,7 @@ class Job:
         self.id = id
         self._api = api
         self._listener = listener
+        self._warned: set[str] = set()
 
     def __repr__(self) -> str:
         return f"<Job {self.id}>"
@@ -147,6 +148,10 @@ class Job:
             has_ended = facts["state"] in ENDED
             done = facts["succeeded"] + facts["failed"]
             meter.report(done, facts["items"], _counts(facts), is_last=has_ended)
+            for warning in facts.get("warnings") or []:
+                if warning not in self._warned:
+                    self._warned.add(warning)
+                    LOG.warning("job %s: %s", self.id, warning)
             yield facts
             if has_ended:
                 return

@@ -229,6 +229,30 @@ final class JobGuardsEndToEnd {
         .containsPattern("after [23] s");
   }
 
+  @Test
+  void resultsOfDifferentReleasesOrSettings_areNamed_andLaterChangesAreNot() throws IOException {
+    write(
+        "mixed/component.yaml",
+        "{component: mixed, memory: 16 MiB, operations: {main: {command: [sh, main.sh]}}}");
+    write("mixed/main.sh", "test $MYCELIUM_INPUT_LINE != 0.0001");
+    write("rates", "0.5\n0.0001\n0.20\n");
+    done("publish WORK/mixed");
+    String run = "run mixed main --each-line WORK/rates --line-type number --batch 3";
+    assertThat(refused(run + " --job mixed")).contains("2 of 3").doesNotContain("warning");
+
+    done("config set mixed:mode other");
+    write("mixed/main.sh", "true");
+    done("publish WORK/mixed");
+    assertThat(done("job status mixed")).doesNotContain("warning");
+
+    String[] warnings = {
+      "different releases: mixed@0.1.0, mixed@0.1.1", "the settings of mixed changed"
+    };
+    assertThat(done("job retry mixed --wait")).contains(warnings);
+    assertThat(done("job output mixed --output-dir WORK/mixed-out")).contains(warnings);
+    assertThat(done(run)).doesNotContain("warning");
+  }
+
   private static void submit(String job, Stream<String> items) {
     var _ = client().jobs().submit(job, MAIN, 1, items.map(name -> JobItem.of(name, new byte[0])));
   }

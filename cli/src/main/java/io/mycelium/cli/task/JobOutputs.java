@@ -2,6 +2,7 @@ package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.ProgressLines;
@@ -103,6 +104,7 @@ final class JobOutputs {
     OtherFiles.notice(folder.root(), files).ifPresent(notices::add);
     ResultVersions.of(releases, client, "*").sentence().ifPresent(notices::add);
     notices.forEach(notice -> err.println(TerminalText.line(notice)));
+    Warnings.print(job.warnings(), err);
     if (missing.containsKey("running")) {
       Unfinished.job(job.job(), fleet, folder).print(err);
     } else if (refused > lost) {

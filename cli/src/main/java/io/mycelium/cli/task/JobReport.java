@@ -3,6 +3,7 @@ package io.mycelium.cli.task;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.base.Warnings;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
@@ -93,6 +94,7 @@ final class JobReport {
     print(job, () -> details(job));
     if (!output.isForPrograms()) {
       sampled(job).ifPresent(err::println);
+      Warnings.print(job.warnings(), err);
     }
     return ExitCodes.DONE;
   }

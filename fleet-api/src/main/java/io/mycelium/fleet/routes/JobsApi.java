@@ -261,8 +261,35 @@ public final class JobsApi {
       @Field(
               oneOf = "erasable erased",
               value = "Only if it was submitted with tasks.erasable on; absent in lists")
-          @Nullable String content)
+          @Nullable String content,
+      @Field(
+              "After the job's end, if its results come from different releases or settings; absent in lists")
+          @Nullable List<String> warnings)
       implements ApiRecord {
+    /** A job without warnings. */
+    public JobFacts(
+        String job,
+        String component,
+        String operation,
+        String state,
+        int items,
+        int succeeded,
+        int failed,
+        int running,
+        int waiting,
+        int parallel,
+        Instant submitted,
+        String principal,
+        String reason,
+        @Nullable List<JobItemFacts> failures,
+        @Nullable Integer reused,
+        @Nullable List<String> leftOut,
+        @Nullable String content) {
+      this(
+          job, component, operation, state, items, succeeded, failed, running, waiting, parallel,
+          submitted, principal, reason, failures, reused, leftOut, content, null);
+    }
+
     /** A job without reuse. */
     public JobFacts(
         String job,

@@ -105,7 +105,7 @@ export function jobView(name) {
       ['Running', `${job.running} of at most ${job.parallel}`], ['Submitted', when(job.submitted)],
       ['Principal', job.principal], ['Reused', job.reused >= 0 && `${count(job.reused)} of ${plural(job.items, 'item')}`],
       ['Reuse does not compare', job['left-out'] && [...job['left-out'], 'its state folder', 'software of the node'].join(', ')],
-      ['Reason', named(job.reason)]),
+      ['Reason', named(job.reason)], ['Warnings', job.warnings?.join('. ')]),
     section('Items', states('waiting', 'running', 'succeeded', 'failed'),
       table(factsOf(items), (is) => `${is.item} ${is.task}`, ITEM_COLUMNS, empty('No such items')), pager(items)),
   ];

@@ -238,7 +238,14 @@ record JobQueries(
             failures,
             recipe == null || failures == null || job.isOpen() ? null : reused(name),
             recipe == null ? null : recipe.leftOut(),
-            failures == null ? null : content(plan)));
+            failures == null ? null : content(plan),
+            failures == null || job.isOpen() ? null : warnings(name, job)));
+  }
+
+  private @Nullable List<String> warnings(JobName name, JobState job) {
+    List<String> warnings =
+        EntityClient.reading(() -> new MixedResults(journal).warnings(name, job));
+    return warnings.isEmpty() ? null : warnings;
   }
 
   private Optional<String> whyNoneRuns(JobName name, JobState job) {
