@@ -4,7 +4,9 @@ import io.mycelium.actors.schedule.CronLine;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.DirectoryAccess;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.BackupFolder;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -34,12 +37,15 @@ import picocli.CommandLine.Parameters;
     name = "backup-schedule",
     description = "Has this machine take backups into a folder by itself, and keep the last ones.")
 public final class BackupScheduleCommand extends CommandGroup {
+  private static final Duration MAX_WAIT = Duration.ofMinutes(2);
+
   public BackupScheduleCommand() {
     super("set, show, run or remove");
   }
 
   /** When backups are taken, and what stays. A forgotten option must not delete backups. */
   static final class Rule {
+
     private static final BackupPlan FIRST = new BackupPlan("", "", "@daily", "UTC", 7, false);
 
     @Option(
@@ -100,7 +106,7 @@ public final class BackupScheduleCommand extends CommandGroup {
       @Mixin Rule rule) {
     FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
     BackupPlan plan = verb.checked(() -> rule.plan(fleet, folder));
-    try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
+    try (BackupSchedule schedule = open(verb, fleet)) {
       schedule.set(plan, rule.takeOver);
       verb.note(
           "the schedule is set, and keeps %d backups; the next after this one is due at %s"
@@ -108,6 +114,20 @@ public final class BackupScheduleCommand extends CommandGroup {
       warnings(fleet, plan.place()).forEach(text -> verb.note("warning: " + text));
       return new BackupRun(verb, fleet).take(schedule);
     }
+  }
+
+  /** A new key starts a backup at any time, which must not fail the next command of a script. */
+  private static BackupSchedule open(FleetCommand verb, FleetDirectory fleet) {
+    if (BackupSchedule.isRunning(fleet.root())) {
+      verb.note(
+          "backup: waiting up to %d minutes for the running backup"
+              .formatted(MAX_WAIT.toMinutes()));
+      Deadline deadline = Deadline.after(MAX_WAIT);
+      while (BackupSchedule.isRunning(fleet.root()) && !deadline.isOver()) {
+        Polling.pause(Duration.ofMillis(200));
+      }
+    }
+    return BackupSchedule.open(fleet);
   }
 
   private static List<String> warnings(FleetDirectory fleet, Path place) {
@@ -154,7 +174,7 @@ public final class BackupScheduleCommand extends CommandGroup {
   @Command(name = "run", description = "Takes a backup now, as the schedule does.")
   int run(@Mixin FleetCommand verb) {
     FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
-    try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
+    try (BackupSchedule schedule = open(verb, fleet)) {
       return new BackupRun(verb, fleet).take(schedule);
     }
   }
@@ -162,7 +182,7 @@ public final class BackupScheduleCommand extends CommandGroup {
   @Command(name = "remove", description = "Ends the schedule. Its backups stay.")
   int remove(@Mixin FleetCommand verb) {
     FleetDirectory fleet = DirectoryAccess.open(verb.fleet.data());
-    try (BackupSchedule schedule = BackupSchedule.open(fleet)) {
+    try (BackupSchedule schedule = open(verb, fleet)) {
       schedule.remove();
     } catch (IOException e) {
       throw new WardenException("the schedule can't be removed: " + e, e);

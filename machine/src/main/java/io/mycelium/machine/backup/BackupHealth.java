@@ -11,7 +11,7 @@ import java.util.Optional;
  * How a machine's scheduled backups fare.
  *
  * @param machine the name of its first node
- * @param due whether a backup is due or under way
+ * @param due whether a backup is due, by its time or for a new key, or under way
  * @param failure why it takes none; empty if it does
  * @param lacks what the last one lacks besides the files of components
  */
@@ -28,7 +28,10 @@ public record BackupHealth(String machine, boolean due, String failure, String l
                       .map(
                           runs ->
                               new BackupHealth(
-                                  machine, runs.isDue(plan, now), runs.failure(), runs.lacks()))
+                                  machine,
+                                  runs.isDue(plan, now) || !SavedFiles.unsavedKeys(fleet).isEmpty(),
+                                  runs.failure(),
+                                  runs.lacks()))
                       .orElseGet(() -> new BackupHealth(machine, false, paused(plan), "")));
     } catch (WardenException | IllegalArgumentException e) {
       return Optional.of(new BackupHealth(machine, false, OperatorWords.of(e), ""));

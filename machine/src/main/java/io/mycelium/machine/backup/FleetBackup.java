@@ -73,7 +73,10 @@ public final class FleetBackup {
             fleet, file -> ServedJournal.backupStopped(fleet, file, progress), target, progress);
       } finally {
         DirectoryOwner.handOver(
-            fleet.root(), fleet.journal(), fleet.root().resolve(LastBackup.FILE));
+            fleet.root(),
+            fleet.journal(),
+            fleet.root().resolve(LastBackup.FILE),
+            fleet.root().resolve(SavedFiles.FILE));
       }
     }
   }
@@ -96,7 +99,7 @@ public final class FleetBackup {
       String written =
           describe(fleet, new FleetBackup(fleet, progress).assemble(copy, null, target), target);
       complete = true;
-      LastBackup.record(fleet.root(), CLOCK.instant());
+      LastBackup.record(fleet.root(), CLOCK.instant(), target);
       return written;
     } catch (IOException | IllegalStateException e) {
       throw new WardenException(

@@ -1,9 +1,7 @@
 package io.mycelium.machine.backup;
 
 import io.mycelium.audit.proof.CheckpointFile;
-import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
@@ -26,15 +24,11 @@ import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/**
- * Restores a fleet directory from a backup. The directory is assembled beside its target and moved
- * there after all checks, so a refused backup leaves nothing behind.
- */
+/** Restores a fleet directory from a backup. A refused backup leaves nothing behind. */
 public final class FleetRestore {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final Set<StandardOpenOption> NEW_FILE =
@@ -81,46 +75,30 @@ public final class FleetRestore {
   /** The same with a choice of the shared files. */
   public static Restored into(
       Path backup, Path root, SharedRestore shared, Consumer<String> progress) {
-    requireEmpty(root);
-    try (ZipFile zip = open(backup)) {
-      BackupContents contents = contents(zip);
-      PrivateFiles.createDirectories(root.resolveSibling(""));
-      Path staging = Files.createTempDirectory(root.resolveSibling(""), ".mycelium-restore");
-      try {
-        String restored = new FleetRestore(staging, progress).fill(zip, contents);
-        String files =
-            shared.apply(
-                SharedFolder.in(backup.toRealPath().resolveSibling("")), staging, progress);
-        LastBackup.record(staging, Instant.parse(contents.createdAt()));
-        // Moving replaces an empty directory and no other.
-        AtomicFile.rename(staging, root);
-        return new Restored(restored, BackupContents.components(contents.entries()), files);
-      } finally {
-        FileTree.delete(staging);
-      }
-    } catch (WardenException e) {
-      throw new WardenException("%s can't be restored: %s".formatted(backup, e.getMessage()), e);
-    } catch (IOException | IllegalStateException e) {
+    try (RestoreTarget target = RestoreTarget.claim(root)) {
+      Restored restored = into(backup, target, shared, progress);
+      target.finish();
+      return restored;
+    } catch (IOException e) {
       throw new WardenException("%s can't be restored to %s: %s".formatted(backup, root, e), e);
     }
   }
 
-  private static void requireEmpty(Path root) {
-    FleetDirectory.requireUsable(root);
-    if (Files.notExists(root)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(root)) {
-      files
-          .findFirst()
-          .ifPresent(
-              file -> {
-                throw new WardenException(
-                    "%s is not empty (%s); restore into a new directory with --data"
-                        .formatted(root, file.getFileName()));
-              });
-    } catch (IOException e) {
-      throw new WardenException("%s can't be read: %s".formatted(root, e), e);
+  /** The same for a caller that has further steps to take before it finishes the target. */
+  public static Restored into(
+      Path backup, RestoreTarget target, SharedRestore shared, Consumer<String> progress)
+      throws IOException {
+    try (ZipFile zip = open(backup)) {
+      BackupContents contents = contents(zip);
+      Path staging = target.newStaging();
+      String restored = new FleetRestore(staging, progress).fill(zip, contents);
+      String files =
+          shared.apply(SharedFolder.in(backup.toRealPath().resolveSibling("")), staging, progress);
+      LastBackup.record(staging, Instant.parse(contents.createdAt()), backup);
+      target.moveIn(staging);
+      return new Restored(restored, BackupContents.components(contents.entries()), files);
+    } catch (WardenException | IllegalStateException e) {
+      throw new WardenException("%s can't be restored: %s".formatted(backup, e.getMessage()), e);
     }
   }
 

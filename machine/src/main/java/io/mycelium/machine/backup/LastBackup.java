@@ -4,6 +4,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.ComponentBackup.Instance;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.PrivateFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -24,12 +25,16 @@ public final class LastBackup {
 
   private LastBackup() {}
 
-  /** Stores the time. The backup is valid without it, so a failure is only logged. */
-  public static void record(Path directory, Instant time) {
+  /**
+   * Stores the time and the {@link SavedFiles}. The backup is valid without, so a failure is only
+   * logged.
+   */
+  static void record(Path directory, Instant time, Path backup) {
     try {
       PrivateFiles.write(directory.resolve(FILE), time.toString());
-    } catch (WardenException e) {
-      LOG.warn("the time of the backup is not recorded: {}", e.getMessage());
+      SavedFiles.record(directory, time, backup);
+    } catch (WardenException | IOException e) {
+      LOG.warn("the backup is not recorded: {}", e.getMessage());
     }
   }
 

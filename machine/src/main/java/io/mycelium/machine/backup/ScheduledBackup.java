@@ -144,7 +144,7 @@ public final class ScheduledBackup {
     Path file = folder.commit(time, lacks.isEmpty() && components.hasAll());
     // These files are in the backup, so no older one has to stay for them.
     shared.vanishedFiles().ifPresent(lacks::add);
-    LastBackup.record(fleet.root(), time);
+    LastBackup.record(fleet.root(), time, file);
     components.recordUnsaved();
     return new Taken(
         file, FleetBackup.describe(fleet, contents, file) + shared.summary(), leftOut, lacks);

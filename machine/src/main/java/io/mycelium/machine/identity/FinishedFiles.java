@@ -8,6 +8,12 @@ import java.util.regex.Pattern;
 
 /** Lists the files below a folder of the fleet directory, whatever they are called. */
 public final class FinishedFiles {
+  /** The folder that marks a directory whose restore has not ended. */
+  public static final String UNFINISHED_RESTORE = ".mycelium-restore";
+
+  /** The folder that a new file system has at its top. */
+  public static final String LOST_AND_FOUND = "lost+found";
+
   /** Drafts, locks and hidden files, and the folder that a file system keeps at its top. */
   private static final Pattern LEFT_OUT =
       Pattern.compile("\\..*|.*\\.(new|partial|lock)|lost\\+found");

@@ -38,7 +38,7 @@ final class FleetFounding {
           FleetTokens.FILE,
           "client.json");
 
-  // The further files that an interrupted founding may have left.
+  // The further files that an interrupted founding may have left, or that a new disk has.
   private static final List<String> OWN =
       List.of(
           "lock",
@@ -46,6 +46,7 @@ final class FleetFounding {
           "authority",
           "source",
           "warden.log",
+          FinishedFiles.LOST_AND_FOUND,
           FleetDirectory.OPERATOR_FILE);
 
   private FleetFounding() {}
@@ -107,6 +108,11 @@ final class FleetFounding {
       throw new WardenException(
           "%s can't be written; choose another directory with --data, or change its mode"
               .formatted(there));
+    }
+    if (Files.exists(root.resolve(FinishedFiles.UNFINISHED_RESTORE))) {
+      throw new WardenException(
+          "the restore into %s has not ended; unless it still runs, repeat 'mycelium restore'"
+              .formatted(root));
     }
     if (there.equals(root) && FleetDirectory.open(root).isEmpty()) {
       refuseForeignFiles(root);

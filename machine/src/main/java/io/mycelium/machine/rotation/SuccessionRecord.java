@@ -41,7 +41,7 @@ public record SuccessionRecord(AuthorityFiles files, SharedRecords store) {
   }
 
   /** The store's succession, if the root has signed it. It may be one that the machine lacks. */
-  Optional<Succession> genuine(RootOfTrust root) {
+  public Optional<Succession> genuine(RootOfTrust root) {
     return decoded(store.get(KIND, NAME)).filter(stored -> files.fault(stored, root).isEmpty());
   }
 

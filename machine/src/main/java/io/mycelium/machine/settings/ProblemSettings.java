@@ -53,6 +53,11 @@ public record ProblemSettings(Set<String> ignore, Duration backupAge) {
         config.getDuration(BACKUP_AGE));
   }
 
+  /** The entry of {@code problems.ignore} that gives up one sealed file. */
+  public static String lossOf(String file) {
+    return ProblemCode.SEALED_FILE_LOST.text() + ":" + file;
+  }
+
   /** Whether a problem is left out of the list. */
   public boolean ignores(Problem problem) {
     return ignore.contains(problem.code()) || ignore.contains(problem.id());

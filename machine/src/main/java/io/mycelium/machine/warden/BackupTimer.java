@@ -1,9 +1,11 @@
 package io.mycelium.machine.warden;
 
 import io.mycelium.distribution.Backoff;
+import io.mycelium.machine.backup.BackupHealth;
 import io.mycelium.machine.backup.BackupPlan;
 import io.mycelium.machine.backup.BackupRuns;
 import io.mycelium.machine.backup.BackupSchedule;
+import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +85,11 @@ final class BackupTimer implements AutoCloseable {
 
   private boolean isDue(Instant now) {
     BackupPlan plan = BackupPlan.read(root).orElse(null);
-    if (plan == null || BackupRuns.read(root).filter(runs -> runs.isDue(plan, now)).isEmpty()) {
+    if (plan == null
+        || FleetDirectory.open(root)
+            .flatMap(fleet -> BackupHealth.of(fleet, now))
+            .filter(BackupHealth::due)
+            .isEmpty()) {
       failures = 0;
       return false;
     }

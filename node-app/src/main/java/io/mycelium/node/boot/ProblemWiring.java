@@ -24,6 +24,7 @@ import io.mycelium.node.api.actors.EntityChecks;
 import io.mycelium.node.context.ReservedPorts;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.outage.WriteProbe;
+import io.mycelium.node.problem.BackupProblems;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
 import io.mycelium.node.problem.Expiries;
@@ -94,6 +95,7 @@ final class ProblemWiring {
                     Stream.of(
                             unwritableJournal(),
                             proof.sealingProblems(),
+                            BackupProblems.ofKeys(context.self().directory(), settings.get()),
                             features.gateway.problems(),
                             CopyProblems.ofLostFiles(context.self().name(), features.files.lost()))
                         .flatMap(List::stream)

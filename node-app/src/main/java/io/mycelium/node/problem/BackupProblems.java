@@ -1,13 +1,17 @@
 package io.mycelium.node.problem;
 
+import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.backup.BackupHealth;
+import io.mycelium.machine.backup.SavedFiles;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.ProblemSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the problems of a machine's scheduled backups. Each of its nodes reports the same. */
-final class BackupProblems {
+/** Finds the problems of a machine's backups. Each of its nodes reports the same. */
+public final class BackupProblems {
   /** How long a backup may take. */
   static final Duration GRACE = Duration.ofHours(6);
 
@@ -39,5 +43,20 @@ final class BackupProblems {
               REPEAT));
     }
     return found;
+  }
+
+  /** The problem of keys that no backup has, unless the fleet needs no backups. Blocks. */
+  public static List<Problem> ofKeys(FleetDirectory fleet, ProblemSettings settings) {
+    List<String> keys = settings.backupAge().isZero() ? List.of() : SavedFiles.unsavedKeys(fleet);
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        Finding.of(
+                ProblemCode.BACKUP_INCOMPLETE,
+                "keys/" + fleet.nodeNames().getFirst(),
+                "no backup has the new keys in " + String.join(", ", keys),
+                "run 'mycelium backup FILE' on its machine; a backup schedule there takes one by itself")
+            .problem());
   }
 }

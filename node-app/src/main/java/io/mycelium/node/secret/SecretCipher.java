@@ -3,6 +3,7 @@ package io.mycelium.node.secret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.machine.identity.SecretKeyFile;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -13,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** The stored form of a secret: the key's digest, a nonce, and the ciphertext with its tag. */
 final class SecretCipher {
-  static final int KEY_BYTES = 32;
+  static final int KEY_BYTES = SecretKeyFile.KEY_BYTES;
   private static final int NONCE_BYTES = 12;
   private static final int HEAD_BYTES = Digest.BYTES + NONCE_BYTES;
   private static final int TAG_BITS = 128;

@@ -2,14 +2,12 @@ package io.mycelium.node.secret;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
-import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.SecretKeyFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,16 +31,7 @@ public final class SecretKeys {
   public SecretKeys(Path file, Function<Digest, Stream<byte[]>> peers) {
     this.file = file;
     this.peers = peers;
-    try {
-      byte[] stored = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-      // A damaged key has another digest, so the right one is fetched again.
-      for (int at = 0; at + SecretCipher.KEY_BYTES <= stored.length; at += SecretCipher.KEY_BYTES) {
-        byte[] key = Arrays.copyOfRange(stored, at, at + SecretCipher.KEY_BYTES);
-        keys.put(Digest.of(key), key);
-      }
-    } catch (IOException e) {
-      throw new WardenException("%s can't be read: %s".formatted(file, e), e);
-    }
+    keys.putAll(SecretKeyFile.read(file));
   }
 
   /** A key that this node has. */

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -322,5 +323,48 @@ final class FleetBackupTest {
     assertThat(contents).contains(from);
     entries.put(BackupContents.NAME, contents.replace(from, to).getBytes(StandardCharsets.UTF_8));
     write(entries);
+  }
+
+  @Test
+  void restore_ontoANewDisk_keepsItsFolder_andWritesNothingBesideIt() throws IOException {
+    takeBackup();
+    Files.createDirectories(target.resolve("lost+found"));
+    Object inode = Files.getAttribute(target, "unix:ino");
+    Files.setLastModifiedTime(temp, FileTime.fromMillis(0));
+
+    restore();
+
+    assertThat(FleetDirectory.open(target).orElseThrow().nodeIds()).isEqualTo(fleet.nodeIds());
+    assertThat(Files.getAttribute(target, "unix:ino")).isEqualTo(inode);
+    assertThat(Files.getLastModifiedTime(temp).toMillis()).isZero();
+    assertThat(target.resolve("lost+found")).exists();
+    assertThat(mode(target)).isEqualTo("rwx------");
+  }
+
+  @Test
+  void restore_thatWasInterrupted_startsNoFleet_andCanBeRepeated() throws IOException {
+    takeBackup();
+    Path first = temp.resolve("first");
+    try (RestoreTarget running = RestoreTarget.claim(first)) {
+      var _ = FleetRestore.into(backup, running, SharedRestore.ALL, _ -> {});
+      assertThatThrownBy(() -> RestoreTarget.claim(first)).hasMessageContaining("another restore");
+      // The copy is what a kill would leave.
+      try (Stream<Path> all = Files.walk(first)) {
+        for (Path file : all.toList()) {
+          Files.copy(file, target.resolve(first.relativize(file)));
+        }
+      }
+    }
+    assertThat(first).doesNotExist();
+    assertThatThrownBy(() -> FleetDirectory.requireUsable(target))
+        .hasMessageContaining("repeat 'mycelium restore'");
+    Path volumes = Files.createDirectory(target.resolve("nodes/node-1/data"));
+    assertThatThrownBy(this::restore).hasMessageContaining("not empty (nodes/node-1/data)");
+    Files.delete(volumes);
+
+    restore();
+
+    FleetDirectory.requireUsable(target);
+    assertThat(SavedFiles.unsavedKeys(FleetDirectory.open(target).orElseThrow())).isEmpty();
   }
 }
