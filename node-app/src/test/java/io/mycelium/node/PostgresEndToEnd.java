@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.cli.journal.AcceptRestoreCommand;
+import io.mycelium.machine.backup.BackupFolder;
+import io.mycelium.machine.backup.BackupPlan;
 import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.FleetStore;
@@ -17,9 +19,12 @@ import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import io.mycelium.persistence.postgres.PostgresServer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,5 +151,51 @@ final class PostgresEndToEnd {
     fleet.done("restore", live.toString(), "--journal", other, "--journal-only");
     fleet.done("up", "--detach");
     assertThat(fleet.done("audit", "verify")).contains("intact");
+  }
+
+  @Test
+  @Tag("postgresql-fleets")
+  void databaseAndNewestBackup_bringBackSecretsAndSealedEvents() throws Exception {
+    String address = postgres.newJournal();
+    fleet.done("up", "--nodes", "1", "--journal", address, "--detach");
+    String early = temp.resolve("early.backup").toString();
+    fleet.done("backup", early);
+    Path app = Files.createDirectory(temp.resolve("app"));
+    Files.writeString(
+        app.resolve("component.yaml"),
+        "{component: app, operations: {main: {command: [sh, -c, 'cat $MYCELIUM_SECRETS/word']}}}");
+    fleet.done("publish", app.toString());
+    Path word = Files.writeString(temp.resolve("word"), "swordfish");
+    fleet.done("secret", "set", "app", "word", "--file", word.toString());
+    awaitOutput("secrets.keys", "get", "problems");
+    assertThat(fleet.refused("restore", "--check", early, "--journal", address))
+        .contains("secret app/word", "1 releases (app@", "publishing.key");
+
+    fleet.done("backup-schedule", "set", temp.toString(), "--cron", "@yearly");
+    fleet.done("keys", "replace", "secrets");
+    awaitOutput("000002-", "backup-schedule", "show");
+    assertThat(fleet.done("config", "set", "journal.retention", "10s")).contains("runs again");
+    awaitOutput("is on one machine only", "get", "problems");
+    assertThat(fleet.done("get", "problems")).doesNotContain("backup-incomplete");
+    Path place = BackupPlan.read(fleet.data()).orElseThrow().place();
+    fleet.done("down");
+    Files.move(fleet.data(), temp.resolve("lost"));
+
+    String newest = new BackupFolder(place, "").backups().getFirst().toString();
+    assertThat(fleet.done("restore", newest, "--journal", address))
+        .contains("writes them again")
+        .doesNotContain("app/word", "app@");
+    fleet.done("up", "--detach");
+    assertThat(fleet.done("run", "app", "main")).contains("swordfish");
+    awaitOutput("intact: ", "audit", "verify");
+    fleet.done("backup-schedule", "set", temp.toString(), "--take-over");
+    awaitOutput("journal.freed", "events", "--id", "Seal");
+  }
+
+  private void awaitOutput(String text, String... command) {
+    Awaitility.await()
+        .atMost(Program.LIMIT)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() -> assertThat(fleet.run(command).output()).contains(text));
   }
 }

@@ -11,6 +11,7 @@ import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.machine.backup.BackupFolder;
 import io.mycelium.machine.backup.BackupPlan;
 import io.mycelium.machine.backup.BackupRuns;
+import io.mycelium.machine.backup.BackupSchedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +97,10 @@ final class ScheduledBackupEndToEnd {
                 "--files"))
         .contains("000001-", "on the disk of the fleet directory");
     addWork();
+    // The first publication has made a key.
+    await(() -> assertThat(fleet.done("backup-schedule", "show")).contains("000002-"));
+    await(() -> assertThat(BackupSchedule.isRunning(fleet.data())).isFalse());
+
     Path place = BackupPlan.read(fleet.data()).orElseThrow().place();
 
     Path away = Files.move(place, temp.resolve("away"));
@@ -108,8 +113,8 @@ final class ScheduledBackupEndToEnd {
     await(
         () ->
             assertThat(fleet.done("backup-schedule", "show"))
-                .contains("000002-")
-                .doesNotContain("000001-"));
+                .contains("000003-")
+                .doesNotContain("000002-"));
     await(() -> assertThat(fleet.done("get", "problems")).doesNotContain("backup-"));
 
     String backup = new BackupFolder(place, "").backups().getFirst().toString();
@@ -130,7 +135,7 @@ final class ScheduledBackupEndToEnd {
             assertThat(restored.run("logs", "--component", "upper").output()).contains("AT NIGHT"));
     await(() -> assertThat(restored.done("get", "problems")).contains("backup-failing", "paused"));
     assertThat(restored.done("backup-schedule", "set", disk.toString(), "--take-over"))
-        .contains("000003-", "keeps 1 backups")
+        .contains("000004-", "keeps 1 backups")
         .doesNotContain("logs of tasks");
     assertThat(restored.done("backup-schedule", "set", disk.toString(), "--no-files"))
         .contains("left out: the inputs, outputs and logs of tasks");
@@ -193,6 +198,14 @@ final class ScheduledBackupEndToEnd {
     assertThat(fleet.done("restore", "--check", whole)).contains("intact").doesNotContain("lacks");
     assertThat(fleet.refused("restore", "--check", lacking))
         .contains(String.valueOf(sealed.getFileName()), "--allow-missing");
+
+    assertThat(fleet.done("audit", "verify", "--allow-missing")).contains("NOT THE WHOLE LOG");
+    Files.writeString(
+        fleet.data().resolve("mycelium.conf"),
+        "mycelium.problems.ignore = \"sealed-file-lost:%s\"".formatted(sealed.getFileName()));
+    String later = temp.resolve("later.backup").toString();
+    fleet.done("backup", later);
+    assertThat(fleet.done("restore", "--check", later)).contains("given up", "not whole");
   }
 
   @Test

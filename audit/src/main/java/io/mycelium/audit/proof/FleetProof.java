@@ -16,13 +16,27 @@ public interface FleetProof {
    */
   Report checkpoints(boolean sign);
 
+  /** The archives and sealed files that a verification reads. */
+  enum FileUse {
+    /** All of them; a missing one is refused. */
+    ALL,
+    /** Those that can be had; the result names the others. */
+    AVAILABLE,
+    /** None; their events are checked by their digests alone. */
+    NONE;
+
+    /** The choice of the two options. */
+    public static FileUse of(boolean skipArchives, boolean allowMissing) {
+      return skipArchives ? NONE : allowMissing ? AVAILABLE : ALL;
+    }
+  }
+
   /**
    * The result of a verification as a JSON object.
    *
-   * @param skipArchives whether archived events are checked by their digests alone
    * @param progress is regularly given the number of events read so far; it may throw to abort
    */
-  Map<String, Object> verify(boolean skipArchives, LongConsumer progress);
+  Map<String, Object> verify(FileUse files, LongConsumer progress);
 
   /** Checks the order, and returns the content of the export. */
   Content export(ExportOrder order);

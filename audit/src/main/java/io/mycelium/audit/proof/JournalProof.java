@@ -27,9 +27,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Verifies and exports one fleet's event log, in a node or in the command line.
@@ -83,8 +85,8 @@ public record JournalProof(
   }
 
   @Override
-  public Map<String, Object> verify(boolean skipArchives, LongConsumer progress) {
-    return verdict(skipArchives, progress).facts();
+  public Map<String, Object> verify(FileUse files, LongConsumer progress) {
+    return verdict(files, progress).facts();
   }
 
   /** The store with its sealed files; of entities with one id, the latest by this time. */
@@ -93,6 +95,19 @@ public record JournalProof(
   }
 
   /** As {@link #verify}. */
+  public Verdict verdict(FileUse files, LongConsumer progress) {
+    List<Path> missing = files == FileUse.AVAILABLE ? reading(this::missingFiles) : List.of();
+    if (missing.isEmpty()) {
+      return verdict(files == FileUse.NONE, progress);
+    }
+    Verdict verdict = reading(() -> verdictWithout(Set.copyOf(missing), progress));
+    if (verdict.fault() != null) {
+      witnesses.doubt();
+    }
+    return verdict;
+  }
+
+  /** As {@link #verify}, with no file or with all. */
   public Verdict verdict(boolean skipArchives, LongConsumer progress) {
     try (SealedJournal withSealed = withSealed(Instant.MAX);
         ArchivedJournal all = new ArchivedJournal(withSealed, archives)) {
@@ -100,7 +115,7 @@ public record JournalProof(
           reading(
               () -> {
                 Optional<Fault> damage =
-                    skipArchives ? Optional.empty() : damageAfter(0, () -> progress.accept(0));
+                    skipArchives ? Optional.empty() : damage(_ -> true, () -> progress.accept(0));
                 if (damage.isPresent()) {
                   return Verdict.unread(trust(), damage.get());
                 }
@@ -111,12 +126,54 @@ public record JournalProof(
                         skipArchives ? startAt(List.of()) : Optional.empty(),
                         false,
                         () -> seals.current().sealedIndex());
-                return Verifier.ofStore(source, trust(), signed, progress, this::sealedFault);
+                return Verifier.ofStore(
+                    source, trust(), signed, progress, alive -> sealedFault(_ -> true, alive));
               });
       if (verdict.fault() != null) {
         witnesses.doubt();
       }
       return verdict;
+    }
+  }
+
+  /**
+   * The archives and sealed files that the log names and that can't be had, as paths in the
+   * archives' folder.
+   */
+  public List<Path> missingFiles() {
+    try (ArchivedJournal all = new ArchivedJournal(store, archives)) {
+      return Stream.concat(
+              all.missing().stream(),
+              seals.current().seals().stream()
+                  .filter(seal -> sealed.find(seal).isEmpty())
+                  .map(seal -> archives.resolve(seal.name())))
+          .toList();
+    }
+  }
+
+  /**
+   * Compares each remaining sealed file with its seal, and the log after the last gap with the
+   * checkpoints.
+   */
+  private Verdict verdictWithout(Set<Path> missing, LongConsumer progress) {
+    Predicate<Seal> isThere = seal -> !missing.contains(archives.resolve(seal.name()));
+    Runnable alive = () -> progress.accept(0);
+    Optional<Fault> fault = damage(isThere, alive).or(() -> sealedFault(isThere, alive));
+    if (fault.isPresent()) {
+      return Verdict.unread(trust(), fault.get());
+    }
+    Witnesses.Collected signed = witnesses.collect();
+    List<String> notes = new ArrayList<>(signed.notes());
+    missing.stream().sorted().forEach(file -> notes.add(file.getFileName() + " is missing"));
+    Optional<Seal> gap =
+        seals.current().seals().reversed().stream().filter(isThere.negate()).findFirst();
+    try (SealedJournal withSealed = withSealed(Instant.MAX)) {
+      return Verifier.ofStore(
+          new Verifier.Source(withSealed, gap, false, () -> seals.current().sealedIndex()),
+          trust(),
+          new Witnesses.Collected(signed.nodes(), signed.directories(), notes),
+          progress,
+          _ -> Optional.empty());
     }
   }
 
@@ -126,19 +183,19 @@ public record JournalProof(
   }
 
   /**
-   * The first sealed file after an index that differs from its genuine seal. Its events would look
+   * The first of the chosen sealed files that differs from its genuine seal. Its events would look
    * like changes of the journal. Refuses if a file is missing.
    */
-  private Optional<Fault> damageAfter(long index, Runnable progress) {
+  private Optional<Fault> damage(Predicate<Seal> chosen, Runnable progress) {
     for (Seal seal : seals.current().seals()) {
-      if (seal.lastIndex() > index) {
+      if (chosen.test(seal)) {
         progress.run();
         Path file = sealed.require(seal);
         if (!SealedCheck.matches(file, seal) && seal.signedIn(trust())) {
           return Optional.of(
               new Fault(
                   null,
-                  "the sealed file %s is damaged; replace it with its copy from a backup or another member"
+                  "the sealed file %s is damaged; replace it with its copy from a backup or another member; without one, move it away, and verify with --allow-missing"
                       .formatted(file)));
         }
       }
@@ -146,16 +203,16 @@ public record JournalProof(
     return Optional.empty();
   }
 
-  private Optional<Fault> sealedFault(Runnable progress) {
+  private Optional<Fault> sealedFault(Predicate<Seal> chosen, Runnable progress) {
     SealedCheck check = new SealedCheck(store);
     Optional<Seal> previous = Optional.empty();
     for (Seal seal : seals.current().seals()) {
       progress.run();
-      Path file = sealed.require(seal);
+      if (!seal.signedIn(trust())) {
+        return Optional.of(new Fault(null, seal.name() + " is not the file that was sealed"));
+      }
       Optional<Fault> fault =
-          seal.signedIn(trust())
-              ? check.fault(file, previous, seal)
-              : Optional.of(new Fault(null, file + " is not the file that was sealed"));
+          chosen.test(seal) ? check.fault(sealed.require(seal), previous, seal) : Optional.empty();
       if (fault.isPresent()) {
         return fault;
       }
@@ -172,7 +229,7 @@ public record JournalProof(
     try (SealedJournal withSealed = withSealed(Instant.MAX);
         ArchivedJournal all = new ArchivedJournal(withSealed, archives)) {
       JournalReader journal = reading(() -> needsArchives(order) ? whole(all) : store);
-      Optional<Fault> damage = reading(() -> damageAfter(after, () -> {}));
+      Optional<Fault> damage = reading(() -> damage(seal -> seal.lastIndex() > after, () -> {}));
       if (damage.isPresent()) {
         throw new AuditException(Outcome.Reason.CONFLICT, damage.get().reason());
       }

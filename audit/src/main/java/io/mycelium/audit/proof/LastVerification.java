@@ -36,8 +36,8 @@ public record LastVerification(FleetProof proof, Path file, InstantSource clock)
   }
 
   @Override
-  public Map<String, Object> verify(boolean skipArchives, LongConsumer progress) {
-    Map<String, Object> result = proof.verify(skipArchives, progress);
+  public Map<String, Object> verify(FileUse files, LongConsumer progress) {
+    Map<String, Object> result = proof.verify(files, progress);
     save(Json.write(Map.of("time", clock.instant().toString(), "result", result)));
     return result;
   }

@@ -128,7 +128,7 @@ public final class LogSealer {
    * Seals again the ranges that are not freed yet, and whose files are missing or damaged, as after
    * a restore. The last seal is repeated, so that the log still ends with it.
    *
-   * @param isGivenUp whether the operator accepts the loss of a file
+   * @param isGivenUp whether the operator accepts the loss of a file that can't be written again
    * @return whether a file was written
    * @throws LostFileException if the journal no longer has all events of such a file
    */
@@ -137,15 +137,20 @@ public final class LogSealer {
     boolean isReplaced = false;
     Optional<Seal> previous = Optional.empty();
     for (Seal seal : state.seals()) {
-      if (seal.lastIndex() > state.freedIndex()
-          && !isGivenUp.test(seal)
-          && log.sealed().find(seal).filter(file -> SealedCheck.matches(file, seal)).isEmpty()) {
-        Seal again = replace(keeper, previous, seal);
-        state = log.seals().append(state, again, events, log.clock().instant());
-        if (again.lastIndex() < state.sealedIndex()) {
-          state = log.seals().append(state, state.seals().getLast(), events, log.clock().instant());
+      if (seal.lastIndex() > state.freedIndex() && !log.sealed().hasWhole(seal)) {
+        try {
+          Seal again = replace(keeper, previous, seal);
+          state = log.seals().append(state, again, events, log.clock().instant());
+          if (again.lastIndex() < state.sealedIndex()) {
+            state =
+                log.seals().append(state, state.seals().getLast(), events, log.clock().instant());
+          }
+          isReplaced = true;
+        } catch (LostFileException lost) {
+          if (!isGivenUp.test(seal)) {
+            throw lost;
+          }
         }
-        isReplaced = true;
       }
       previous = Optional.of(seal);
     }

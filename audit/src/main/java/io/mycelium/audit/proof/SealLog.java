@@ -46,6 +46,11 @@ public final class SealLog {
       return seals.isEmpty() ? 0 : seals.getLast().lastIndex();
     }
 
+    /** The seals whose events have yet to leave the journal. */
+    public List<Seal> unfreed() {
+      return seals.stream().filter(seal -> seal.lastIndex() > freedIndex).toList();
+    }
+
     /** The latest time of a sealed event. */
     public Instant sealedTime() {
       return seals.isEmpty() ? Instant.MIN : seals.getLast().latest();

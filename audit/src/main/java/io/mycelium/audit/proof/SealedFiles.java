@@ -23,6 +23,11 @@ public interface SealedFiles {
             .findFirst();
   }
 
+  /** Whether a file can be had, and has the content that its seal names. */
+  default boolean hasWhole(Seal seal) {
+    return find(seal).filter(file -> SealedCheck.matches(file, seal)).isPresent();
+  }
+
   /** The path of a file; throws {@link AuditException} if it can't be had. */
   default Path require(Seal seal) {
     return find(seal)
@@ -31,7 +36,8 @@ public interface SealedFiles {
                 new AuditException(
                     Outcome.Reason.CONFLICT,
                     ("the sealed file %s, with events up to %s, is missing; put it into archive/ in"
-                            + " the fleet directory, or start the member that has it")
+                            + " the fleet directory, or start the member that has it; if it is lost,"
+                            + " 'audit verify --allow-missing' and 'audit export --skip-archives' work without it")
                         .formatted(seal.name(), seal.latest())));
   }
 }

@@ -82,6 +82,9 @@ public record Verdict(
         fault == null
             ? "intact: %d events of fleet %s".formatted(events, trust.fleet())
             : "NOT INTACT: " + fault);
+    if (fault == null && omitted > 0) {
+      lines.add("NOT THE WHOLE LOG: %d more events are left out".formatted(omitted));
+    }
     lines.add("last good checkpoint: " + (lastGood == null ? "none" : lastGood));
     if (fault == null && unproven() > 0) {
       lines.add(

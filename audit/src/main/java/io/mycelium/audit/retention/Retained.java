@@ -10,6 +10,7 @@ import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.keyvalue.KeyValueState;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeEvent;
@@ -51,6 +52,11 @@ public final class Retained {
   public static final TrimmedType<ScheduleEvent, ScheduleState> SCHEDULE =
       TrimmedType.of(ScheduleActor.TYPE);
 
+  /** The key-value stores. */
+  public static final TrimmedType<KeyValueEvent, KeyValueState> STORE =
+      new TrimmedType<>(
+          KeyValueActor.KEY, KeyValueActor.EVENTS, KeyValueState.CODEC, KeyValueState.EMPTY);
+
   private static final List<TrimmedType<?, ?>> TRIMMED =
       List.of(
           INSTANCE,
@@ -62,8 +68,7 @@ public final class Retained {
           new TrimmedType<>(TokenActor.KEY, TokenActor.EVENTS, TokenActor.STATES, TokenState.EMPTY),
           new TrimmedType<>(
               ReleaseActor.KEY, ReleaseActor.EVENTS, ReleaseState.STORED, ReleaseState.EMPTY),
-          new TrimmedType<>(
-              KeyValueActor.KEY, KeyValueActor.EVENTS, KeyValueState.CODEC, KeyValueState.EMPTY));
+          STORE);
 
   private static final List<EntityTypeKey<?>> ENDING =
       List.of(TaskActor.KEY, JobActor.KEY, ItemPageActor.KEY, StepLogActor.KEY);

@@ -2,6 +2,7 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.audit.proof.Countersignature;
+import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.proof.Verdict;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.output.ExitCodes;
@@ -41,6 +42,11 @@ final class AuditVerifyCommand extends FleetCommand {
       description = "Checks archived and sealed events by their digests, without their files.")
   private boolean skipArchives;
 
+  @Option(
+      names = "--allow-missing",
+      description = "Names the archives and sealed files that are missing, and checks the rest.")
+  private boolean allowMissing;
+
   @Override
   public Integer call() throws IOException {
     JsonNode answer = file == null ? ofFleet() : ofFile(file);
@@ -58,10 +64,17 @@ final class AuditVerifyCommand extends FleetCommand {
     JsonNode verdict =
         LocalLog.isNeeded(fleet)
             ? LocalLog.with(
-                fleet.data(), (log, _) -> verified(read -> log.verdict(skipArchives, read)))
+                fleet.data(),
+                (log, _) ->
+                    verified(
+                        read ->
+                            log.verdict(FleetProof.FileUse.of(skipArchives, allowMissing), read)))
             : AuditSource.follow(
                 fleet.client(),
-                AuditApi.VERIFY_LOG.at().query("skip-archives", skipArchives),
+                AuditApi.VERIFY_LOG
+                    .at()
+                    .query("skip-archives", skipArchives)
+                    .query("allow-missing", allowMissing ? "true" : null),
                 err());
     if (witnessed.isEmpty() || !Records.read(verdict, LogVerdict.class).intact()) {
       return verdict;

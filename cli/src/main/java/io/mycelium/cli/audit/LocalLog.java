@@ -102,7 +102,8 @@ public final class LocalLog {
     return !node.isOfReplacedAuthority() || node.authorities().members().contains(node.nodeId());
   }
 
-  private static List<Path> sealedFolders(FleetDirectory fleet, JournalReader journal) {
+  /** The folders in which a machine may have sealed files. */
+  public static List<Path> sealedFolders(FleetDirectory fleet, JournalReader journal) {
     Config own = OperatorFile.read(fleet.root().resolve(FleetDirectory.OPERATOR_FILE));
     List<Path> folders = new ArrayList<>(List.of(fleet.archives()));
     RetentionSettings.from(own).folder().ifPresent(folders::add);

@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.distribution.cache.FreeSpace;
@@ -49,7 +50,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
               () -> copyJournal(status),
               () -> fetchBundles(status),
               this::absentArchives,
-              restored -> BackupCheck.verifyLog(restored, BackupCheck.Archives.SKIPPED, status),
+              restored -> BackupCheck.verifyLog(restored, FleetProof.FileUse.NONE, status),
               FreeSpace.ofFileSystem(),
               InstantSource.system(),
               status));
@@ -89,7 +90,7 @@ record BackupRun(FleetCommand verb, FleetDirectory fleet) {
 
   private List<Path> absentArchives() {
     try {
-      return LocalLog.with(fleet.root(), (log, _) -> BackupCheck.missingArchives(log));
+      return LocalLog.with(fleet.root(), (log, _) -> log.missingFiles());
     } catch (IOException e) {
       throw new WardenException("the event log can't be read: " + e, e);
     }

@@ -2,21 +2,23 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.journal.StoppedNodes;
-import io.mycelium.distribution.FileTree;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.machine.backup.JournalRestore;
+import io.mycelium.machine.backup.RestoreTarget;
 import io.mycelium.machine.backup.SharedRestore;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalMigration;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.persistence.JournalLocation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,10 @@ import picocli.CommandLine.Parameters;
 public final class RestoreCommand extends FleetCommand {
   private static final String REPEATED_WORK =
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
+  private static final String UNDONE_REVOCATIONS =
+      "; revocations and erasures since the backup are undone, so repeat them before you let clients in";
+  private static final String ONE_COPY =
+      "; never run it beside the original, since it runs the same schedules and posts to the same webhooks";
   private static final String RETURNING_WORKERS =
       "; any worker that has left or was removed since the backup can return, so remove it again with 'mycelium node remove'; one that has seen later releases needs 'mycelium journal accept-restore'";
 
@@ -41,7 +47,7 @@ public final class RestoreCommand extends FleetCommand {
       names = "--journal",
       paramLabel = "ADDRESS",
       description =
-          "postgresql://USER@HOST/DATABASE or cassandra://HOST/KEYSPACE. An empty one gets the backup's event log; one that has the fleet's log keeps it (default: an embedded journal).")
+          "postgresql://USER@HOST/DATABASE or cassandra://HOST/KEYSPACE. An empty one gets the backup's event log; one that has the fleet's log keeps it (default: an embedded journal). With --check, compares the backup with that log.")
   private @Nullable String journal;
 
   @Option(
@@ -66,83 +72,117 @@ public final class RestoreCommand extends FleetCommand {
   @Option(
       names = "--allow-missing",
       description =
-          "Restores a scheduled backup even if files in the folder 'shared' beside it are missing or damaged. With --check, accepts only that it lacks archives or sealed files.")
+          "Restores a scheduled backup even if files in the folder 'shared' beside it are missing or damaged. With --check, accepts only that it lacks keys, releases, archives or sealed files.")
   private boolean allowMissing;
 
   @Override
   public Integer call() {
-    if (check ? journal != null || journalOnly : work != null) {
+    if (check ? journalOnly : work != null) {
       throw usage(
-          "--check takes only FILE, --work-dir and --allow-missing, and --work-dir needs --check");
+          "--check takes only FILE, --journal, --work-dir and --allow-missing, and --work-dir needs --check");
     }
     if (check) {
-      Path backup = file.toAbsolutePath().normalize();
-      Path folder = work == null ? Path.of(System.getProperty("java.io.tmpdir")) : work;
-      BackupCheck.Archives archives =
-          allowMissing ? BackupCheck.Archives.OPTIONAL : BackupCheck.Archives.REQUIRED;
-      String holds =
-          withProgress(
-              "check: ",
-              status -> BackupCheck.of(backup, folder.toAbsolutePath(), archives, status));
-      return done(
-          new Resource(backup.toString(), Map.of("holds", holds)),
-          "%s would restore %s".formatted(backup, holds));
+      return check(file.toAbsolutePath().normalize());
     }
-    String done = withProgress("restore: ", this::restore);
-    Resource made = new Resource(fleet.data().toString(), Map.of("holds", done));
-    return done(made, "restored " + done);
+    return report(fleet.data(), "restored ", withProgress("restore: ", this::restore));
   }
 
-  private String restore(Consumer<String> status) {
+  private int check(Path backup) {
+    Path folder = work == null ? Path.of(System.getProperty("java.io.tmpdir")) : work;
+    JournalLocation location =
+        journal == null ? null : JournalSetup.settings(fleet.data(), journal);
+    BackupCheck.Result result =
+        withProgress(
+            "check: ", status -> BackupCheck.of(backup, folder.toAbsolutePath(), location, status));
+    if (!allowMissing && result.gaps().stream().anyMatch(RestoreGaps.Gap::failsCheck)) {
+      throw new WardenException(
+          "%s is not enough to recover; take a new backup, or add --allow-missing if the rest is kept elsewhere%s"
+              .formatted(backup, RestoreGaps.lines(result.gaps())));
+    }
+    return report(backup, backup + " would restore ", result);
+  }
+
+  private int report(Path subject, String opening, BackupCheck.Result result) {
+    List<String> lacks = result.gaps().stream().map(RestoreGaps.Gap::text).toList();
+    return done(
+        new Resource(subject.toString(), Map.of("holds", result.holds(), "lacks", lacks)),
+        opening + result.holds() + RestoreGaps.lines(result.gaps()));
+  }
+
+  /** The result with the gaps of the restored directory, which never fail the restore. */
+  private BackupCheck.Result result(String holds, boolean journalIsLater, Consumer<String> status) {
+    status.accept("looking for missing keys and releases");
+    try (FleetStore store = FleetStore.open(fleet.data())) {
+      return new BackupCheck.Result(
+          holds,
+          RestoreGaps.of(FleetDirectory.open(fleet.data()).orElseThrow(), store, journalIsLater));
+    } catch (WardenException e) {
+      return new BackupCheck.Result(holds, List.of(RestoreGaps.unknown(e)));
+    }
+  }
+
+  private BackupCheck.Result restore(Consumer<String> status) {
     Path data = fleet.data();
     if (journalOnly) {
-      return restoreJournal(data, status) + consequences(data);
+      return result(restoreJournal(data, status) + consequences(data), false, status);
     }
     // A malformed address or a missing driver is refused before the long part.
     String shown =
         journal == null ? "" : JournalLocation.quoted(JournalSetup.settings(data, journal));
-    String restored =
-        FleetRestore.into(
-                    file.toAbsolutePath().normalize(),
-                    data,
-                    allowMissing ? SharedRestore.AVAILABLE : SharedRestore.ALL,
-                    status)
-                .in(data)
-            + BackupCheck.sealedElsewhere(data);
-    if (journal == null) {
-      return restored + consequences(data);
+    try (RestoreTarget target = RestoreTarget.claim(data)) {
+      SharedRestore shared = allowMissing ? SharedRestore.AVAILABLE : SharedRestore.ALL;
+      String restored =
+          FleetRestore.into(file.toAbsolutePath().normalize(), target, shared, status).in(data);
+      if (journal == null) {
+        target.finish();
+        return result(restored + consequences(data) + ONE_COPY, false, status);
+      }
+      JournalLocation location = locate(journal, shown, target);
+      FleetDirectory here = FleetDirectory.open(data).orElseThrow();
+      if (JournalSetup.holdsJournalOf(here, location)) {
+        JournalRestore.attach(here, location);
+        target.finish();
+        return result(
+            "%s; it uses the fleet's journal at %s, which is unchanged"
+                .formatted(restored, location),
+            true,
+            status);
+      }
+      var _ = JournalMigration.run(data, location, status);
+      target.finish();
+      return result(
+          "%s, with its journal at %s".formatted(restored, shown) + consequences(data) + ONE_COPY,
+          false,
+          status);
+    } catch (IOException e) {
+      throw notRestored(data, e);
     }
-    JournalLocation location;
+  }
+
+  /**
+   * The location by the restored settings. If they are unusable, the fleet stays for their repair.
+   */
+  private JournalLocation locate(String address, String shown, RestoreTarget target)
+      throws IOException {
+    Path data = fleet.data();
     try {
       // The restored settings can name files that no backup holds.
-      location = JournalSetup.settings(data, journal);
+      return JournalSetup.settings(data, address);
     } catch (WardenException e) {
+      target.finish();
       throw new WardenException(
           ("the fleet is restored with an embedded journal, because %s; correct that, and finish"
                   + " with 'mycelium journal migrate --to %s --data %s', or for an address that has the fleet's journal with 'mycelium journal accept-restore --journal %s --data %s'")
               .formatted(e.getMessage(), shown, data, shown, data),
           e);
     }
-    try {
-      FleetDirectory here = FleetDirectory.open(data).orElseThrow();
-      if (JournalSetup.holdsJournalOf(here, location)) {
-        JournalRestore.attach(here, location);
-        return "%s; it uses the fleet's journal at %s, which is unchanged"
-            .formatted(restored, location);
-      }
-      var _ = JournalMigration.run(data, location, status);
-      return "%s, with its journal at %s".formatted(restored, shown) + consequences(data);
-    } catch (IOException e) {
-      throw notRestored(data, e);
-    } catch (WardenException e) {
-      discard(data, e);
-      throw e;
-    }
   }
 
   /** A fleet on loopback has no workers. */
   private static String consequences(Path data) {
-    return REPEATED_WORK + (Machine.of(data).isPresent() ? RETURNING_WORKERS : "");
+    return REPEATED_WORK
+        + UNDONE_REVOCATIONS
+        + (Machine.of(data).isPresent() ? RETURNING_WORKERS : "");
   }
 
   private String restoreJournal(Path data, Consumer<String> status) {
@@ -169,16 +209,5 @@ public final class RestoreCommand extends FleetCommand {
   private WardenException notRestored(Path data, IOException cause) {
     return new WardenException(
         "%s can't be restored to %s: %s".formatted(file, data, OperatorWords.reason(cause)), cause);
-  }
-
-  /** A refused restore leaves nothing, so that it can be repeated; its copy then resumes. */
-  private static void discard(Path data, WardenException refusal) {
-    try {
-      if (JournalSetup.current(data).isEmpty()) {
-        FileTree.delete(data);
-      }
-    } catch (IOException e) {
-      refusal.addSuppressed(e);
-    }
   }
 }

@@ -2,6 +2,13 @@ package io.mycelium.cli.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
+import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.cli.RootCommand;
@@ -9,6 +16,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,6 +26,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,11 +36,7 @@ final class RestoreCommandTest {
   @Test
   void restore_ofABackupWithoutASealedFile_namesTheSealedFolder(@TempDir Path temp)
       throws IOException {
-    SecureRandom random = new SecureRandom();
-    FleetDirectory fleet =
-        FleetDirectory.openOrFound(temp.resolve("fleet"), InstantSource.system(), random);
-    fleet.admit("node-1", InstantSource.system(), random);
-    JournalServer.start(fleet.journal(), 0).close();
+    FleetDirectory fleet = found(temp);
     byte[] none = new byte[0];
     Seal seal = new Seal(Digest.of(none), 0, 0, 1, 1, none, Instant.EPOCH, none, none);
     try (FleetStore store = FleetStore.open(fleet.root())) {
@@ -39,7 +45,7 @@ final class RestoreCommandTest {
     }
 
     assertThat(restored(fleet, temp.resolve("without")))
-        .contains("1 sealed files are not in the backup", "journal.sealed-folder");
+        .contains("lacks 1 archives or sealed files", seal.name(), "journal.sealed-folder");
 
     Files.write(Files.createDirectories(fleet.archives()).resolve(seal.name()), none);
     assertThat(restored(fleet, temp.resolve("with"))).doesNotContain("sealed");
@@ -48,11 +54,47 @@ final class RestoreCommandTest {
   private static String restored(FleetDirectory fleet, Path target) {
     Path backup = Path.of(target + ".backup");
     FleetBackup.ofStopped(fleet.root(), backup, _ -> {});
-    String[] words = {"restore", backup.toString(), "--data", target.toString()};
+    return run(0, "restore", backup.toString(), "--data", target.toString());
+  }
+
+  private static String run(int expectedCode, String... words) {
     StringWriter output = new StringWriter();
     PrintWriter both = new PrintWriter(output, true);
     int code = RootCommand.commandLineFor(words).setOut(both).setErr(both).execute(words);
-    assertThat(code).as(output.toString()).isZero();
+    assertThat(code).as(output.toString()).isEqualTo(expectedCode);
     return output.toString();
+  }
+
+  @Test
+  void check_ofABackupWithoutTheKeyOfASecret_namesBoth(@TempDir Path temp) throws IOException {
+    FleetDirectory fleet = found(temp);
+    byte[] key = new byte[32];
+    byte[] encrypted = Arrays.copyOf(Digest.of(key).bytes(), 64);
+    Audited<String> head = Audited.empty(KeyValueActor.KEY.name() + "|core:secrets", "");
+    Envelope put =
+        head.seal(
+            KeyValueActor.EVENTS.encode(new KeyValueEvent.Put("app/word", encrypted, 1)),
+            HybridTime.next(Instant.EPOCH, head.time()),
+            1,
+            Cause.of("olga", "test"));
+    try (FleetStore store = FleetStore.open(fleet.root())) {
+      store.events().append(List.of(NewEvent.sealed(put, "envelope")), Openness.UNCHANGED).join();
+    }
+
+    assertThat(restored(fleet, temp.resolve("without"))).contains("secret app/word", "revocation");
+    assertThat(run(1, "restore", "--check", temp + "/without.backup"))
+        .contains(Digest.of(key).hex().substring(0, 12), "secret app/word", "--allow-missing");
+
+    Files.write(fleet.node("node-1").resolve(FleetDirectory.SECRET_KEYS), key);
+    assertThat(restored(fleet, temp.resolve("with"))).doesNotContain("lacks");
+  }
+
+  private static FleetDirectory found(Path temp) {
+    SecureRandom random = new SecureRandom();
+    FleetDirectory fleet =
+        FleetDirectory.openOrFound(temp.resolve("fleet"), InstantSource.system(), random);
+    fleet.admit("node-1", InstantSource.system(), random);
+    JournalServer.start(fleet.journal(), 0).close();
+    return fleet;
   }
 }

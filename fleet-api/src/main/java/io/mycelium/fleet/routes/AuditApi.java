@@ -197,6 +197,10 @@ public final class AuditApi {
               "Checks the event log against its hash chains and the checkpoints of all nodes")
           .with(
               SKIP_ARCHIVES,
+              query(
+                  "allow-missing",
+                  boolean.class,
+                  "Whether missing archives and sealed files are named and left out, instead of refused"),
               PROGRESS,
               new Detail.Status(200, "the result, also of a log that is not intact"));
 

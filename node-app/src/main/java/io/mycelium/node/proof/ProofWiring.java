@@ -4,6 +4,7 @@ import io.mycelium.actors.checkpoint.CheckpointEndpoint;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.ArchivedJournal;
+import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.audit.proof.CheckpointSigner;
 import io.mycelium.audit.proof.ExportAnnex;
 import io.mycelium.audit.proof.JournalProof;
@@ -26,6 +27,7 @@ import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Problem;
+import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.machine.settings.SavedViewSettings;
@@ -83,6 +85,8 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   private final ScheduledExecutorService rounds =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("checkpoints").factory());
+
+  private volatile Optional<Finding> unsigned = Optional.empty();
 
   /** Signs nothing yet. */
   public ProofWiring(NodeContext context, Sboms sboms, FileFolder own, FileStore stored) {
@@ -143,7 +147,9 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
 
   /** The problems of sealing that this member has found. */
   public List<Problem> sealingProblems() {
-    return sealing.findings().stream().map(Finding::problem).toList();
+    return Stream.concat(sealing.findings().stream(), unsigned.stream())
+        .map(Finding::problem)
+        .toList();
   }
 
   /** The steps of the tree that members give each other. */
@@ -304,10 +310,19 @@ public final class ProofWiring implements Witnesses, AutoCloseable {
   private void round() {
     try {
       signer.sign(tree);
+      unsigned = Optional.empty();
     } catch (JournalUnavailableException e) {
       LOG.debug("no checkpoint while the journal is unreachable", e);
     } catch (AuditException e) {
       LOG.warn("no checkpoint was signed: {}", e.getMessage());
+      unsigned =
+          Optional.of(
+              Finding.of(
+                  ProblemCode.SEALING_FAILING,
+                  "checkpoints/" + context.self().name(),
+                  "it signs no checkpoints: " + e.getMessage(),
+                  "if a sealed file is lost for good, stop the node, delete %s, and start it again"
+                      .formatted(CheckpointFile.filesOf(context.folders().root()).getFirst())));
     } catch (IOException | RuntimeException e) {
       LOG.warn("no checkpoint was signed", e);
     }

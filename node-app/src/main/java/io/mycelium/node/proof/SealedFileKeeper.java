@@ -62,7 +62,8 @@ record SealedFileKeeper(
     return local(seal).isPresent() || holders(seal) > 0;
   }
 
-  private boolean isStored(Seal seal) {
+  /** Whether the file is kept as a stored file, and not in the named folder. */
+  boolean isStored(Seal seal) {
     return !settings.get().folderHas(seal.name());
   }
 

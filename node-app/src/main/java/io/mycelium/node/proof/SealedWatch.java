@@ -22,28 +22,36 @@ import java.util.stream.Stream;
 
 /** Looks after the sealed files on one member, and checks them. One caller; calls block. */
 final class SealedWatch {
+  /** The member with the other copy of a file may be restarting. */
+  private static final int SINGLE_COPY_ROUNDS = 15;
+
+  private static final int MAX_NAMES = 5;
+
   private final JournalProof log;
   private final SealedFileKeeper files;
+  private final SecondCopies copies;
   private final Supplier<ProblemSettings> problems;
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+  private int singleRounds;
+  private volatile Optional<Seal> single = Optional.empty();
   private volatile List<Seal> missing = List.of();
   private volatile Optional<String> misplaced = Optional.empty();
   private volatile Optional<String> difference = Optional.empty();
 
-  SealedWatch(JournalProof log, SealedFileKeeper files, Supplier<ProblemSettings> problems) {
+  SealedWatch(
+      JournalProof log,
+      SealedFileKeeper files,
+      SecondCopies copies,
+      Supplier<ProblemSettings> problems) {
     this.log = log;
     this.files = files;
+    this.copies = copies;
     this.problems = problems;
-  }
-
-  /** The entry of {@code problems.ignore} that gives up one file. */
-  static String lossOf(String file) {
-    return ProblemCode.SEALED_FILE_LOST.text() + ":" + file;
   }
 
   /** The code alone gives up nothing: it is for files that are kept elsewhere. */
   boolean isGivenUp(Seal seal) {
-    return problems.get().ignore().contains(lossOf(seal.name()));
+    return problems.get().ignore().contains(ProblemSettings.lossOf(seal.name()));
   }
 
   /** Brings this machine's files to their place, and notes those that the member can't reach. */
@@ -67,6 +75,22 @@ final class SealedWatch {
     }
     misplaced = failure;
     missing = seals.stream().filter(seal -> !files.isReachable(seal)).toList();
+    findSingleCopy(seals);
+  }
+
+  /**
+   * A freed file can lack its second copy after a migration of the journal, or the loss of a
+   * member.
+   */
+  private void findSingleCopy(List<Seal> seals) {
+    long freed = log.seals().current().freedIndex();
+    Optional<Seal> found =
+        copies.firstWithout(
+            seals.stream()
+                .filter(seal -> seal.lastIndex() <= freed && files.local(seal).isPresent())
+                .toList());
+    singleRounds = found.isPresent() ? singleRounds + 1 : 0;
+    single = singleRounds >= SINGLE_COPY_ROUNDS ? found : Optional.empty();
   }
 
   /** Compares each file on this machine with its seal and with the journal. */
@@ -79,7 +103,9 @@ final class SealedWatch {
       if (found.isEmpty() && !seal.signedIn(log.trust())) {
         found = Optional.of("no node of this fleet has signed the seal of " + seal.name());
       } else if (file.isPresent() && !isWhole(file.get(), seal)) {
-        damaged.add(seal.name());
+        if (!isGivenUp(seal)) {
+          damaged.add(seal.name());
+        }
       } else if (found.isEmpty() && file.isPresent()) {
         found = check.difference(file.get(), previous, seal);
       }
@@ -121,6 +147,14 @@ final class SealedWatch {
                     subject,
                     "sealed files are not in their place: " + why,
                     "mend that, or change journal.sealed-folder")));
+    single.ifPresent(
+        seal ->
+            found.add(
+                Finding.of(
+                    ProblemCode.BACKUP_INCOMPLETE,
+                    subject,
+                    "%s is on one machine only, and in no backup".formatted(seal.name()),
+                    SecondCopies.REMEDY)));
     List<String> lost =
         Stream.concat(missing.stream().map(Seal::name), damaged.stream()).sorted().toList();
     if (!lost.isEmpty()) {
@@ -130,7 +164,11 @@ final class SealedWatch {
               subject,
               "%d sealed files are missing and %d are damaged, first %s"
                   .formatted(missing.size(), damaged.size(), lost.getFirst()),
-              "put them from a backup into journal.sealed-folder or the fleet directory's archive/; if you keep them elsewhere, add sealed-file-lost to the setting problems.ignore"));
+              "put them from a backup into journal.sealed-folder or the fleet directory's archive/; if you keep them elsewhere, add sealed-file-lost to the setting problems.ignore; if they are lost for good, move damaged ones away, and add "
+                  + lost.stream()
+                      .limit(MAX_NAMES)
+                      .map(ProblemSettings::lossOf)
+                      .collect(Collectors.joining(","))));
     }
     return found;
   }

@@ -11,11 +11,14 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.SettledClock;
 import io.mycelium.fleet.api.ProblemCode;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.persistence.JournalStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -38,16 +41,24 @@ final class SealingRounds {
   /** Events are sealed this many times in each retention, since each removal reads the journal. */
   private static final int ROUNDS_OF_RETENTION = 4;
 
+  /** A longer wait for a second copy is a problem. A daily backup ends it in time. */
+  private static final Duration MAX_WAIT = Duration.ofDays(2);
+
   private final Ports ports;
   private final LogSealer sealer;
+  private boolean isOn;
   private long seenIndex;
   private long dueNanos;
+
+  /** The files whose events stay until each has a second copy. */
+  private List<Seal> awaited = List.of();
+
   private volatile Optional<Finding> failure = Optional.empty();
 
   /**
    * The surroundings of the rounds.
    *
-   * @param retention zero while this node is not to seal
+   * @param retention empty while this node is not to seal
    * @param isGivenUp whether the operator accepts the loss of a file
    * @param gate throws while a node is too old
    */
@@ -55,8 +66,9 @@ final class SealingRounds {
       JournalProof log,
       JournalStore store,
       SealedFileKeeper files,
+      SecondCopies copies,
       Function<JobPlan, Stream<Digest>> stepKeys,
-      Supplier<Duration> retention,
+      Supplier<Optional<Duration>> retention,
       Predicate<Seal> isGivenUp,
       Runnable gate,
       SettledClock settled,
@@ -68,30 +80,57 @@ final class SealingRounds {
     this.dueNanos = ports.nanos().getAsLong();
   }
 
-  /** Why the last round has failed. */
+  /** Why the last round has failed, or that it has waited for long. */
   Optional<Finding> failure() {
     return failure;
   }
 
   /** Does the next step, if one is due. Blocks. */
   void round() {
-    Duration retention = ports.retention().get();
-    if (retention.isZero()) {
+    Duration retention = ports.retention().get().orElse(null);
+    if (retention == null) {
       failure = Optional.empty();
       return;
     }
-    if (ports.nanos().getAsLong() - dueNanos < 0) {
+    boolean waitHasEnded = !awaited.isEmpty() && ports.copies().firstWithout(awaited).isEmpty();
+    boolean isSwitched = isOn == retention.isZero();
+    if (ports.nanos().getAsLong() - dueNanos < 0 && !waitHasEnded && !isSwitched) {
       return;
     }
-    Duration grace = retention.compareTo(MAX_GRACE) < 0 ? retention : MAX_GRACE;
+    isOn = !retention.isZero();
+    awaited = List.of();
+    Duration grace = isOn ? Collections.min(List.of(retention, MAX_GRACE)) : MAX_GRACE;
     try {
-      step(retention, grace);
-      failure = Optional.empty();
+      if (isOn) {
+        step(retention, grace);
+      } else {
+        // The files of an earlier retention are still needed by audits.
+        var _ = replaceLost();
+        seenIndex = 0;
+        pause(grace);
+      }
+      failure = ports.copies().firstWithout(awaited).flatMap(seal -> longWait(seal, retention));
     } catch (IOException | RuntimeException e) {
       LOG.warn("old events stay in the journal: {}", e.toString());
-      failure = Optional.of(findingOf(e));
+      // Without a retention, only the lost file is a problem, and the watch reports that.
+      failure = isOn ? Optional.of(findingOf(e)) : Optional.empty();
       pause(grace);
     }
+  }
+
+  private Optional<Finding> longWait(Seal seal, Duration retention) {
+    Instant sealed = ports.log().seals().current().head().time().wall();
+    Duration waited = Duration.between(sealed, ports.log().clock().instant()).abs();
+    if (waited.compareTo(Collections.min(List.of(retention, MAX_WAIT))) < 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.of(
+            ProblemCode.SEALING_FAILING,
+            "journal",
+            "old events stay in the journal: %s is on one machine only, and in no backup"
+                .formatted(seal.name()),
+            SecondCopies.REMEDY));
   }
 
   private static Finding findingOf(Exception e) {
@@ -102,11 +141,12 @@ final class SealingRounds {
         "old events stay in the journal: " + why,
         e instanceof LogSealer.LostFileException lost
             ? "put it into journal.sealed-folder or the fleet directory's archive/, or start the member that has it; to give it up, and delete the rest of its events for good, add %s to the setting problems.ignore"
-                .formatted(SealedWatch.lossOf(lost.file()))
+                .formatted(ProblemSettings.lossOf(lost.file()))
             : "mend that, and sealing goes on within 10 minutes; for more room, raise files.max-bytes or set journal.sealed-folder");
   }
 
   private void step(Duration retention, Duration grace) throws IOException {
+    boolean isReplaced = replaceLost();
     SealLog.State seals = ports.log().seals().current();
     if (seals.freedIndex() == seals.sealedIndex()) {
       Instant before = ports.settled().ago(retention);
@@ -117,20 +157,47 @@ final class SealingRounds {
             ports.files(),
             seal -> LOG.info("sealed the events up to {} into {}", seal.latest(), seal.name()));
         seals = ports.log().seals().current();
-        for (Seal seal : seals.seals()) {
-          if (seal.lastIndex() > seals.freedIndex()) {
-            ports.files().tend(seal);
-          }
-        }
+        tendUnfreed();
       }
     }
     if (seals.sealedIndex() != seenIndex) {
       seenIndex = seals.sealedIndex();
       pause(seals.freedIndex() < seenIndex ? grace : Duration.ZERO);
-    } else if (seals.freedIndex() < seenIndex
-        && !sealer.replaceLost(ports.files(), ports.isGivenUp())) {
-      free(seals);
+    } else if (seals.freedIndex() < seenIndex && !isReplaced) {
+      List<Seal> kept = confirm(seals.unfreed());
+      if (ports.copies().firstWithout(kept).isEmpty()) {
+        free(seals);
+      } else {
+        awaited = kept;
+        pause(grace);
+      }
     }
+  }
+
+  private boolean replaceLost() throws IOException {
+    boolean isReplaced = sealer.replaceLost(ports.files(), ports.isGivenUp());
+    if (isReplaced) {
+      tendUnfreed();
+    }
+    return isReplaced;
+  }
+
+  private void tendUnfreed() throws IOException {
+    for (Seal seal : ports.log().seals().current().unfreed()) {
+      ports.files().tend(seal);
+    }
+  }
+
+  /** Checks and returns the files, except those that are lost and given up. */
+  private List<Seal> confirm(List<Seal> seals) throws IOException {
+    List<Seal> kept =
+        seals.stream()
+            .filter(seal -> !ports.isGivenUp().test(seal) || ports.files().hasWhole(seal))
+            .toList();
+    for (Seal seal : kept) {
+      ports.files().confirm(seal);
+    }
+    return kept;
   }
 
   private void pause(Duration time) {
@@ -138,11 +205,7 @@ final class SealingRounds {
   }
 
   private void free(SealLog.State seals) throws IOException {
-    for (Seal seal : seals.seals()) {
-      if (seal.lastIndex() > seals.freedIndex() && !ports.isGivenUp().test(seal)) {
-        ports.files().confirm(seal);
-      }
-    }
+
     JournalStore store = ports.store();
     long through = seals.sealedIndex();
     long removed =

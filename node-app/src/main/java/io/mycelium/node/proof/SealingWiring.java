@@ -37,6 +37,7 @@ final class SealingWiring {
   private final NodeContext context;
   private final JournalProof log;
   private final SealedFileKeeper files;
+  private final SecondCopies copies;
   private final SealedWatch watch;
   private volatile Optional<SealingRounds> rounds = Optional.empty();
   private volatile Deadline check;
@@ -46,7 +47,8 @@ final class SealingWiring {
     this.context = context;
     this.log = log;
     this.files = files;
-    this.watch = new SealedWatch(log, files, context.live().reading(ProblemSettings::from));
+    this.copies = SecondCopies.of(context, files);
+    this.watch = new SealedWatch(log, files, copies, context.live().reading(ProblemSettings::from));
     this.check = Deadline.after(Collections.min(List.of(FIRST_CHECK, checkInterval())));
   }
 
@@ -61,6 +63,7 @@ final class SealingWiring {
                 log,
                 SystemStore.of(context.system()),
                 files,
+                copies,
                 stepKeys,
                 this::retention,
                 watch::isGivenUp,
@@ -74,13 +77,11 @@ final class SealingWiring {
   }
 
   /** The reachable member with the lowest id seals. Two at once would only repeat work. */
-  private Duration retention() {
+  private Optional<Duration> retention() {
     return context.reach().get().reachable().stream()
-            .min(Comparator.naturalOrder())
-            .filter(context.node()::equals)
-            .isPresent()
-        ? files.settings().get().retention()
-        : Duration.ZERO;
+        .min(Comparator.naturalOrder())
+        .filter(context.node()::equals)
+        .map(_ -> files.settings().get().retention());
   }
 
   private void watch() {

@@ -15,7 +15,7 @@ final class FakeProof implements FleetProof {
   }
 
   @Override
-  public Map<String, Object> verify(boolean skipArchives, LongConsumer progress) {
+  public Map<String, Object> verify(FileUse files, LongConsumer progress) {
     return Map.of("intact", true);
   }
 

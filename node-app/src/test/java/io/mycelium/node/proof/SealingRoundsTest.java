@@ -1,11 +1,14 @@
 package io.mycelium.node.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.LogSealer;
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
@@ -16,14 +19,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A removal goes on after the loss of a file, and deletes no last copy unasked. */
 final class SealingRoundsTest {
@@ -33,6 +40,10 @@ final class SealingRoundsTest {
   private SealingRounds rounds;
   private Set<String> ignored = Set.of();
   private long nanos;
+  private final Set<Digest> backedUp = new HashSet<>();
+  private RetentionSettings settings;
+  private boolean journalIsElsewhere = true;
+  private boolean twoMachines;
 
   @BeforeEach
   void start(@TempDir Path journal, @TempDir Path node) throws IOException {
@@ -42,7 +53,7 @@ final class SealingRoundsTest {
     FileLimits limits = new FileLimits(1 << 30, 0, Duration.ofDays(1), Duration.ZERO);
     FileFolder own =
         new FileFolder(node.resolve("files"), limits, FreeSpace.ofFileSystem(), log::now);
-    RetentionSettings settings = new RetentionSettings(Duration.ofDays(90), Optional.of(archive));
+    settings = new RetentionSettings(Duration.ofDays(90), Optional.of(archive));
     SealedFileKeeper files =
         new SealedFileKeeper(
             archive,
@@ -50,15 +61,24 @@ final class SealingRoundsTest {
             own,
             new SealedFileKeeperTest.TwoHolders(own),
             () -> settings);
-    watch = new SealedWatch(log.proof(), files, () -> new ProblemSettings(ignored, Duration.ZERO));
+    SecondCopies copies =
+        new SecondCopies(
+            files,
+            () -> journalIsElsewhere,
+            () -> backedUp::contains,
+            holder -> Optional.of(twoMachines ? holder.value() : "host"));
+    watch =
+        new SealedWatch(
+            log.proof(), files, copies, () -> new ProblemSettings(ignored, Duration.ZERO));
     rounds =
         new SealingRounds(
             new SealingRounds.Ports(
                 log.proof(),
                 h2.store(),
                 files,
+                copies,
                 _ -> Stream.empty(),
-                settings::retention,
+                () -> Optional.of(settings.retention()),
                 watch::isGivenUp,
                 () -> {},
                 log::now,
@@ -122,9 +142,93 @@ final class SealingRoundsTest {
     assertThat(log.proof().verdict(true, _ -> {}).fault()).isNull();
   }
 
+  @Test
+  void lostFile_isWrittenAgainAtOnce_evenIfItIsGivenUp() throws IOException {
+    ignored = Set.of("sealed-file-lost:" + file().getFileName());
+    Files.delete(file());
+
+    rounds.round();
+
+    assertThat(log.proof().verdict(false, _ -> {}).fault()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup", "machine", "folder"})
+  void events_stay_untilTheirFileHasASecondPlace(String place) {
+    settings = new RetentionSettings(Duration.ofSeconds(10), Optional.empty());
+    runRounds();
+    assertThat(tasks()).hasSize(3);
+    assertThat(rounds.failure()).as("after a short wait").isEmpty();
+
+    List.of("w", "x", "y", "z").forEach(log::run);
+    runRounds();
+    assertThat(rounds.failure().orElseThrow().problem().says()).contains("in no backup");
+
+    switch (place) {
+      case "backup" -> backedUp.add(firstSeal().digest());
+      case "machine" -> twoMachines = true;
+      default ->
+          settings =
+              new RetentionSettings(settings.retention(), Optional.of(log.proof().archives()));
+    }
+    rounds.round();
+    assertThat(tasks()).containsExactly("Task|w", "Task|x", "Task|y", "Task|z");
+    assertThat(rounds.failure()).isEmpty();
+  }
+
+  @Test
+  void fileOnTheJournalsDisk_needsNoCopy_untilTheJournalMoves() {
+    settings = new RetentionSettings(settings.retention(), Optional.empty());
+    journalIsElsewhere = false;
+    runRounds();
+    assertThat(tasks()).isEmpty();
+
+    journalIsElsewhere = true;
+    IntStream.range(0, 15).forEach(_ -> watch.tend());
+    assertThat(watch.findings("node-1").toString()).contains("backup-incomplete");
+
+    backedUp.add(firstSeal().digest());
+    watch.tend();
+    assertThat(watch.findings("node-1")).isEmpty();
+  }
+
+  @Test
+  void lostFile_isWrittenAgain_alsoWithoutARetention() throws IOException {
+    settings = new RetentionSettings(Duration.ZERO, settings.folder());
+    Files.delete(file());
+
+    runRounds();
+
+    assertThat(file()).exists();
+    assertThat(tasks()).hasSize(3);
+  }
+
+  @Test
+  void verification_withoutALostFile_namesTheGap_andStillChecksTheOthers() throws IOException {
+    for (String task : List.of("lost", "later")) {
+      log.run(task);
+      log.seal(LogSealer.FILE_BYTES);
+    }
+    runRounds();
+    Seal lost = log.proof().seals().current().seals().get(1);
+    Files.delete(log.proof().sealed().require(lost));
+
+    assertThatThrownBy(() -> log.proof().verify(FleetProof.FileUse.ALL, _ -> {}))
+        .hasMessageContaining("--allow-missing");
+    assertThat(log.proof().verify(FleetProof.FileUse.AVAILABLE, _ -> {}).toString())
+        .contains("intact=true", "NOT THE WHOLE LOG", lost.name() + " is missing");
+
+    Files.writeString(file(), "damaged");
+    assertThat(log.proof().verify(FleetProof.FileUse.AVAILABLE, _ -> {}))
+        .containsEntry("intact", false);
+  }
+
+  private Seal firstSeal() {
+    return log.proof().seals().current().seals().getFirst();
+  }
+
   private Path file() {
-    Seal seal = log.proof().seals().current().seals().getFirst();
-    return log.proof().sealed().require(seal);
+    return log.proof().sealed().require(firstSeal());
   }
 
   private List<String> tasks() {

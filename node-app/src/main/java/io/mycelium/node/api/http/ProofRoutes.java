@@ -19,8 +19,11 @@ final class ProofRoutes {
   }
 
   private static ApiResponse verify(FleetProof proof, ApiRequest request) {
-    boolean skipArchives = skipsArchives(request);
-    return AuditRoutes.withProgress(request, progress -> proof.verify(skipArchives, progress));
+    FleetProof.FileUse files =
+        FleetProof.FileUse.of(
+            skipsArchives(request),
+            request.query("allow-missing", "false").equalsIgnoreCase("true"));
+    return AuditRoutes.withProgress(request, progress -> proof.verify(files, progress));
   }
 
   private static ApiResponse export(FleetProof proof, ApiRequest request) {
