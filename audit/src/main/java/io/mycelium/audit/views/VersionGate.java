@@ -11,12 +11,14 @@ import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.persistence.JournalUnavailableException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -58,6 +60,7 @@ public final class VersionGate {
   private final Supplier<List<Resource>> nodes;
   private final Supplier<NodeNames> names;
   private final Map<Version, Version> apis;
+  private final Consumer<Version> used;
 
   /**
    * Creates the gate of one fleet.
@@ -66,14 +69,23 @@ public final class VersionGate {
    * @param names supplies the names of nodes that have none in that list
    */
   public VersionGate(Supplier<List<Resource>> nodes, Supplier<NodeNames> names) {
-    this(nodes, names, APIS);
+    this(nodes, names, APIS, _ -> {});
   }
 
   VersionGate(
-      Supplier<List<Resource>> nodes, Supplier<NodeNames> names, Map<Version, Version> apis) {
+      Supplier<List<Resource>> nodes,
+      Supplier<NodeNames> names,
+      Map<Version, Version> apis,
+      Consumer<Version> used) {
     this.nodes = nodes;
     this.names = names;
     this.apis = apis;
+    this.used = used;
+  }
+
+  /** A gate that has the version of each feature recorded before it lets the feature pass. */
+  public VersionGate recording(Consumer<Version> recorder) {
+    return new VersionGate(nodes, names, apis, recorder);
   }
 
   /** The start name of a node process: this program's version and the process's unique id. */
@@ -97,7 +109,17 @@ public final class VersionGate {
     // No node is older, and a fleet that can't list its nodes must still be able to remove one.
     return since.compareTo(FIRST) <= 0
         ? Optional.empty()
-        : decide(what, since, nodes.get(), names.get());
+        : decide(what, since, nodes.get(), names.get()).or(() -> recordUse(since));
+  }
+
+  private Optional<Outcome.Refused> recordUse(Version since) {
+    try {
+      used.accept(since);
+      return Optional.empty();
+    } catch (JournalUnavailableException e) {
+      return Optional.of(
+          new Outcome.Refused(Outcome.Reason.UNAVAILABLE, e.getMessage() + "; try again"));
+    }
   }
 
   /** The refusal of a release statement. A malformed one is left for the release log to refuse. */

@@ -2,6 +2,7 @@ package io.mycelium.machine.backup;
 
 import io.mycelium.audit.proof.CheckpointFile;
 import io.mycelium.audit.proof.LastVerification;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
@@ -109,6 +110,8 @@ public final class JournalRestore {
       moveAll(List.of(FleetMember.copyIn(node), folders.seenEvent()), aside);
       DurableFile.force(node);
     }
+    // The restored journal may be from before an upgrade. If it is not, a node raises this again.
+    fleet.setOldestVersion(VersionGate.FIRST);
     PrivateFiles.createDirectories(fleet.journal());
     journal.write(FleetStore.connectionFile(fleet));
     Files.deleteIfExists(JournalSetup.restoreMarker(fleet));

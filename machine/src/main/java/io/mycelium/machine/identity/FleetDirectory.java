@@ -3,13 +3,18 @@ package io.mycelium.machine.identity;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.mycelium.actors.wording.StoredCode;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
 import io.mycelium.cluster.Authorities;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -31,8 +36,14 @@ public final class FleetDirectory {
   /** The most nodes of one machine. */
   public static final int MAX_NODES = 32;
 
-  /** The version of the layout that this program writes, and the newest that it reads. */
+  /** The version of the layout of a new directory. */
   public static final int LAYOUT = 1;
+
+  /**
+   * The first version of the program that opens each layout, from 1. The layouts have the same
+   * files; a higher one only keeps older programs out.
+   */
+  private static final List<Version> LAYOUTS = List.of(Version.parse("0.1.0"), Version.parse("0.4.0"));
 
   /**
    * The operator's settings for all nodes of a fleet: HOCON, with the keys of {@code
@@ -125,12 +136,43 @@ public final class FleetDirectory {
   /** Opens the fleet in a directory; refuses a newer layout. */
   public static Optional<FleetDirectory> open(Path root) {
     Optional<Fleet> fleet = PrivateFiles.read(root.resolve("fleet.json"), Fleet.class);
-    if (fleet.isPresent() && fleet.get().layout() > LAYOUT) {
+    if (fleet.isPresent() && fleet.get().layout() > LAYOUTS.size()) {
       throw new WardenException(
           "%s has layout %d, this program reads up to %d; use the program that wrote it"
-              .formatted(root, fleet.get().layout(), LAYOUT));
+              .formatted(root, fleet.get().layout(), LAYOUTS.size()));
     }
     return fleet.map(each -> new FleetDirectory(root, each));
+  }
+
+  /** The oldest version of the program that opens this directory. Reads the file again. */
+  public Version oldestVersion() {
+    return LAYOUTS.get(Math.max(LAYOUT, open(root).orElse(this).fleet.layout()) - 1);
+  }
+
+  /** The oldest version that would open a directory after {@link #setOldestVersion}. */
+  public static Version oldestVersionFor(Version needed) {
+    return LAYOUTS.reversed().stream()
+        .filter(first -> first.compareTo(needed) <= 0)
+        .findFirst()
+        .orElse(LAYOUTS.getFirst());
+  }
+
+  /** Sets the layout that programs before this version refuse. */
+  public void setOldestVersion(Version needed) {
+    Path file = root.resolve("fleet.json");
+    Fleet next = new Fleet(LAYOUTS.indexOf(oldestVersionFor(needed)) + 1, fleet());
+    byte[] text = Json.write(next).getBytes(StandardCharsets.UTF_8);
+    // Each process has one draft, which its threads must not share.
+    synchronized (FleetDirectory.class) {
+      try {
+        if (!oldestVersion().equals(oldestVersionFor(needed))) {
+          AtomicFile.replaceShared(file, draft -> DurableFile.create(draft, text, DurableFile.OWNER_ONLY));
+          DurableFile.force(root);
+        }
+      } catch (IOException e) {
+        throw new WardenException("%s can't be written: %s".formatted(file, e), e);
+      }
+    }
   }
 
   /** The private half of the fleet's root key; it signs delegations and the authority. */

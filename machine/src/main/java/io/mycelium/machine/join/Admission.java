@@ -109,6 +109,11 @@ public final class Admission {
         AuthorityPin.digestOf(IdentityFiles.loadAuthorityCertificate(fleet.authority())), random);
   }
 
+  /** Refuses a machine whose program can't run in this fleet. */
+  public void requireVersion(String machine) {
+    JoinRules.requireSupported(machine, fleet.oldestVersion());
+  }
+
   /** Checks a request and changes nothing. */
   public JoinMessages.Checked check(JoinMessages.Request request) {
     PublicKey key = applicant(request);

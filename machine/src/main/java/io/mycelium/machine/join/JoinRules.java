@@ -1,5 +1,6 @@
 package io.mycelium.machine.join;
 
+import io.mycelium.api.Version;
 import io.mycelium.cluster.NeighbouringVersions;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -39,6 +40,19 @@ public final class JoinRules {
           ApiError.CONFLICT,
           "the machine runs version '%.50s' and the fleet %s; they may be one minor version apart, so install %s on the machine"
               .formatted(machine, fleet, fleet));
+    }
+  }
+
+  /** Refuses a version that can't run beside this program, or can't read the fleet's data. */
+  public static void requireSupported(String machine, Version oldest) {
+    requireVersion(machine, ProgramVersion.CURRENT.toString());
+    // Formats change only with the minor version, and the rest may be any text.
+    Version minor = Version.parse(machine.replaceFirst("^0*(\\d+)\\.0*(\\d+)\\..*", "$1.$2.0"));
+    if (minor.compareTo(oldest) < 0) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the machine runs version %s, which can't read the data of the features of %s that the fleet has used; install %s on the machine"
+              .formatted(machine, oldest, ProgramVersion.CURRENT));
     }
   }
 

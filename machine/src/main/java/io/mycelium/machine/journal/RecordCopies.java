@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /**
  * Copies the shared records that move with a journal: the join tokens, the keys of erasable tasks,
- * the roster's workers and the departed ones. Members stay behind, because a member finds out that
- * its journal was restored by missing its own entry. Only their ids and names move, under another
- * kind.
+ * the versions in use, the roster's workers and the departed ones. Members stay behind, because a
+ * member finds out that its journal was restored by missing its own entry. Only their ids and names
+ * move, under another kind.
  */
 public final class RecordCopies {
   /** The kind of the records of join tokens. */
@@ -73,7 +73,7 @@ public final class RecordCopies {
     copy(source.all(JOIN_TOKENS), target, JOIN_TOKENS);
     copy(workers, target, ROSTER);
     copy(members(source), target, EARLIER_MEMBERS);
-    Stream.of(List.of(DEPARTED, OUTAGES), KEYS, UPLOADS)
+    Stream.of(List.of(DEPARTED, OUTAGES, OldestVersion.KIND), KEYS, UPLOADS)
         .flatMap(List::stream)
         .forEach(kind -> copy(source.all(kind), target, kind));
   }

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import com.typesafe.config.Config;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.ClusterProfile;
 import io.mycelium.cluster.MemberCheck;
@@ -48,11 +49,14 @@ public final class BasicNetworking implements AutoCloseable {
   public BasicNetworking(MemberSettings settings, Predicate<String> admitted) {
     this.settings = settings;
     this.tls = new MutualTls(settings.identity(), admitted);
+    Config config =
+        OldestVersionCheck.settings(settings.operator().resolveSibling(""))
+            .withFallback(settings.config());
     this.system =
         ActorSystem.create(
             SpawnProtocol.create(),
             ClusterProfile.SYSTEM,
-            ActorSystemSetup.create(BootstrapSetup.create(settings.config()), tls.setup()));
+            ActorSystemSetup.create(BootstrapSetup.create(config), tls.setup()));
     this.provenDeath = system.systemActorOf(ProvenDeath.create(), "proven-death", Props.empty());
     system.systemActorOf(MemberCheck.create(tls, provenDeath), "member-check", Props.empty());
     system.systemActorOf(awaitingUp(up), "await-up", Props.empty());

@@ -18,8 +18,10 @@ import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.join.Admission;
 import io.mycelium.machine.join.AuthorityNews;
+import io.mycelium.machine.join.ClusterFormation;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.JournalSetup;
+import io.mycelium.machine.journal.OldestVersion;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.rotation.OwnCertificate;
 import io.mycelium.machine.rotation.SuccessionRecord;
@@ -109,6 +111,8 @@ final class MachineWiring {
     networking.beforeTermination(timers::shutdownNow);
     ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId());
     repeat("keep the cluster record", ClusterKeeper.TICK, keeper::tick);
+    repeat(
+        "read the versions in use", ClusterFormation.BEAT, new OldestVersion(fleet, store)::follow);
     repeat("read the roster", RETRY, () -> followRoster(ended));
     repeat("renew the certificate", RENEWAL_EVERY, () -> certificate.renew(known.members()));
     repeat("check the journal's password", RENEWAL_EVERY, this::checkLogin);

@@ -111,6 +111,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
                     context.self().expulsion().revoked()::has,
                     worker -> roster.orElseThrow(GatewayWiring::loopbackOnly).register(worker),
                     this::obstacle,
+                    context.self().directory()::oldestVersion,
                     InstantSource.system(),
                     System::nanoTime),
                 new WorkerRequests.Ports(

@@ -13,8 +13,8 @@ import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.worker.LeaseGrants;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.join.JoinRules;
@@ -40,6 +40,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param revoked whether a node is revoked, or has departed
  * @param register enters a worker in the roster; blocks
  * @param obstacle why the fleet takes no workers now; blocks
+ * @param oldest the oldest version that reads the fleet's data
  */
 public record WorkerAdmission(
     Entities entities,
@@ -47,6 +48,7 @@ public record WorkerAdmission(
     Predicate<NodeId> revoked,
     Consumer<FleetMember> register,
     Supplier<Optional<String>> obstacle,
+    Supplier<Version> oldest,
     InstantSource clock,
     LongSupplier nanos) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
@@ -58,7 +60,7 @@ public record WorkerAdmission(
       return revocation.get();
     }
     try {
-      JoinRules.requireVersion(hello.version(), ProgramVersion.CURRENT.toString());
+      JoinRules.requireSupported(hello.version(), oldest.get());
       return hello.incarnation() > 0 ? welcome(worker, hello.incarnation()) : start(worker, hello);
     } catch (ApiException | JournalUnavailableException e) {
       return new Frame.Refused(Remedy.RETRY, String.valueOf(e.getMessage()));

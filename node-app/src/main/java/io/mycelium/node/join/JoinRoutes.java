@@ -11,7 +11,6 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.OperatorWords;
-import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.DrainWork;
 import io.mycelium.fleet.routes.MachinesApi;
@@ -20,7 +19,6 @@ import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.fleet.routes.Operation;
 import io.mycelium.machine.join.Admission;
 import io.mycelium.machine.join.JoinMessages;
-import io.mycelium.machine.join.JoinRules;
 import io.mycelium.machine.join.JoinToken;
 import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.warden.DeathNotice;
@@ -151,7 +149,7 @@ public final class JoinRoutes {
     Admission desk = admission.get();
     ObjectNode body = (ObjectNode) body(request);
     // First, because another version may send other fields.
-    JoinRules.requireVersion(body.path("version").asText(), ProgramVersion.CURRENT.toString());
+    desk.requireVersion(body.path("version").asText());
     body.putIfAbsent("role", body.textNode(JoinMessages.MEMBER));
     JoinMessages.Request asked = read(body, JoinMessages.Request.class);
     return asked.commit() ? desk.admit(asked) : desk.check(asked);

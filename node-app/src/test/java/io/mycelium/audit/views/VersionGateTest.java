@@ -15,6 +15,7 @@ import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,8 @@ final class VersionGateTest {
       new VersionGate(
           () -> nodes,
           () -> new NodeNames(Map.of("a", "node-1", "b", "node-2", "c", "node-3")),
-          Map.of(Version.parse("0.1.0"), VersionGate.FIRST, Version.parse("0.1.1"), NEW));
+          Map.of(Version.parse("0.1.0"), VersionGate.FIRST, Version.parse("0.1.1"), NEW),
+          _ -> {});
 
   private void has(String id, String state, Map<String, Object> more) {
     Map<String, Object> facts = new HashMap<>(more);
@@ -57,6 +59,23 @@ final class VersionGateTest {
                 "a snapshot needs version 0.2.0 on every node, but d (lost) has 0.1.5, node-2 (up)"
                     + " has 0.1.0, node-3 (lost) counts as 0.1.0; start each with 0.2.0 or"
                     + " later. If one is gone for good, run 'mycelium node remove NODE'"));
+  }
+
+  @Test
+  void refusal_recordsOnlyAVersionThatPasses_andRefusesOneThatIsNotRecorded() {
+    has("a", "up", Map.of("version", "0.2.0"));
+    List<Version> used = new ArrayList<>();
+    VersionGate failing =
+        gate.recording(
+            _ -> {
+              throw new JournalUnavailableException("down");
+            });
+
+    assertThat(gate.recording(used::add).refusal("a webhook", Version.parse("0.3.0"))).isPresent();
+    assertThat(gate.recording(used::add).refusal("a snapshot", NEW)).isEmpty();
+    assertThat(used).containsExactly(NEW);
+    assertThat(failing.refusal("a snapshot", NEW).map(Outcome.Refused::reason))
+        .contains(Outcome.Reason.UNAVAILABLE);
   }
 
   @Test

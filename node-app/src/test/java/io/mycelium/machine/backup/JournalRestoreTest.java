@@ -2,6 +2,7 @@ package io.mycelium.machine.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.persistence.cassandra.CassandraServer;
@@ -37,9 +38,11 @@ final class JournalRestoreTest {
     Path volume =
         Files.writeString(Files.createDirectory(node.resolve("data")).resolve("volume"), "kept");
     CassandraSettings keyspace = CassandraServer.settings("cassandra://127.0.0.1:9042/restored");
+    fleet.setOldestVersion(ProgramVersion.CURRENT);
 
     JournalRestore.accept(fleet, keyspace);
 
+    assertThat(fleet.oldestVersion()).hasToString("0.1.0");
     Path aside = ComponentArchives.list(node.resolve("before-restore")).getFirst();
     for (String name : lost) {
       assertThat(node.resolve(name)).doesNotExist();

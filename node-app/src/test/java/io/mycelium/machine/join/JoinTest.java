@@ -248,6 +248,16 @@ final class JoinTest {
   }
 
   @Test
+  void join_ofAnOlderMachine_isRefusedOnceANewFeatureIsUsed() {
+    FleetDirectory.open(temp.resolve("founder"))
+        .orElseThrow()
+        .setOldestVersion(ProgramVersion.CURRENT);
+
+    assertThatThrownBy(() -> post(JoinMessages.JOIN.name().path(), "{\"version\":\"0.3.0\"}"))
+        .hasMessageContaining("can't read the data");
+  }
+
+  @Test
   void rules_acceptOnlyNeighbouringVersionsAndAddressesOfOneScope() {
     JoinRules.requireVersion("1.3.9", "1.4.0");
     for (String version : List.of("1.2.0", "1.6.0", "2.4.0", "")) {

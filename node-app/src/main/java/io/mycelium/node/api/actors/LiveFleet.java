@@ -13,6 +13,7 @@ import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.machine.journal.OldestVersion;
 import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.node.api.EventFeed;
 import io.mycelium.node.api.FleetCommands;
@@ -23,6 +24,7 @@ import io.mycelium.node.api.drain.DrainedFleet;
 import io.mycelium.node.log.LogSources;
 import io.mycelium.node.problem.ProblemBoard;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.plugin.SystemStore;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -87,7 +89,11 @@ public record LiveFleet(
     EntityClient asking = new EntityClient(context.entities(), context.journal());
     ClusterReach reach = context.cluster();
     ActorFleetQueries queries = new ActorFleetQueries(context, readings, asking, reach);
-    VersionGate gate = new VersionGate(() -> queries.list(ResourceKind.NODES), context.names());
+    OldestVersion oldest =
+        new OldestVersion(context.self().directory(), SystemStore.of(context.system()).records());
+    VersionGate gate =
+        new VersionGate(() -> queries.list(ResourceKind.NODES), context.names())
+            .recording(oldest::raise);
     MoveOrders moves = new MoveOrders(asking, registry, queries, orders.eviction());
     TaskAdmission admission = new TaskAdmission(orders.policy(), PolicyFacts.of(context), asking);
     SharedTasks shared =
