@@ -10,6 +10,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.join.WorkerArchive;
+import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.journal.JournalStart;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;
@@ -102,6 +103,9 @@ public final class UpCommand extends BaseCommand {
       return ExitCodes.DONE;
     }
     WorkerArchive.refuseMember(data);
+    if (journal == null) {
+      FleetDirectory.open(data).ifPresent(JournalSetup::requireJournal);
+    }
     ClockRecord.requirePlausible(data, InstantSource.system().instant());
     if (machine.isPresent()) {
       MachineStart.requireOwnJournal(data, journal);

@@ -38,6 +38,7 @@ public final class FleetStore implements JournalStore {
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
     fleet.requireMember("journal");
+    JournalSetup.requireJournal(fleet);
     boolean remote = JournalSetup.current(root).isPresent();
     JournalStore store = JournalSetup.refusing(() -> JournalStores.open(connectionFile(fleet)));
     try {

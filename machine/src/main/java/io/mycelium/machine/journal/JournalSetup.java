@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.persistence.JournalLocation;
 import io.mycelium.persistence.JournalSettings;
@@ -14,6 +15,7 @@ import io.mycelium.persistence.RemoteStore;
 import io.mycelium.persistence.StoreKind;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.h2.server.JournalFiles;
 import io.mycelium.persistence.plugin.JournalStores;
 import io.mycelium.persistence.postgres.PostgresSettings;
 import io.mycelium.persistence.postgres.PostgresUrl;
@@ -38,6 +40,18 @@ public final class JournalSetup {
             FleetDirectory.open(root)
                 .map(FleetStore::connectionFile)
                 .flatMap(JournalStores::location));
+  }
+
+  /** Refuses a member that has run and has no journal now, which would get an empty one. */
+  public static void requireJournal(FleetDirectory fleet) {
+    boolean hasRun =
+        fleet.nodeNames().stream()
+            .anyMatch(name -> Files.exists(new NodeFolders(fleet.node(name)).seenReleases()));
+    if (hasRun && current(fleet.root()).isEmpty() && !JournalFiles.exist(fleet.journal())) {
+      throw new WardenException(
+          "the fleet has run before, but %s has no journal and no address of one. If the journal is in a database, run 'mycelium up --journal ADDRESS'; otherwise put the folder back, or run 'mycelium restore FILE' with a new directory. To start with an empty journal, delete nodes/*/releases.seen"
+              .formatted(fleet.journal()));
+    }
   }
 
   /** The location at an address, from the fleet's settings, the environment and its last start. */
