@@ -8,6 +8,7 @@ import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.routes.SecurityApi;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -40,9 +41,28 @@ final class DeletedThingsEndToEnd {
         client.json(SecurityApi.REVOKE_TOKEN.at("ci"));
       }
       String old = fleet.node("node-1").node();
+      Path secretKeys = fleet.data().resolve("nodes/node-1/secrets.keys");
+      byte[] keys = Files.readAllBytes(secretKeys);
+      fleet.done(
+          "resident",
+          "add",
+          "watch",
+          "--component",
+          COMPONENT,
+          "--operation",
+          "monitor.watch",
+          "--on",
+          "node=node-1");
+      Path raft = fleet.data().resolve("nodes/node-1/data/advanced-consensus/raft");
+      Files.writeString(Files.createDirectories(raft).resolve("log"), "only copy");
+      assertThat(fleet.refused("keys", "renew", "node-1")).contains("last copy", "--force");
 
-      assertThat(fleet.done("keys", "renew", "node-1")).doesNotContain("note: the old key");
+      assertThat(fleet.done("keys", "renew", "node-1", "--force"))
+          .contains("without the data of advanced-consensus", "resident watch is bound")
+          .doesNotContain("note: the old key");
 
+      assertThat(secretKeys).hasBinaryContent(keys);
+      fleet.done("resident", "remove", "watch");
       Awaitility.await()
           .atMost(Program.LIMIT)
           .untilAsserted(

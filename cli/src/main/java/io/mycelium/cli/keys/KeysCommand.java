@@ -21,6 +21,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,8 +166,8 @@ public final class KeysCommand extends KeyStatementsCommand {
       description =
           "Gives a node on this machine a new key: the node stops, and a new node with the"
               + " same name replaces it. With the root key at hand, the old key is revoked."
-              + " The data of its components moves to the folder"
-              + " 'retired'; the other nodes keep running.")
+              + " It keeps the data of programs; that of volumes, consensus groups and k3s moves"
+              + " to the folder 'retired'. The other nodes keep running.")
   int renew(
       @Mixin FleetCommand verb,
       @Parameters(paramLabel = "NAME", description = "For example node-2.") String name,
@@ -176,10 +177,21 @@ public final class KeysCommand extends KeyStatementsCommand {
               description = "The timeout in seconds (default: ${DEFAULT-VALUE}).",
               converter = SecondsConverter.class,
               defaultValue = "120")
-          Duration limit)
+          Duration limit,
+      @Option(
+              names = "--force",
+              description =
+                  "Renews the key even if the node has the last copy of a volume or a consensus group.")
+          boolean force)
       throws InterruptedException {
     String old = LocalNames.inTheFleet(verb.fleet.data(), ResourceKind.NODES, name);
-    verb.fleet.warden().order("replace", name);
+    WardenClient warden = verb.fleet.warden();
+    RenewedNode node = new RenewedNode(verb, name, old);
+    if (!force) {
+      node.requireNoLastCopy();
+    }
+    Optional<String> retired = node.retiredData();
+    warden.order("replace", name);
     Deadline end = Deadline.after(limit);
     while (!end.isOver()) {
       Deadline.pause(POLL);
@@ -188,14 +200,8 @@ public final class KeysCommand extends KeyStatementsCommand {
         WitnessAppointments.handOver(verb.fleet, keys, old, now.node(), limit)
             .ifPresent(this::note);
         ReplacedKeys.revoke(verb.fleet, keys, old).ifPresent(this::note);
-        Path retired = FleetDirectory.retired(verb.fleet.data(), name);
-        if (Files.exists(retired)) {
-          err()
-              .printf(
-                  "note: the data of replaced nodes is in the numbered folders of %s, the latest last; 'mycelium volume recover --from-file' takes a volume from there, and 'mycelium node remove %s --force' has the components give up that node's copies%n",
-                  retired, old)
-              .flush();
-        }
+        retired.ifPresent(text -> note("note: " + text));
+        node.boundResidents().forEach(text -> note("note: " + text));
         Resource renewed =
             new Resource(name, Map.of("node", name, "key", now.node(), "old-key", old));
         return verb.done(renewed, "%s has key %s".formatted(name, now.node()));

@@ -43,7 +43,8 @@ public final class FleetDirectory {
    * The first version of the program that opens each layout, from 1. The layouts have the same
    * files; a higher one only keeps older programs out.
    */
-  private static final List<Version> LAYOUTS = List.of(Version.parse("0.1.0"), Version.parse("0.4.0"));
+  private static final List<Version> LAYOUTS =
+      List.of(Version.parse("0.1.0"), Version.parse("0.4.0"));
 
   /**
    * The operator's settings for all nodes of a fleet: HOCON, with the keys of {@code
@@ -62,6 +63,15 @@ public final class FleetDirectory {
 
   /** The file in a node's directory that holds the fleet keys for secrets. */
   public static final String SECRET_KEYS = "secrets.keys";
+
+  /** The components whose files name their node or hold its keys, so that no other may use them. */
+  public static final List<String> BOUND_TO_NODE =
+      List.of(
+          "advanced-consensus",
+          "distributed-ram",
+          "network-services",
+          "storage-management",
+          "vm-manager");
 
   /** The digest of the root key that a node was admitted under, in the node's directory. */
   static final String NODE_ROOT = "root.json";
@@ -166,7 +176,8 @@ public final class FleetDirectory {
     synchronized (FleetDirectory.class) {
       try {
         if (!oldestVersion().equals(oldestVersionFor(needed))) {
-          AtomicFile.replaceShared(file, draft -> DurableFile.create(draft, text, DurableFile.OWNER_ONLY));
+          AtomicFile.replaceShared(
+              file, draft -> DurableFile.create(draft, text, DurableFile.OWNER_ONLY));
           DurableFile.force(root);
         }
       } catch (IOException e) {
@@ -376,8 +387,9 @@ public final class FleetDirectory {
 
   /**
    * Puts a new node into the place of one that does not run. It has another key, so it is another
-   * node to all others; its bundles are gone, its log, group keys and the files of tasks stay, and
-   * the data of its components moves to {@link #retired}.
+   * node to all others. Its bundles are gone. Its log, the keys of secrets and groups, the files of
+   * tasks and the data of components stay, but that of k3s and {@link #BOUND_TO_NODE} moves to
+   * {@link #retired}.
    */
   public void replace(String name, InstantSource clock, SecureRandom random) {
     new NodeAdmission(this, clock, random).replace(name);

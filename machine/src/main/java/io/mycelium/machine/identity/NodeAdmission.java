@@ -21,7 +21,17 @@ import java.util.Set;
 final class NodeAdmission {
   /** The files that a new node takes over from the one that it replaces; none is signed. */
   private static final List<String> KEPT =
-      List.of("files", FleetDirectory.GROUPS, "node.log", "node.log.1");
+      List.of(
+          FleetDirectory.SECRET_KEYS,
+          "data",
+          "files",
+          FleetDirectory.GROUPS,
+          "node.log",
+          "node.log.1");
+
+  /** Never deleted. All but the first remain only after a crash in the middle of a replacement. */
+  private static final List<String> RETIRED =
+      List.of("k3s", FleetDirectory.SECRET_KEYS, "files", FleetDirectory.GROUPS);
 
   private final FleetDirectory fleet;
   private final InstantSource clock;
@@ -86,6 +96,7 @@ final class NodeAdmission {
       // At once, so that no crash leaves half a node in its place.
       AtomicFile.rename(fleet.node(name), old);
       admit(name);
+      retireBoundData(old.resolve("data"), name);
       for (String kept : KEPT) {
         if (Files.exists(old.resolve(kept))) {
           Files.move(old.resolve(kept), fleet.node(name).resolve(kept));
@@ -100,22 +111,45 @@ final class NodeAdmission {
     }
   }
 
+  /** Takes the folders that depend on the old node's identity out of the components' data. */
+  private void retireBoundData(Path data, String name) throws IOException {
+    List<Path> bound =
+        FleetDirectory.BOUND_TO_NODE.stream().map(data::resolve).filter(Files::exists).toList();
+    if (bound.isEmpty()) {
+      return;
+    }
+    Path retired = unusedRetired(name, "");
+    if (Files.isSymbolicLink(data)) {
+      // The data may be on another disk, which a rename can't leave.
+      Files.createSymbolicLink(retired, Files.createTempDirectory(data.toRealPath(), "retired-"));
+    } else {
+      PrivateFiles.createDirectories(retired);
+    }
+    for (Path folder : bound) {
+      AtomicFile.rename(folder, retired.resolve(folder.getFileName()));
+    }
+  }
+
   /** Deletes a replaced node's folder, except for its data, which may be a last copy. */
   private void retire(Path old, String name) throws IOException {
     if (Files.exists(old.resolve("data"))) {
-      Path folder = Files.createDirectories(FleetDirectory.retired(fleet.root(), name));
-      int number = 1;
-      while (Files.exists(folder.resolve(Integer.toString(number)))) {
-        number++;
-      }
-      AtomicFile.rename(old.resolve("data"), folder.resolve(Integer.toString(number)));
+      AtomicFile.rename(old.resolve("data"), unusedRetired(name, ""));
     }
-    if (Files.exists(old.resolve("files"))) {
-      // Only after a crash in the middle of a replacement.
-      Path folder = Files.createDirectories(FleetDirectory.retired(fleet.root(), name));
-      AtomicFile.rename(old.resolve("files"), Files.createTempDirectory(folder, "files"));
+    for (String entry : RETIRED) {
+      if (Files.exists(old.resolve(entry))) {
+        AtomicFile.rename(old.resolve(entry), unusedRetired(name, entry + "-"));
+      }
     }
     FileTree.delete(old);
+  }
+
+  private Path unusedRetired(String name, String prefix) throws IOException {
+    Path folder = Files.createDirectories(FleetDirectory.retired(fleet.root(), name));
+    int number = 1;
+    while (Files.exists(folder.resolve(prefix + number))) {
+      number++;
+    }
+    return folder.resolve(prefix + number);
   }
 
   private String freeAddress() {

@@ -8,6 +8,7 @@ import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.warden.NodeLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,7 +123,11 @@ final class FleetDirectoryTest {
     Files.writeString(directory.resolve("groups/edge.key"), "key");
     Files.writeString(NodeLog.of(directory), "what it did");
     Files.createDirectories(directory.resolve("cache"));
-    Files.writeString(Files.createDirectories(directory.resolve("data")).resolve("v"), "last copy");
+    Files.writeString(directory.resolve("secrets.keys"), "only key");
+    for (String folder : List.of("data/storage-management", "data/redis", "k3s/data")) {
+      Files.writeString(
+          Files.createDirectories(directory.resolve(folder)).resolve("v"), "last copy");
+    }
 
     fleet.replace("node-1", CLOCK, RANDOM);
 
@@ -131,7 +136,12 @@ final class FleetDirectoryTest {
     assertThat(directory.resolve("groups/edge.key")).hasContent("key");
     assertThat(NodeLog.of(directory)).hasContent("what it did");
     assertThat(directory.resolve("cache")).doesNotExist();
-    assertThat(fleet.root().resolve("retired/node-1/1/v")).hasContent("last copy");
+    assertThat(directory.resolve("secrets.keys")).hasContent("only key");
+    assertThat(directory.resolve("data/redis/v")).hasContent("last copy");
+    assertThat(directory.resolve("data/storage-management")).doesNotExist();
+    assertThat(fleet.root().resolve("retired/node-1/1/storage-management/v"))
+        .hasContent("last copy");
+    assertThat(fleet.root().resolve("retired/node-1/k3s-1/data/v")).hasContent("last copy");
     assertThat(fleet.nodeNames()).containsExactly("node-1", "node-2");
     assertThat(fleet.root().resolve("replaced-node-1")).doesNotExist();
 
@@ -141,6 +151,43 @@ final class FleetDirectoryTest {
         .isInstanceOf(WardenException.class)
         .hasMessageContainingAll("authority.key", "its files are in " + directory);
     assertThat(fleet.identity("node-1").nodeId()).isEqualTo(now);
+  }
+
+  @Test
+  void replace_withDataBehindALink_leavesItOnThatDisk(@TempDir Path disk) throws IOException {
+    FleetDirectory fleet = found("a");
+    fleet.admit("node-1", CLOCK, RANDOM);
+    Path data = Files.createSymbolicLink(fleet.node("node-1").resolve("data"), disk);
+    Files.createDirectory(disk.resolve("storage-management"));
+
+    fleet.replace("node-1", CLOCK, RANDOM);
+
+    assertThat(data).isSymbolicLink();
+    assertThat(data.resolve("storage-management")).doesNotExist();
+    assertThat(fleet.root().resolve("retired/node-1/1/storage-management")).startsWith(disk);
+  }
+
+  @Test
+  void replace_afterAnInterruptedOne_deletesNoKeyOfSecrets() throws IOException {
+    FleetDirectory fleet = found("a");
+    fleet.admit("node-1", CLOCK, RANDOM);
+    Path leftover = Files.createDirectory(fleet.root().resolve("replaced-node-1"));
+    Files.writeString(leftover.resolve("secrets.keys"), "only key");
+
+    fleet.replace("node-1", CLOCK, RANDOM);
+
+    assertThat(fleet.root().resolve("retired/node-1/secrets.keys-1")).hasContent("only key");
+  }
+
+  @Test
+  void journal_thatIsMissingAfterANodeHasRun_isNotCreatedAgain() throws IOException {
+    FleetDirectory fleet = found("a");
+    fleet.admit("node-1", CLOCK, RANDOM);
+    Files.writeString(fleet.node("node-1").resolve("releases.seen"), "");
+
+    assertThatThrownBy(() -> FleetStore.open(fleet.root()).close())
+        .hasMessageContainingAll("has no journal", "up --journal ADDRESS", "restore");
+    assertThat(fleet.journal().resolve("journal.mv.db")).doesNotExist();
   }
 
   @Test
@@ -202,11 +249,11 @@ final class FleetDirectoryTest {
   @Test
   void open_ofANewerLayout_isRefused() throws IOException {
     FleetDirectory fleet = found("a");
-    Files.writeString(fleet.root().resolve("fleet.json"), "{\"layout\":2,\"fleet\":\"x\"}");
+    Files.writeString(fleet.root().resolve("fleet.json"), "{\"layout\":3,\"fleet\":\"x\"}");
     assertThatThrownBy(() -> found("a"))
         .isInstanceOf(WardenException.class)
-        .hasMessageContaining("layout 2")
-        .hasMessageContaining("up to 1");
+        .hasMessageContaining("layout 3")
+        .hasMessageContaining("up to 2");
   }
 
   @Test
