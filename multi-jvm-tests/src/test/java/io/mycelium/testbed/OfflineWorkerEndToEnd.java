@@ -102,7 +102,7 @@ final class OfflineWorkerEndToEnd {
                 "--option",
                 "offline=1h"))
         .contains("only a resident");
-    verbs.done(add("sensor", "1h"));
+    assertThat(verbs.done(add("sensor", "1h"))).contains("keeps no output files");
     verbs.done(add("brief", "30s"));
     verbs.done("wait", "resident", "brief", "--for", "state=running");
     assertThat(verbs.done("export")).containsPattern("offline: \"?1h");

@@ -1,6 +1,7 @@
 package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.api.NodeId;
@@ -46,12 +47,16 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
   /** Whether offers lose the field that 0.2.0 neither writes nor reads. */
   private volatile boolean released;
 
+  private boolean offline;
+
   WorkerUploadsTest(@TempDir Path temp) {
     this.temp = temp;
     disk = UploadsFuzz.folder(temp.resolve("member"));
     FleetFiles files = UploadsFuzz.alone(disk);
     member = new WorkerUploads(disk, new FileUploads(disk), files);
-    worker = new WorkerFiles(UploadsFuzz.folder(temp.resolve("worker")), files, this, () -> 0);
+    worker =
+        new WorkerFiles(
+            UploadsFuzz.folder(temp.resolve("worker")), files, this, () -> 0, () -> offline);
   }
 
   @AfterEach
@@ -121,6 +126,17 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     keep(IntStream.range(0, 20));
     assertThat(chunks).hasValue(1);
     keep(IntStream.of(InlineFiles.MAX_BYTES + 1, InlineFiles.MAX_BYTES));
+  }
+
+  @Test
+  void keep_whileOffline_failsForGood_andNamesTheStateFolder() {
+    offline = true;
+
+    assertThatThrownBy(() -> keep(IntStream.of(1)))
+        .hasMessageContaining("$MYCELIUM_STATE")
+        .isInstanceOfSatisfying(
+            FileStoreException.class,
+            e -> assertThat(e.reason()).isNotEqualTo(FileStoreException.Reason.UNAVAILABLE));
   }
 
   @Test

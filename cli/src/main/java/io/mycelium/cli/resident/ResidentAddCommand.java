@@ -46,6 +46,10 @@ final class ResidentAddCommand extends FleetCommand {
       rule.option("offline", offline);
     }
     ResidentBody body = rule.body(on, replace, batch);
-    return show(TasksApi.ADD_RESIDENT.at().body(body));
+    int code = show(TasksApi.ADD_RESIDENT.at().body(body));
+    if (offline != null) {
+      note("note: an offline worker keeps no output files; write results to $MYCELIUM_STATE");
+    }
+    return code;
   }
 }

@@ -81,7 +81,9 @@ final class WorkerFeatures implements AutoCloseable {
             new AgentAssembly.Sources(link.transport(), copies, this::fileNodes, this::fileNames));
     this.streams = new WorkerStreams(context.self(), link.members());
     LocalFiles local = agent.files();
-    this.files = new WorkerFiles(local.folder(), local.fleet(), streams, System::nanoTime);
+    this.files =
+        new WorkerFiles(
+            local.folder(), local.fleet(), streams, System::nanoTime, link.calls()::isOffline);
     context.repeatBlocking(
         "deleting old files",
         EXPIRE_EVERY,

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -52,6 +53,7 @@ public final class WorkerFiles implements FileStore {
   private final FileStore downloads;
   private final Members members;
   private final LongSupplier nanos;
+  private final BooleanSupplier offline;
   private final Semaphore permits = new Semaphore(MAX_LINKS, true);
   private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
 
@@ -70,7 +72,13 @@ public final class WorkerFiles implements FileStore {
   private record Idle(TimedLink link, long sinceNanos) {}
 
   /** Files in this folder, into which {@code downloads} fetches. */
-  public WorkerFiles(FileFolder folder, FileStore downloads, Members members, LongSupplier nanos) {
+  public WorkerFiles(
+      FileFolder folder,
+      FileStore downloads,
+      Members members,
+      LongSupplier nanos,
+      BooleanSupplier offline) {
+    this.offline = offline;
     this.folder = folder;
     this.downloads = downloads;
     this.members = members;
@@ -96,6 +104,12 @@ public final class WorkerFiles implements FileStore {
 
   @Override
   public void keep(Collection<StoredFile> files) {
+    if (offline.getAsBoolean()) {
+      // This process gets no link again, so waiting would only keep a resident from restarting.
+      files.forEach(file -> unsent.remove(file.digest()));
+      throw new FileStoreException(
+          Reason.IO, "an offline worker keeps no output files; write results to $MYCELIUM_STATE");
+    }
     Set<StoredFile> distinct = new LinkedHashSet<>(files);
     List<List<StoredFile>> groups = new ArrayList<>(InlineFiles.groups(distinct));
     distinct.stream().filter(file -> !InlineFiles.fits(file)).map(List::of).forEach(groups::add);
