@@ -55,7 +55,7 @@ public final class LeaveCommand extends FleetCommand {
   @Option(
       names = "--force",
       description =
-          "Leaves even if tasks are still here after the timeout, or logs have no other copy.")
+          "Leaves even if tasks are still here after the timeout, logs have no other copy, or the directory comes from another disk or machine.")
   private boolean force;
 
   private long incarnation;
@@ -100,6 +100,7 @@ public final class LeaveCommand extends FleetCommand {
   private void leave(FleetDirectory here, String name) {
     LeaveClient members =
         new LeaveClient(here, name, InstantSource.system(), this::incarnation, this::say);
+    members.requireOriginal(force);
     UncopiedLogs logs = new UncopiedLogs(new NodeFolders(here.node(name)));
     boolean runs = runs();
     if (runs) {

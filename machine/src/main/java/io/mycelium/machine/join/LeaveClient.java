@@ -12,6 +12,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.fleet.routes.DrainWork;
 import io.mycelium.machine.egress.Egress;
 import io.mycelium.machine.identity.AuthorityFiles;
+import io.mycelium.machine.identity.DirectoryOrigin;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.PinnedPost;
@@ -55,7 +56,6 @@ public record LeaveClient(
   }
 
   private DrainWork send(String id, Duration timeout, boolean remove) {
-    requireOriginal();
     Deadline patience = Deadline.after(PATIENCE);
     for (boolean first = true; ; first = false) {
       try {
@@ -74,8 +74,13 @@ public record LeaveClient(
     }
   }
 
-  /** A copy has the original's key, so the fleet can't tell them apart while that is stopped. */
-  private void requireOriginal() {
+  /**
+   * Refuses a copy of a worker's directory. A copy has the original's key, so the fleet can't tell
+   * them apart while the original is stopped.
+   *
+   * @param force accepts a directory that may have been moved
+   */
+  public void requireOriginal(boolean force) {
     Optional<FleetDirectory> original =
         KeptPort.original(fleet.root())
             .flatMap(FleetDirectory::open)
@@ -85,6 +90,11 @@ public record LeaveClient(
           ("%s has not left: this directory is a copy of %2$s, whose worker would be removed too."
                   + " To be rid of the copy, stop and delete it; to remove the worker, run 'mycelium leave --data %2$s'")
               .formatted(name, original.get().root()));
+    }
+    if (!force && DirectoryOrigin.of(fleet.root()).isElsewhere()) {
+      throw new WardenException(
+          "%s has not left: this directory was copied or moved from another disk or machine, and a worker there would be removed too. To be rid of a copy, run 'mycelium down' and delete it. If this is the worker's only directory, add --force"
+              .formatted(name));
     }
   }
 

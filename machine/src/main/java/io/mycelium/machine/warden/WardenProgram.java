@@ -6,6 +6,7 @@ import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.backup.LastBackup;
 import io.mycelium.machine.backup.ScheduledBackup;
 import io.mycelium.machine.identity.ClockRecord;
+import io.mycelium.machine.identity.DirectoryOrigin;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
@@ -91,6 +92,9 @@ public final class WardenProgram {
       Endorsement.createIn(fleet);
       ComponentArchives.handOver(fleet);
       names.forEach(name -> fleet.admit(name, CLOCK, random));
+      if (fleet.isWorker()) {
+        DirectoryOrigin.of(root).recordOnce();
+      }
       keep(fleet, names, settings.ports(), random, changes, finished);
     } finally {
       finished.countDown();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.cli.RootCommand;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
+import io.mycelium.machine.identity.DirectoryOrigin;
 import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,18 +45,44 @@ final class LeaveOfACopyTest {
     // The first start of a warden notes the place.
     Path ports = Files.createDirectories(original.resolve("ports"));
     Files.writeString(ports.resolve("directory.path"), original.toString());
+    copy(original, copy);
+
+    assertThat(leave(copy)).contains("is a copy of " + original, "leave --data " + original);
+  }
+
+  @Test
+  void leave_inACopyWhoseOriginalIsOutOfSight_needsForce(@TempDir Path temp) throws IOException {
+    Path original = temp.resolve("original");
+    Path copy = temp.resolve("copy");
+    join(temp.resolve("founder"), original);
+    DirectoryOrigin.of(original).recordOnce();
+    copy(original, copy);
+    DirectoryOrigin.of(copy).recordOnce();
+    Path renamed = Files.move(original, temp.resolve("renamed"));
+    Path otherMachine = Files.writeString(temp.resolve("machine-id"), "of a cloned disk");
+
+    assertThat(leave(copy)).contains("was copied", "--force");
+    assertThat(leave(copy, "--force")).contains("no member lets");
+    assertThat(leave(renamed)).contains("no member lets");
+    assertThat(new DirectoryOrigin(renamed, otherMachine).isElsewhere()).isTrue();
+  }
+
+  private static void copy(Path original, Path copy) throws IOException {
     try (Stream<Path> files = Files.walk(original)) {
       for (Path file : files.toList()) {
         Files.copy(
             file, copy.resolve(original.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
       }
     }
+  }
+
+  private static String leave(Path data, String... options) {
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);
-    String[] leave = {"leave", "--data", copy.toString()};
-
+    String[] leave =
+        Stream.concat(Stream.of("leave", "--data", data.toString()), Stream.of(options))
+            .toArray(String[]::new);
     RootCommand.commandLineFor(leave).setOut(writer).setErr(writer).execute(leave);
-
-    assertThat(output.toString()).contains("is a copy of " + original, "leave --data " + original);
+    return output.toString();
   }
 }
