@@ -104,7 +104,7 @@ final class JobGuardsEndToEnd {
     Waiting.awaitTrue(
         "the first item", LIMIT, () -> events("Task|job.hers.1", "task.running") == 1);
 
-    done("token revoke olga");
+    assertThat(done("token revoke olga")).contains("no further tasks: schedule hers, job hers");
 
     Waiting.awaitTrue(
         "a refused run",

@@ -149,9 +149,15 @@ public final class TokenCommand extends CommandGroup {
           "'%s' is revoked on this machine only, since %s; it works on the others until a node runs here again, so repeat the command on a machine whose node runs"
               .formatted(name, unshared.get()));
     }
+    String consequence =
+        OwnedWork.afterRevocation(
+            name,
+            () ->
+                file.isPresent()
+                    ? DirectoryAccess.asMachine(verb.fleet.data())
+                    : verb.fleet.client());
     return verb.done(
-        new Resource(name, Map.of("revoked", true)),
-        "revoked %s; any jobs and schedules of it start no further tasks".formatted(name));
+        new Resource(name, Map.of("revoked", true)), "revoked %s; %s".formatted(name, consequence));
   }
 
   /** The machine's copy, which needs no token and no running node; empty for a remote fleet. */
