@@ -146,7 +146,7 @@ final class ConfigEndToEnd {
     write("all.yaml", exported);
 
     assertThat(refused("apply -f WORK/web.yaml")).contains("service 'old' has port");
-    done("apply --prune -f WORK/web.yaml");
+    assertThat(done("apply --prune -f WORK/web.yaml")).contains("export --at TIME");
     done("wait service web --for state=running");
     done("diff --prune --exit-code -f WORK/web.yaml");
     done("apply --prune -f WORK/all.yaml");

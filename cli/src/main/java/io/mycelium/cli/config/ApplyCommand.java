@@ -32,6 +32,11 @@ public final class ApplyCommand extends FleetCommand {
               status.accept("Changes to make: " + count);
               return count == 0 ? planned : client.apply(document.file(), files.prune());
             });
-    return print(FleetFileOptions.shown(output, changes, "changes made: "));
+    int code = print(FleetFileOptions.shown(output, changes, "changes made: "));
+    if (changes.stream().anyMatch(change -> change.action().equals("remove"))) {
+      note(
+          "note: to bring removed entries back, apply the output of 'mycelium export --at TIME' with a time before this command, such as -5m; webhooks must be added again");
+    }
+    return code;
   }
 }

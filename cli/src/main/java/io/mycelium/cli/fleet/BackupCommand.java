@@ -160,6 +160,12 @@ public final class BackupCommand extends FleetCommand {
     }
     leftOut.add(
         "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
+    FleetDirectory.open(data).stream()
+        .flatMap(here -> here.nodeNames().stream().map(here::node))
+        .map(node -> node.resolve("k3s/data"))
+        .filter(Files::exists)
+        .map("the data of k3s in %s: keep its etcd snapshots and server/token"::formatted)
+        .forEach(leftOut::add);
     return leftOut;
   }
 
