@@ -20,6 +20,9 @@ final class Heartbeat {
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
   private static final Duration MAX_INTERVAL = Duration.ofDays(1);
 
+  /** A round may come slightly early, and the heartbeat should not wait for the next. */
+  private static final Duration EARLY = Duration.ofSeconds(1);
+
   private final Sender sender;
   private @Nullable Webhook last;
   private Duration due = Duration.ZERO;
@@ -53,7 +56,7 @@ final class Heartbeat {
       due = now;
       failures = 0;
     }
-    if (now.compareTo(due) < 0) {
+    if (now.plus(EARLY).compareTo(due) < 0) {
       return;
     }
     Duration interval = Durations.parse(hook.heartbeat());
