@@ -76,6 +76,29 @@ final class ProblemBoardTest {
   }
 
   @Test
+  void member_thatGoesDown_keepsItsAlarm_butNotItsQueue() {
+    MemberFacts facts =
+        new MemberFacts(
+            START,
+            null,
+            List.of(),
+            null,
+            Instant.MAX,
+            false,
+            true,
+            0,
+            new MemberFacts.Queue(9, 10, 0, 1),
+            List.of(),
+            null);
+    check(MemberProblems.of("a", facts, START).toArray(Finding[]::new));
+    assertThat(after(0).all()).extracting(Problem::code).containsExactly("audit-alarm", "cap-near");
+    found.clear();
+    found.addAll(MemberProblems.ofAbsent("a", facts, START));
+
+    assertThat(after(9).all()).extracting(Problem::code).containsExactly("audit-alarm");
+  }
+
+  @Test
   void check_thatFails_keepsItsProblems_andTheListSaysSo() {
     AtomicBoolean down = new AtomicBoolean();
     board.add(

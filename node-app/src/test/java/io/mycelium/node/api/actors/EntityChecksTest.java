@@ -55,8 +55,8 @@ final class EntityChecksTest {
   private Instant accepted = Instant.EPOCH;
   private Instant now = Instant.parse("2027-03-01T00:00:00Z");
 
-  private final ProblemStartsTest.Journal journal =
-      new ProblemStartsTest.Journal() {
+  private final TimedJournal journal =
+      new TimedJournal() {
         @Override
         public List<String> persistenceIds(String prefix, String after, int limit) {
           int count = counts.getOrDefault(prefix.substring(0, prefix.length() - 1), 0);
