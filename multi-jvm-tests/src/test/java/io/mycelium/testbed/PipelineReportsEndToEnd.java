@@ -3,6 +3,9 @@ package io.mycelium.testbed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Order;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
 import java.io.IOException;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The warnings, reruns and progress of pipelines, on one node. */
 @Tag("pipelines")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PipelineReportsEndToEnd {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -83,7 +87,30 @@ final class PipelineReportsEndToEnd {
     assertThat(refused(run + " --strict")).contains("samples/empty");
   }
 
-  @Test
+  /** Comes last, since the other tests need reuse. */
+@Order(Integer.MAX_VALUE)
+@Test
+void erasure_ofARun_deletesTheStdoutThatAStepPassedOn() throws IOException {
+write("private", "7");
+write("private.yaml", "{steps: {a: {run: app/rows, files: input}}, outputs: a/stdout}");
+done("config set tasks.erasable true");
+try {
+Waiting.awaitTrue("the setting", LIMIT, () -> done("pipelines run WORK/private.yaml --file WORK/private --dry-run").contains("erasable"));
+String run = detach("WORK/private.yaml --file WORK/private");
+done("pipelines follow " + run);
+String digest = facts(run).at("/outputs/0/digest").asText();
+Path copy = FLEET.fleet().directory().resolve("nodes/node-1/files", digest.substring(0, 2), digest);
+assertThat(copy).exists();
+
+done("task erase " + run);
+
+assertThat(copy).doesNotExist();
+} finally {
+done("config unset tasks.erasable");
+}
+}
+
+@Test
   void rerun_runsAndComparesEachStep_andTakesNoEarlierResult() throws IOException {
     write(
         "fixed.yaml", "steps: {a: {run: app/many, with: {n: 3}}, b: {run: app/rows, each: a}}");
