@@ -1,29 +1,20 @@
 package io.mycelium.testbed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Order;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.distribution.Digest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The warnings, reruns and progress of pipelines, on one node. */
@@ -73,8 +64,11 @@ final class PipelineReportsEndToEnd {
     assertThat(done(run + " --dry-run")).contains("old/nested");
     assertThat(refused(run + " --strict")).contains("old/nested");
 
-    done(
-        "schedule add gaps --cron @yearly --component pipelines --operation run --input-file WORK/gaps.yaml --file WORK/samples");
+    Files.createDirectory(work.resolve("samples/empty"));
+    assertThat(
+            done(
+                "schedule add gaps --cron @yearly --component pipelines --operation run --input-file WORK/gaps.yaml --file WORK/samples"))
+        .contains("empty folders: samples/empty");
     done("schedule trigger gaps");
     assertThat(done("task output gaps.manual-1 --wait --output-dir WORK/gaps-out"))
         .contains("old/nested");
@@ -82,38 +76,42 @@ final class PipelineReportsEndToEnd {
     Waiting.awaitTrue(
         "the run's end", LIMIT, () -> done("describe schedule gaps").contains("it has warnings"));
 
-    Files.createDirectory(work.resolve("samples/empty"));
     write("gaps.yaml", "steps: {a: {run: app/rows, each: input/samples/*/}}");
     assertThat(refused(run + " --strict")).contains("samples/empty");
   }
 
   /** Comes last, since the other tests need reuse. */
-@Order(Integer.MAX_VALUE)
-@Test
-void erasure_ofARun_deletesTheStdoutThatAStepPassedOn() throws IOException {
-write("private", "7");
-write("private.yaml", "{steps: {a: {run: app/rows, files: input}}, outputs: a/stdout}");
-done("config set tasks.erasable true");
-try {
-Waiting.awaitTrue("the setting", LIMIT, () -> done("pipelines run WORK/private.yaml --file WORK/private --dry-run").contains("erasable"));
-String run = detach("WORK/private.yaml --file WORK/private");
-done("pipelines follow " + run);
-String digest = facts(run).at("/outputs/0/digest").asText();
-Path copy = FLEET.fleet().directory().resolve("nodes/node-1/files", digest.substring(0, 2), digest);
-assertThat(copy).exists();
+  @Order(Integer.MAX_VALUE)
+  @Test
+  void erasure_ofARun_deletesTheStdoutThatAStepPassedOn() throws IOException {
+    write("private", "7");
+    write("private.yaml", "{steps: {a: {run: app/rows, files: input}}, outputs: a/stdout}");
+    done("config set tasks.erasable true");
+    try {
+      Waiting.awaitTrue(
+          "the setting",
+          LIMIT,
+          () ->
+              done("pipelines run WORK/private.yaml --file WORK/private --dry-run")
+                  .contains("erasable"));
+      String run = detach("WORK/private.yaml --file WORK/private");
+      done("pipelines follow " + run);
+      String digest = facts(run).at("/outputs/0/digest").asText();
+      Path copy =
+          FLEET.fleet().directory().resolve("nodes/node-1/files", digest.substring(0, 2), digest);
+      assertThat(copy).exists();
 
-done("task erase " + run);
+      done("task erase " + run);
 
-assertThat(copy).doesNotExist();
-} finally {
-done("config unset tasks.erasable");
-}
-}
+      assertThat(copy).doesNotExist();
+    } finally {
+      done("config unset tasks.erasable");
+    }
+  }
 
-@Test
+  @Test
   void rerun_runsAndComparesEachStep_andTakesNoEarlierResult() throws IOException {
-    write(
-        "fixed.yaml", "steps: {a: {run: app/many, with: {n: 3}}, b: {run: app/rows, each: a}}");
+    write("fixed.yaml", "steps: {a: {run: app/many, with: {n: 3}}, b: {run: app/rows, each: a}}");
     write("varies.yaml", "steps: {a: {run: app/stamp}, b: {run: app/list, files: a}}");
     String fixed = detach("WORK/fixed.yaml");
     done("pipelines run WORK/varies.yaml");

@@ -160,6 +160,12 @@ final class ScheduleAddCommand extends FleetCommand {
           "a schedule takes no --at or --after, because its cron line says when it runs; leave them out");
     }
     LocalInputs files = LocalInputs.of(paths);
+    List<String> empty = EmptyFolders.in(paths);
+    if (!empty.isEmpty()) {
+      note(
+          "warning: the runs will not see these empty folders: %s; put a file into each that they need"
+              .formatted(String.join(", ", empty)));
+    }
     return TaskTemplate.of(
         task.withFiles(
             withProgress("", status -> files.upload(new FileTransfers(client), status))));
