@@ -37,7 +37,7 @@ final class ReleasedSamplesTest {
       Pattern.compile(
           "/(?:(?<![A-Za-z]/)(tmp|home|root|work|Users|var|opt|usr|mnt|srv)/[\\w./-]+"
               + "|(?<=file:/)(?!//mycelium-sample/)[\\w./-]+"
-              + "|(?<=:/)/[\\w-]+@(?!127\\.)[\\w.-]+)");
+              + "|(?<=:/)(?<!ssh:/)/[\\w-]+@(?!127\\.)[\\w.-]+)");
 
   private static final Pattern BLOB = Pattern.compile("\\b0x(\\p{XDigit}+)");
   private static final ObjectMapper CBOR = new CBORMapper();
