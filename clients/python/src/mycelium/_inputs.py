@@ -33,7 +33,7 @@ def empty_folders(paths: list[StrPath]) -> list[str]:
     """The outermost visible empty folders, which an upload leaves out, as a task would see them."""
     names = (
         found.relative_to(path.parent).as_posix()
-        for path in map(_absolute, filter(os.fspath, paths))
+        for path in (_absolute(given) for given in paths if os.fspath(given))
         for found in islice(_walk(path, frozenset(), with_empty=True), MAX_FILES + 1)
         if found.is_dir()
     )
