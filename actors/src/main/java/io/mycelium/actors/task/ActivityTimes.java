@@ -67,8 +67,8 @@ final class ActivityTimes {
     if (failures(state) >= MIN_FAILURES && !steady) {
       return activity(state, Kind.FAILING, firstFailure, own);
     }
-    if (state instanceof TaskState.Placed && memory.fraction() > prepared) {
-      prepared = memory.fraction();
+    if (state instanceof TaskState.Placed && memory.prepared() > prepared) {
+      prepared = memory.prepared();
       preparingSince = now;
     }
     if (preparingSince != null

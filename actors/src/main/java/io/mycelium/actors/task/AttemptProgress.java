@@ -29,6 +29,7 @@ final class AttemptProgress {
 
   private final long attempt;
   private final Map<ComponentId, LeaseReply.Granted> grants = new LinkedHashMap<>();
+  private final Map<ComponentId, Double> prepared = new LinkedHashMap<>();
   private final LostLeases lost = new LostLeases();
   private final Deque<String> log = new ArrayDeque<>();
   private int logCharacters;
@@ -136,9 +137,15 @@ final class AttemptProgress {
     detail = text;
   }
 
-  void preparing(double reached, String message) {
+  void preparing(ComponentId component, String phase, double reached) {
     answered = true;
-    progress(reached, message);
+    progress(reached, "%s: %s".formatted(component, phase));
+    prepared.merge(component, fraction, Math::max);
+  }
+
+  /** A number that grows whenever the preparation of any component advances. */
+  double prepared() {
+    return prepared.values().stream().mapToDouble(Double::doubleValue).sum();
   }
 
   void progress(double reached, String message) {

@@ -45,7 +45,7 @@ record LeaseReplies(
       case LeaseReply.Granted granted -> granted(current, ports.runners().apply(granted));
       case LeaseReply.Preparing(var asked, String phase, double fraction) -> {
         if (current instanceof TaskState.Placed) {
-          memory.preparing(fraction, "%s: %s".formatted(asked.component(), phase));
+          memory.preparing(asked.component(), phase, fraction);
         }
         yield Decision.none();
       }

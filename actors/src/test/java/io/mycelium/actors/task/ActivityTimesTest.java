@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskActivity.Kind;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -75,7 +76,7 @@ final class ActivityTimesTest {
     submit(Tasks.search());
     place(30, 1);
     expect(31, Kind.PREPARING, 30);
-    memory.preparing(0.5, "downloading");
+    memory.preparing(new ComponentId("app"), "downloading", 0.5);
     expect(32, Kind.PREPARING, 32);
     store(45, new TaskEvent.AttemptLost(1, "not prepared", false));
     expect(45, Kind.PREPARING, 32);
@@ -104,5 +105,17 @@ final class ActivityTimesTest {
     start(1, 1);
     var _ = memory.progress(new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 1), 0);
     expect(9, Kind.QUEUED, 1);
+  }
+
+  @Test
+  void preparation_advancesWithALargeDownload_afterASmallOneHasEnded() {
+    submit(Tasks.search());
+    place(0, 1);
+    memory.preparing(new ComponentId("app"), "downloading", 1);
+    expect(1, Kind.PREPARING, 1);
+    memory.preparing(new ComponentId("image"), "downloading", 0.4);
+    expect(7, Kind.PREPARING, 7);
+    memory.preparing(new ComponentId("app"), "loading", 1);
+    expect(8, Kind.PREPARING, 7);
   }
 }
