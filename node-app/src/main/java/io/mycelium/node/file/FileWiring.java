@@ -61,7 +61,7 @@ public final class FileWiring {
     this.files = local.fleet();
     files.fetcher().early().follow(uploads);
     JournalReader journal = context.journal();
-    Supplier<Optional<Set<Digest>>> ofWork = filesOfWork(files::read);
+    Supplier<Optional<Set<Digest>>> ofWork = filesOfWork(files::read, /* withResults= */ true);
     SealedDigests sealed =
         new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
     this.needed = () -> ofWork.get().flatMap(sealed::and);
@@ -71,18 +71,24 @@ public final class FileWiring {
     this.attempts = local.attempts(files, gate);
   }
 
-  private Supplier<Optional<Set<Digest>>> filesOfWork(Function<StoredFile, byte[]> lists) {
+  private Supplier<Optional<Set<Digest>>> filesOfWork(
+      Function<StoredFile, byte[]> lists, boolean withResults) {
     JournalReader journal = context.journal();
     PlannedFiles planned =
         new PlannedFiles(
-            journal, KeyRecords.of(context), lists, limits.retention(), InstantSource.system());
+            journal,
+            KeyRecords.of(context),
+            lists,
+            limits.retention(),
+            InstantSource.system(),
+            withResults);
     return () -> new OpenTaskFiles(journal, lists).get().flatMap(planned::and);
   }
 
   /** A new search for the files that work needs and no running member has. */
   public MissingFiles missing() {
     return new MissingFiles(
-        filesOfWork(this::readUnlessMissing),
+        filesOfWork(this::readUnlessMissing, /* withResults= */ false),
         files.peers()::withoutCopy,
         context.blocking(),
         System::nanoTime);

@@ -58,6 +58,7 @@ final class NeedsOfJobsTest {
   private static final Submitter ADA = new Submitter("ada", "OPERATOR", "");
   private static final TaskFile INPUT = new TaskFile("in", 1, Digest.of(new byte[] {1}));
   private static final TaskFile OUTPUT = new TaskFile("out", 1, Digest.of(new byte[] {2}));
+  private static final byte[] RESULT = {3};
   private static final NetworkTask BODY =
       new NetworkTask.RunComponent(
           new ComponentId("c"),
@@ -101,6 +102,8 @@ final class NeedsOfJobsTest {
           .filteredOn(task -> needed.contains("Task|" + task))
           .containsExactly("first", "job.open.1", "job.failed.2");
       assertThat(needed(store, _ -> new byte[0])).contains(Set.of(INPUT.digest(), OUTPUT.digest()));
+      assertThat(needed(store, _ -> new byte[0], /* withResults= */ true))
+          .contains(Set.of(INPUT.digest(), OUTPUT.digest(), Digest.of(RESULT)));
     }
   }
 
@@ -151,12 +154,18 @@ final class NeedsOfJobsTest {
 
   private static Optional<Set<Digest>> needed(
       JournalStore store, Function<StoredFile, byte[]> lists) {
+    return needed(store, lists, /* withResults= */ false);
+  }
+
+  private static Optional<Set<Digest>> needed(
+      JournalStore store, Function<StoredFile, byte[]> lists, boolean withResults) {
     return new PlannedFiles(
             store.reader(),
             new KeyRecords(store.records()),
             lists,
             Duration.ofDays(14),
-            InstantSource.system())
+            InstantSource.system(),
+            withResults)
         .and(Set.of());
   }
 
@@ -182,6 +191,6 @@ final class NeedsOfJobsTest {
         submission(task),
         new TaskEvent.Placed(1, node, 1, List.of()),
         new TaskEvent.Running(1, List.of(lease)),
-        new TaskEvent.Succeeded(1, new byte[0], new AttemptFiles(List.of(output), null)));
+        new TaskEvent.Succeeded(1, RESULT, new AttemptFiles(List.of(output), null)));
   }
 }

@@ -45,17 +45,25 @@ public final class PlannedFiles {
   private final Function<StoredFile, byte[]> lists;
   private final Duration retention;
   private final InstantSource clock;
+  private final boolean withResults;
 
   /** Each schedule as far as it was read, since one may have a million events. */
   private final Map<String, Audited<ScheduleState>> schedules = new HashMap<>();
 
-  /** The reader of a node whose files expire after {@code retention}. */
+  /**
+   * The reader of a node whose files expire after {@code retention}.
+   *
+   * @param withResults whether results count as files; they are in the journal, and in the store
+   *     only if they were passed on
+   */
   public PlannedFiles(
       JournalReader journal,
       KeyRecords records,
       Function<StoredFile, byte[]> lists,
       Duration retention,
-      InstantSource clock) {
+      InstantSource clock,
+      boolean withResults) {
+    this.withResults = withResults;
     this.lists = lists;
     this.journal = journal;
     this.keys = PlanKeys.of(records);
@@ -154,7 +162,8 @@ public final class PlannedFiles {
             .flatMap(
                 task ->
                     Stream.concat(
-                        task.outputs().stream(), Stream.of(StoredTask.asFile(task.result()))))
+                        task.outputs().stream(),
+                        withResults ? Stream.of(StoredTask.asFile(task.result())) : Stream.empty()))
             .toList();
   }
 }
