@@ -99,8 +99,12 @@ public final class NotifyWiring {
     return NotifyRoutes.over(sender, schedulesOf);
   }
 
-  private static boolean readsOutages(VersionGate gate) {
-    Optional<Outcome.Refused> refusal = gate.refusal("the notice of an outage", Heartbeat.SINCE);
+  /**
+   * Records no use of the version: 0.3.0 can read past the notice, so going back stays possible.
+   */
+  static boolean readsOutages(VersionGate gate) {
+    Optional<Outcome.Refused> refusal =
+        gate.recording(_ -> {}).refusal("the notice of an outage", Heartbeat.SINCE);
     refusal
         .filter(refused -> refused.reason() == Outcome.Reason.UNAVAILABLE)
         .ifPresent(Outcome::orThrow);

@@ -3,12 +3,18 @@ package io.mycelium.node.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.NotifyApi.WebhookBody;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,5 +214,17 @@ final class NotifierTest {
     fleet.upgraded = true;
     fleet.run(10, member);
     assertThat(fleet.taken).isEmpty();
+  }
+
+  @Test
+  void noticeOfAnOutage_doesNotPreventADowngrade() {
+    List<Version> used = new ArrayList<>();
+    VersionGate gate =
+        new VersionGate(
+            () -> List.of(new Resource("a", Map.of("version", "0.4.0"))),
+            () -> new NodeNames(Map.of()));
+
+    assertThat(NotifyWiring.readsOutages(gate.recording(used::add))).isTrue();
+    assertThat(used).isEmpty();
   }
 }
