@@ -10,6 +10,7 @@ import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.MemberFacts;
 import io.mycelium.node.problem.MemberProblems;
 import io.mycelium.node.problem.NodeProblems;
+import io.mycelium.node.problem.TaskFindings;
 import io.mycelium.node.problem.TaskProblems;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
@@ -52,6 +53,7 @@ final class MemberChecks {
   private final Set<NodeId> answered = ConcurrentHashMap.newKeySet();
 
   private Clocks clocks = Clocks.NONE;
+  private TaskFindings heldUp = TaskFindings.NONE;
 
   /** A member's facts, and how far its clock is ahead of this node's. */
   private record Answer(MemberFacts facts, Duration offset) {}
@@ -95,7 +97,8 @@ final class MemberChecks {
             found.addAll(MemberProblems.ofAbsent(name, answer.facts(), clock.instant()));
           }
         });
-    found.addAll(TaskProblems.of(tasks, tasks.size() == reachable.size(), heldUpAfter));
+    heldUp = heldUp.after(tasks, reachable, heldUpAfter, clock.instant());
+    found.addAll(heldUp.found());
     Map<String, Instant> cards = new HashMap<>();
     context
         .workers()

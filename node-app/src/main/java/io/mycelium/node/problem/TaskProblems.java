@@ -8,10 +8,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Problem;
-import io.mycelium.fleet.api.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Finds the tasks that are held up or keep failing. A queued task is held up only if none of its
@@ -131,39 +128,5 @@ public final class TaskProblems {
             "'mycelium describe task %s' gives the reason; %s, or run 'mycelium %s'"
                 .formatted(task, then, owner.stop()))
         .of(activity.component().value());
-  }
-
-  /**
-   * The problems in the reports of the members.
-   *
-   * @param complete whether every member has reported
-   */
-  public static List<Finding> of(List<Report> reports, boolean complete, Duration limit) {
-    Set<String> busy =
-        reports.stream().flatMap(report -> report.busy().stream()).collect(Collectors.toSet());
-    List<Finding> found = new ArrayList<>();
-    for (HeldUp each : reports.stream().flatMap(report -> report.heldUp().stream()).toList()) {
-      Finding finding = new Finding(each.problem(), true, limit);
-      if (each.queuedOn().isEmpty()) {
-        found.add(finding);
-      } else if (!busy.contains(each.problem().subject())) {
-        // Smaller tasks that pass a listed one do not end its problem.
-        found.add(
-            complete && each.queuedOn().stream().noneMatch(busy::contains)
-                ? finding
-                : finding.ifListed());
-      }
-    }
-    found.sort(Comparator.comparing(each -> each.problem().since()));
-    long omitted = reports.stream().mapToLong(Report::omitted).sum();
-    if (omitted > 0) {
-      found.add(
-          Finding.of(
-              ProblemCode.TASK_STUCK,
-              "tasks",
-              "%d more tasks or jobs are held up".formatted(omitted),
-              "resolve those that are listed; 'mycelium get tasks' shows all"));
-    }
-    return found;
   }
 }

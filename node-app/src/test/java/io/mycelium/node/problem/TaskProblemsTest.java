@@ -26,6 +26,8 @@ final class TaskProblemsTest {
   private final Map<TaskId, TaskActivity> here = new HashMap<>();
   private final Map<TaskId, TaskActivity> elsewhere = new HashMap<>();
   private Findings findings = Findings.NONE;
+  private TaskFindings heldUp = TaskFindings.NONE;
+  private Set<NodeId> members = Set.of(NODE, new NodeId("b".repeat(NodeId.LENGTH)));
   private boolean complete = true;
 
   private static void add(Map<TaskId, TaskActivity> member, String task, Kind kind) {
@@ -45,7 +47,8 @@ final class TaskProblemsTest {
             .map(open -> Json.write(TaskProblems.report(open, Set.of(), LIMIT, now)))
             .map(json -> Records.read(Json.literal(json), TaskProblems.Report.class))
             .toList();
-    findings = findings.after(TaskProblems.of(reports, complete, LIMIT), now);
+    heldUp = heldUp.after(complete ? reports : reports.subList(0, 1), members, LIMIT, now);
+    findings = findings.after(heldUp.found(), now);
     return findings.listed().stream().map(Problem::id).toList();
   }
 
@@ -91,5 +94,26 @@ final class TaskProblemsTest {
   void manyTasks_areCounted() {
     IntStream.range(0, 200).forEach(number -> add(here, "t" + number, Kind.NO_NODE));
     assertThat(listed(5)).hasSize(TaskProblems.MAX_REPORTED + 1).contains("task-stuck:tasks");
+  }
+
+  @Test
+  void task_thatGetsANode_isNotListedWhileItQueuesThere() {
+    add(here, "second", Kind.NO_NODE);
+    assertThat(listed(5)).containsExactly("task-stuck:task/second");
+    add(here, "first", Kind.WORKING);
+    add(here, "second", Kind.QUEUED);
+    assertThat(listed(6)).isEmpty();
+  }
+
+  @Test
+  void queuedWork_isNotListed_whileTheEntityOfARunningTaskMoves() {
+    add(here, "second", Kind.QUEUED);
+    add(elsewhere, "first", Kind.WORKING);
+    assertThat(listed(60)).isEmpty();
+    elsewhere.clear();
+    members = Set.of(NODE, new NodeId("c".repeat(NodeId.LENGTH)));
+    assertThat(listed(61)).isEmpty();
+    add(here, "first", Kind.WORKING);
+    assertThat(listed(62)).isEmpty();
   }
 }
