@@ -37,6 +37,13 @@ class ValueTest(unittest.TestCase):
         for rows in (table.to_dict("records"), table.to_records(index=False)):
             self.assertEqual(inputs(rows), ['{"n":1,"rate":0.5}', '{"n":2,"rate":0.25}'])
 
+    def test_rows_of_a_query_are_no_table(self):
+        class Rows(list):
+            def columns(self):
+                return ["n"]
+
+        self.assertEqual(inputs(Rows([{"n": 1}])), ['{"n":1}'])
+
     def test_value_that_json_would_change_is_refused_with_its_item(self):
         for value in (np.datetime64(1, "ns"), np.timedelta64(1, "ns"), np.ma.masked, pd.NA):
             with self.subTest(value), self.assertRaisesRegex(TypeError, "line-2: .*no JSON value"):

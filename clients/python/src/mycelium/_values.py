@@ -16,7 +16,9 @@ _DOUBLE_BYTES = 8
 
 def is_table(value: object) -> bool:
     """Iterating over a table of pandas, Polars or Arrow gives its columns, not its rows."""
-    return hasattr(type(value), "columns")
+    # The result of a database query may have a method of that name, and gives rows.
+    columns = getattr(type(value), "columns", None)
+    return columns is not None and not callable(columns)
 
 
 def from_numpy(value: Any) -> object:
