@@ -119,7 +119,8 @@ final class PipelineReportsEndToEnd {
     done("pipelines follow " + fixed);
     done("pipelines follow " + reused);
 
-    assertThat(done("task rerun --parallel 2 " + fixed)).contains("in 4 tasks", "are equal");
+    assertThat(done("task rerun --id again --parallel 2 " + fixed))
+        .contains("in 4 tasks named again.N", "are equal");
     assertThat(refused("task rerun " + reused))
         .contains("step a", "output 'stamp'")
         .doesNotContain("step b");

@@ -105,11 +105,12 @@ final class TaskRerunCommand extends FleetCommand {
         .forEach(Answers.editable(answer).putArray("reruns")::add);
     done(
         answer,
-        "The steps of run %s ran again, in %d %s.\n%s"
+        "The steps of run %s ran again, in %d %s named %s.N.\n%s"
             .formatted(
                 run.id(),
                 reruns.size(),
                 reruns.size() == 1 ? "task" : "tasks",
+                newId,
                 differences.isEmpty()
                     ? "Their results and output files are equal to the earlier ones."
                     : "The outcome differs:\n  " + String.join("\n  ", differences)));
