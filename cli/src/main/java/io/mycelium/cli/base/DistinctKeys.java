@@ -1,13 +1,13 @@
 package io.mycelium.cli.base;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Stack;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
-/** Refuses a second value for a key of an option {@code KEY=VALUE}; picocli would keep the last. */
+/** Warns of a second value for a key of an option {@code KEY=VALUE}; picocli keeps the last. */
 public final class DistinctKeys implements IParameterPreprocessor {
   @Override
   public boolean preprocess(
@@ -16,10 +16,11 @@ public final class DistinctKeys implements IParameterPreprocessor {
     String key = next.split("=", 2)[0];
     for (String earlier : option.originalStringValues()) {
       if (earlier.startsWith(key + "=") && !earlier.equals(next)) {
-        throw new ParameterException(
-            command.commandLine(),
-            "the options have '%s' twice, as %s and %s; give it once, with commas in a list"
-                .formatted(key, earlier, next));
+        Warnings.print(
+            List.of(
+                "--option %s replaces %s; give it once, with commas in a list"
+                    .formatted(next, earlier)),
+            command.commandLine().getErr());
       }
     }
     return false;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.TaskSubmission;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -20,9 +22,11 @@ class TaskOptionsTest {
     @CommandLine.Mixin final TaskOptions options = new TaskOptions();
   }
 
-  private static Map<String, String> options(String line) {
+  private final StringWriter err = new StringWriter();
+
+  private Map<String, String> options(String line) {
     Host host = new Host();
-    new CommandLine(host).parseArgs(line.split(" ", -1));
+    new CommandLine(host).setErr(new PrintWriter(err)).parseArgs(line.split(" ", -1));
     Clock clock = Clock.fixed(Instant.parse("2027-01-01T00:00:00Z"), ZoneId.of("Europe/Berlin"));
     return host.options
         .apply(TaskSubmission.of(new TaskId("t"), "c", "o", new byte[0]), node -> node, clock)
@@ -55,6 +59,12 @@ class TaskOptionsTest {
     assertThat(options("--option node=a --on a")).isEqualTo(Map.of("node", "a"));
   }
 
+  @Test
+  void option_givenTwice_hasTheLastValue_withAWarning() {
+    assertThat(options("--option zone=a --option zone=b")).isEqualTo(Map.of("zone", "b"));
+    assertThat(err.toString()).contains("zone=b replaces zone=a");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -65,7 +75,6 @@ class TaskOptionsTest {
         "--cpus NaN|from 0 to 4096",
         "--where ssd|KEY=VALUE",
         "--where a=1,a=2|one value for each key",
-        "--option zone=a --option zone=b|'zone' twice",
         "--after=|task id",
         "--time-limit 5|30s",
         "--time-limit 5s --option time-limit=6s|give either",

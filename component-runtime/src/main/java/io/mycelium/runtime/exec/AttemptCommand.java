@@ -73,7 +73,7 @@ final class AttemptCommand {
     Matcher used = INPUT_VARIABLE.matcher(String.join(" ", operation.command()));
     while (used.find()) {
       String fault = input.faults().get(used.group());
-      if (fault != null) {
+      if (fault != null && input.unusable().contains(used.group())) {
         throw AttemptException.notStarted(fault);
       }
     }

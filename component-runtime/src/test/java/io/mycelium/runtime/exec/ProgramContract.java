@@ -101,6 +101,14 @@ abstract class ProgramContract {
   }
 
   @Test
+  void variables_ofARepeatedKey_haveTheLastValue_withAWarning() throws IOException {
+    ProgramFixture.Attempt attempt =
+        node.start(node.load("", "echo", "$MYCELIUM_INPUT_N"), "{\"n\":1,\"n\":2}");
+    assertThat(attempt.text()).isEqualTo("2\n");
+    assertThat(attempt.log()).singleElement().asString().contains("'n' twice");
+  }
+
+  @Test
   void log_hasEveryLineOfABurst() throws IOException {
     ProgramFixture.Attempt attempt =
         node.run(

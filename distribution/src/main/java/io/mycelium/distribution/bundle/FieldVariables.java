@@ -2,10 +2,12 @@ package io.mycelium.distribution.bundle;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -13,8 +15,10 @@ import java.util.regex.Pattern;
  * The environment variables that a program gets for the fields of its input, or for its settings.
  *
  * @param faults why a variable lacks a field's value, by its name; they show no values
+ * @param unusable the variables with another fault than a repeated key, whose last value counts
  */
-public record FieldVariables(Map<String, String> values, Map<String, String> faults) {
+public record FieldVariables(
+    Map<String, String> values, Map<String, String> faults, Set<String> unusable) {
   private static final int MAX_VARIABLES = 256;
   private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
 
@@ -41,6 +45,7 @@ public record FieldVariables(Map<String, String> values, Map<String, String> fau
     Map<String, String> values = new HashMap<>();
     Map<String, String> keys = new HashMap<>();
     Map<String, String> faults = new LinkedHashMap<>();
+    Set<String> unusable = new HashSet<>();
     for (Map.Entry<String, String> field : fields) {
       String key = field.getKey();
       String name = prefix + NOT_IN_A_NAME.matcher(key.toUpperCase(Locale.ROOT)).replaceAll("_");
@@ -49,6 +54,7 @@ public record FieldVariables(Map<String, String> values, Map<String, String> fau
         continue;
       }
       if (field.getValue().indexOf(0) >= 0) {
+        unusable.add(name);
         faults.put(
             name,
             "$%s can't hold the NUL character of '%s'; read it from %s"
@@ -57,11 +63,13 @@ public record FieldVariables(Map<String, String> values, Map<String, String> fau
         values.put(name, field.getValue());
         faults.put(name, "the input has '%s' twice; remove one".formatted(key));
       } else if (first != null) {
+        unusable.add(name);
         faults.put(
             name,
             "'%s' and '%s' share the variable $%s, which holds only the first; rename one"
                 .formatted(first, key, name));
       } else if (values.size() == MAX_VARIABLES) {
+        unusable.add(name);
         faults.put(
             name,
             "only the first %d fields become variables %s*; read the others from %s"
@@ -71,6 +79,6 @@ public record FieldVariables(Map<String, String> values, Map<String, String> fau
         values.put(name, field.getValue());
       }
     }
-    return new FieldVariables(values, faults);
+    return new FieldVariables(values, faults, unusable);
   }
 }
