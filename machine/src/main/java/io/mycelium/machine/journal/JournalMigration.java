@@ -72,6 +72,7 @@ public final class JournalMigration {
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
     fleet.requireMember("journal");
+    JournalSetup.requireJournal(fleet);
     try (FleetLock _ = FleetLock.take(root)) {
       return JournalSetup.refusing(() -> work.apply(new JournalMigration(fleet, progress)));
     }

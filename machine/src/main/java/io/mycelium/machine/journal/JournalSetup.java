@@ -42,12 +42,15 @@ public final class JournalSetup {
                 .flatMap(JournalStores::location));
   }
 
+  /** Whether a node in this directory has read a journal. */
+  static boolean hasRun(FleetDirectory fleet) {
+    return fleet.nodeNames().stream()
+        .anyMatch(name -> Files.exists(new NodeFolders(fleet.node(name)).seenReleases()));
+  }
+
   /** Refuses a member that has run and has no journal now, which would get an empty one. */
   public static void requireJournal(FleetDirectory fleet) {
-    boolean hasRun =
-        fleet.nodeNames().stream()
-            .anyMatch(name -> Files.exists(new NodeFolders(fleet.node(name)).seenReleases()));
-    if (hasRun && current(fleet.root()).isEmpty() && !JournalFiles.exist(fleet.journal())) {
+    if (hasRun(fleet) && current(fleet.root()).isEmpty() && !JournalFiles.exist(fleet.journal())) {
       throw new WardenException(
           "the fleet has run before, but %s has no journal and no address of one. If the journal is in a database, run 'mycelium up --journal ADDRESS'; otherwise put the folder back, or run 'mycelium restore FILE' with a new directory. To start with an empty journal, delete nodes/*/releases.seen"
               .formatted(fleet.journal()));

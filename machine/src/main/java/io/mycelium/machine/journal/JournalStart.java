@@ -69,7 +69,7 @@ public final class JournalStart {
     }
   }
 
-  private static void requireOwner(
+  static void requireOwner(
       Optional<JournalSpace.Owner> owner,
       Optional<FleetDirectory> fleet,
       Optional<JournalLocation> current,
@@ -79,6 +79,13 @@ public final class JournalStart {
       throw new WardenException(
           "%s holds the journal of fleet %s; choose an empty %s, or that fleet's directory with --data"
               .formatted(settings, owner.get().fleet(), settings.kind().space()));
+    }
+    if (current.isEmpty()
+        && fleet.filter(JournalSetup::hasRun).isPresent()
+        && owner.filter(JournalSpace.Owner::complete).isEmpty()) {
+      throw new WardenException(
+          "%s does not hold this fleet's journal; correct the address, or run 'mycelium restore FILE --journal %s' with a new directory"
+              .formatted(settings, JournalLocation.quoted(settings)));
     }
     // Version 0.1.0 marked a migration as complete only after it had switched the fleet over.
     boolean restoring = fleet.map(JournalSetup::restoreMarker).filter(Files::exists).isPresent();
