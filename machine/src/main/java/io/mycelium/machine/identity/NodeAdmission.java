@@ -43,7 +43,35 @@ final class NodeAdmission {
     this.random = random;
   }
 
+  /** Also finishes a replacement, so that no node starts without its data after a crash. */
   void admit(String name) {
+    createIdentity(name);
+    Path old = replaced(name);
+    if (Files.notExists(old)) {
+      return;
+    }
+    try {
+      retireBoundData(old.resolve("data"), name);
+      for (String kept : KEPT) {
+        Path target = fleet.node(name).resolve(kept);
+        if (Files.exists(old.resolve(kept)) && Files.notExists(target)) {
+          Files.move(old.resolve(kept), target);
+        }
+      }
+      retire(old, name);
+    } catch (IOException e) {
+      throw new WardenException(
+          "node %s can't take over the files in %s: %s; correct that, or move that folder away"
+              .formatted(name, old, e),
+          e);
+    }
+  }
+
+  private Path replaced(String name) {
+    return fleet.root().resolve("replaced-" + name);
+  }
+
+  private void createIdentity(String name) {
     Path directory = fleet.node(name);
     if (IdentityFiles.hasNode(directory)) {
       return;
@@ -88,21 +116,16 @@ final class NodeAdmission {
   }
 
   void replace(String name) {
-    Path old = fleet.root().resolve("replaced-" + name);
+    Path old = replaced(name);
     try {
       // Without the authority's key no node can be admitted, so the old node must then stay.
       var _ = IdentityFiles.loadAuthority(fleet.fleet(), fleet.authority());
-      retire(old, name);
+      if (Files.exists(old)) {
+        admit(name);
+      }
       // At once, so that no crash leaves half a node in its place.
       AtomicFile.rename(fleet.node(name), old);
       admit(name);
-      retireBoundData(old.resolve("data"), name);
-      for (String kept : KEPT) {
-        if (Files.exists(old.resolve(kept))) {
-          Files.move(old.resolve(kept), fleet.node(name).resolve(kept));
-        }
-      }
-      retire(old, name);
     } catch (IOException e) {
       throw new WardenException(
           "node %s can't be replaced: %s; its files are in %s"

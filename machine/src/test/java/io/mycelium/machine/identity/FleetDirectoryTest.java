@@ -176,7 +176,26 @@ final class FleetDirectoryTest {
 
     fleet.replace("node-1", CLOCK, RANDOM);
 
-    assertThat(fleet.root().resolve("retired/node-1/secrets.keys-1")).hasContent("only key");
+    assertThat(fleet.node("node-1").resolve("secrets.keys")).hasContent("only key");
+  }
+
+  @Test
+  void admit_afterAnInterruptedReplacement_finishesIt_andOverwritesNothing() throws IOException {
+    FleetDirectory fleet = found("a");
+    fleet.admit("node-1", CLOCK, RANDOM);
+    Path node = fleet.node("node-1");
+    Path old = fleet.root().resolve("replaced-node-1");
+    Files.createDirectories(old.resolve("data/redis"));
+    Files.createDirectories(old.resolve("data/storage-management"));
+    Files.writeString(old.resolve("secrets.keys"), "earlier key");
+    Files.writeString(node.resolve("secrets.keys"), "later key");
+
+    fleet.admit("node-1", CLOCK, RANDOM);
+
+    assertThat(node.resolve("data").toFile().list()).containsExactly("redis");
+    assertThat(node.resolve("secrets.keys")).hasContent("later key");
+    assertThat(fleet.root().resolve("retired/node-1/secrets.keys-1")).hasContent("earlier key");
+    assertThat(old).doesNotExist();
   }
 
   @Test
