@@ -109,13 +109,18 @@ final class SealingRounds {
         seenIndex = 0;
         pause(grace);
       }
-      failure = ports.copies().firstWithout(awaited).flatMap(seal -> longWait(seal, retention));
+      failure = isOn ? withoutCopy().flatMap(seal -> longWait(seal, retention)) : Optional.empty();
     } catch (IOException | RuntimeException e) {
       LOG.warn("old events stay in the journal: {}", e.toString());
       // Without a retention, only the lost file is a problem, and the watch reports that.
       failure = isOn ? Optional.of(findingOf(e)) : Optional.empty();
       pause(grace);
     }
+  }
+
+  /** Reads the seals, since the wait may have begun before this node's start. */
+  private Optional<Seal> withoutCopy() {
+    return ports.copies().firstWithout(kept(ports.log().seals().current().unfreed()));
   }
 
   private Optional<Finding> longWait(Seal seal, Duration retention) {
@@ -164,7 +169,10 @@ final class SealingRounds {
       seenIndex = seals.sealedIndex();
       pause(seals.freedIndex() < seenIndex ? grace : Duration.ZERO);
     } else if (seals.freedIndex() < seenIndex && !isReplaced) {
-      List<Seal> kept = confirm(seals.unfreed());
+      List<Seal> kept = kept(seals.unfreed());
+      for (Seal seal : kept) {
+        ports.files().confirm(seal);
+      }
       if (ports.copies().firstWithout(kept).isEmpty()) {
         free(seals);
       } else {
@@ -188,16 +196,11 @@ final class SealingRounds {
     }
   }
 
-  /** Checks and returns the files, except those that are lost and given up. */
-  private List<Seal> confirm(List<Seal> seals) throws IOException {
-    List<Seal> kept =
-        seals.stream()
-            .filter(seal -> !ports.isGivenUp().test(seal) || ports.files().hasWhole(seal))
-            .toList();
-    for (Seal seal : kept) {
-      ports.files().confirm(seal);
-    }
-    return kept;
+  /** The files, except those that are lost and given up. */
+  private List<Seal> kept(List<Seal> seals) {
+    return seals.stream()
+        .filter(seal -> !ports.isGivenUp().test(seal) || ports.files().hasWhole(seal))
+        .toList();
   }
 
   private void pause(Duration time) {

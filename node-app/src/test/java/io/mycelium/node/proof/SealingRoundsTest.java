@@ -177,6 +177,16 @@ final class SealingRoundsTest {
   }
 
   @Test
+  void longWait_isListedByTheFirstRoundAfterARestart() {
+    settings = new RetentionSettings(Duration.ofSeconds(10), Optional.empty());
+    List.of("w", "x", "y", "z").forEach(log::run);
+
+    rounds.round();
+
+    assertThat(rounds.failure().orElseThrow().problem().says()).contains("in no backup");
+  }
+
+  @Test
   void fileOnTheJournalsDisk_needsNoCopy_untilTheJournalMoves() {
     settings = new RetentionSettings(settings.retention(), Optional.empty());
     journalIsElsewhere = false;
