@@ -88,6 +88,8 @@ final class ProblemsEndToEnd {
           dump: {command: [sh, -c, 'exit 1']}
         """);
     done("publish WORK/app");
+    // The first publication makes a key, which is a problem until a backup has it.
+    done("backup WORK/with-key");
     done("service add web --port " + SparePorts.next() + APP + "serve");
     done("resident add agent --on node=node-1" + APP + "dump");
     done("schedule add nightly --cron @yearly" + APP + "dump");
