@@ -98,6 +98,10 @@ final class ReleasedPipelinesEndToEnd {
     assertThat(temp.resolve("stats/total")).hasContent("9");
     assertThat(temp.resolve("batched/b.txt/words")).hasContent("3");
     assertThat(temp.resolve("listed/1001")).hasContent("page");
+    // The image has both packages, but the list that 0.3.0 made has only the first.
+    assertThat(fleet.run("audit", "exposure", "pkg:deb/debian/show", "-o", "json").output())
+        .containsPattern("\"verdict\" *: *\"affected\"");
+    assertThat(fleet.run("audit", "exposure", "pkg:npm/padding").output()).contains("boxed.image");
 
     assertThat(fleet.done("run", "books", "count", "--each", temp + "/texts/*.txt", "--reuse"))
         .contains("3 reused");
