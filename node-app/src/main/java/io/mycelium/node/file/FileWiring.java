@@ -49,6 +49,7 @@ public final class FileWiring {
   private final FleetFiles files;
   private final FileKeeper keeper;
   private final Supplier<Optional<Set<Digest>>> needed;
+  private final Supplier<Optional<Set<Digest>>> neededInStore;
   private final FileEventGate gate;
   private final AttemptStore attempts;
 
@@ -65,6 +66,8 @@ public final class FileWiring {
     SealedDigests sealed =
         new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
     this.needed = () -> ofWork.get().flatMap(sealed::and);
+    Supplier<Optional<Set<Digest>>> stored = filesOfWork(files::read, /* withResults= */ false);
+    this.neededInStore = () -> stored.get().flatMap(sealed::and);
     this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
     this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
@@ -187,7 +190,7 @@ public final class FileWiring {
   /** How many files the fleet would lose with a node. Blocks. */
   public long lastCopies(NodeId node) {
     try {
-      return isTooOld(reach, node) ? 0 : keeper.lastCopies(node);
+      return isTooOld(reach, node) ? 0 : keeper.lastCopies(node, neededInStore);
     } catch (FileStoreException e) {
       throw new UnavailableException(String.valueOf(e.getMessage()), e);
     }

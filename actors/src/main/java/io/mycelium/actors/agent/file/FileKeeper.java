@@ -272,8 +272,10 @@ public final class FileKeeper {
    * How many files the fleet would lose with a node. A node that is down may have any file, so the
    * count is then of the files that open work needs and no other node has. Fails if neither can be
    * told.
+   *
+   * @param stored the needed files without the results of tasks, which the journal has
    */
-  public long lastCopies(NodeId node) {
+  public long lastCopies(NodeId node, Supplier<Optional<Set<Digest>>> stored) {
     Optional<Long> answer = peers.lastCopies(node);
     if (answer.isPresent()) {
       return answer.get();
@@ -283,7 +285,7 @@ public final class FileKeeper {
           FileStoreException.Reason.UNAVAILABLE, "it has not counted its files in time; try again");
     }
     Set<Digest> wanted =
-        needed
+        stored
             .get()
             .orElseThrow(
                 () ->

@@ -245,11 +245,11 @@ final class FleetFilesTest {
     byte[] content = bytes(LARGE);
 
     assertFails(() -> keep(first, content), Reason.NO_ROOM, "b: no room for a file of " + LARGE);
-    assertThat(first.keeper.lastCopies(first.id)).isEqualTo(1);
+    assertThat(first.keeper.lastCopies(first.id, () -> fleet.needed)).isEqualTo(1);
 
     Node roomy = fleet.start("c");
     assertThat(fleet.holders(keep(first, content))).containsExactlyInAnyOrder(first, roomy);
-    assertThat(roomy.keeper.lastCopies(first.id)).isZero();
+    assertThat(roomy.keeper.lastCopies(first.id, () -> fleet.needed)).isZero();
   }
 
   @Test
@@ -291,7 +291,7 @@ final class FleetFilesTest {
     fleet.needed = Optional.of(Set.of(file.digest()));
 
     assertFails(() -> second.files.fetch(file, Progress.NONE), Reason.UNAVAILABLE, "start a,");
-    assertThat(second.keeper.lastCopies(first.id)).isEqualTo(1);
+    assertThat(second.keeper.lastCopies(first.id, () -> fleet.needed)).isEqualTo(1);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.file.FileFleet.Node;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ final class LastFileCopiesTest {
     stopped.stop();
     fleet.needed = Optional.empty();
 
-    assertThatThrownBy(() -> asked.keeper.lastCopies(stopped.id))
+    assertThatThrownBy(() -> asked.keeper.lastCopies(stopped.id, () -> fleet.needed))
         .hasMessageContaining("can't be read");
   }
 
@@ -97,5 +98,21 @@ final class LastFileCopiesTest {
 
     assertThat(List.of(input, output)).allMatch(far::has);
     assertThat(handover.remaining()).containsExactly(large.digest());
+  }
+
+  @Test
+  void resultThatWasNeverStored_isNoLastCopy() throws IOException {
+    Node first = fleet.start("a");
+    Digest output = keep(first, 9).digest();
+    Set<Digest> withResult = Set.of(output, Digest.of(new byte[] {1}));
+    fleet.needed = Optional.of(withResult);
+    FileHandover handover = new FileHandover(first.files.peers(), _ -> false);
+    handover.run(withResult);
+    assertThat(handover.remaining()).containsExactly(output);
+
+    Node asked = fleet.start("b");
+    first.stop();
+
+    assertThat(asked.keeper.lastCopies(first.id, () -> Optional.of(Set.of(output)))).isOne();
   }
 }
