@@ -125,7 +125,7 @@ final class PipelineReportsEndToEnd {
         .contains("step a", "output 'stamp'")
         .doesNotContain("step b");
     done("run pipelines plan text={\"steps\":{\"a\":{\"run\":\"app/stamp\"}}} --id plan");
-    assertThat(refused("task rerun plan")).contains("would reuse its steps");
+    assertThat(done("task rerun plan")).contains("equal");
   }
 
   @Test

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -56,6 +57,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final NeededResidents needed;
   private final NodeDrains drains;
   private final SharedTasks shared;
+  private final Predicate<TaskId> hasSteps;
   private final BooleanSupplier erasable;
   private final RecentPass erasureIsKnown = new RecentPass(System::nanoTime);
 
@@ -71,7 +73,9 @@ final class ActorFleetCommands implements FleetCommands {
       InputFiles inputs,
       BooleanSupplier erasable,
       MoveOrders moves,
-      SharedTasks shared) {
+      SharedTasks shared,
+      Predicate<TaskId> hasSteps) {
+    this.hasSteps = hasSteps;
     this.shared = shared;
     this.erasable = erasable;
     this.asking = asking;
@@ -345,10 +349,7 @@ final class ActorFleetCommands implements FleetCommands {
       return refused(
           Outcome.Reason.INVALID, "the new task needs another id than %s".formatted(task));
     }
-    if (registry
-        .manifest(known.body().loads().getFirst().component(), version)
-        .filter(release -> release.manifest().runsSteps())
-        .isPresent()) {
+    if (hasSteps.test(task)) {
       return refused(
           Outcome.Reason.CONFLICT,
           "task %s would reuse its steps instead of running them; rerun the task of each step, as 'mycelium task rerun' of version 0.4.0 or later does for a run that has succeeded"

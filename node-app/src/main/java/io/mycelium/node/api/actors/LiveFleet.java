@@ -113,7 +113,8 @@ public record LiveFleet(
             new InputFiles(orders.files(), gate),
             context.live().reading(LiveKeys::erasesTasks)::get,
             moves,
-            shared);
+            shared,
+            task -> RunRecords.hasSteps(context.journal(), task));
     TaskLogs logs = new TaskLogs(context, readings.tasks(), readings.logs(), asking);
     return new LiveFleet(
         queries,

@@ -49,6 +49,12 @@ final class RunRecords {
     this.journal = journal;
   }
 
+  /** Whether a task has recorded steps. */
+  static boolean hasSteps(JournalReader journal, TaskId task) {
+    return EntityClient.reading(
+        () -> !journal.events(StepLogActor.entityOf(task), 1, Long.MAX_VALUE, 1).isEmpty());
+  }
+
   /** Answers a question about the present steps of a run. */
   <T> T read(TaskId run, Function<RunSteps, T> question) {
     Reading reading = reading(run);
