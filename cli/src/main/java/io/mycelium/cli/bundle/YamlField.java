@@ -44,16 +44,26 @@ public record YamlField(Path file, String name, int line, Node value) {
   private static final int MAX_ALIASES = 10_000;
   private static final int MAX_MERGED = 100;
   private static final Tag UNTAGGED = new Tag("!untagged");
+  private static final Tag UNTAGGED_NULL = new Tag("!untagged-null");
 
   /**
-   * Guesses no strings and numbers, so that a tag such as {@code !!float} comes from the author.
+   * Guesses no strings, numbers and nulls, so that a tag such as {@code !!float} comes from the
+   * author.
    */
   private static final class NoGuesses extends Resolver {
     @Override
     public Tag resolve(NodeId kind, String text, boolean isPlain) {
       Tag guess = super.resolve(kind, text, isPlain);
+      if (guess.equals(Tag.NULL)) {
+        return UNTAGGED_NULL;
+      }
       return isPlain && Set.of(Tag.STR, Tag.INT, Tag.FLOAT).contains(guess) ? UNTAGGED : guess;
     }
+  }
+
+  /** Whether the value is null or left out. */
+  public boolean isNull() {
+    return value.getTag().equals(Tag.NULL) || value.getTag().equals(UNTAGGED_NULL);
   }
 
   /** Parses a text whose lines end with a line feed. */
@@ -85,8 +95,8 @@ public record YamlField(Path file, String name, int line, Node value) {
               options,
               new NoGuesses());
       return StreamSupport.stream(yaml.composeAll(new StringReader(text)).spliterator(), false)
-          .filter(root -> !root.getTag().equals(Tag.NULL))
           .map(root -> new YamlField(file, "", root.getStartMark().getLine() + 1, root))
+          .filter(document -> !document.isNull())
           .toList();
     } catch (MarkedYAMLException e) {
       Mark begun = e.getContextMark();

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * A fleet file that was read, with all its YAML documents joined.
@@ -63,7 +62,7 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places, Set<St
 
   private static void place(
       Map<List<String>, YamlField> places, List<String> entry, YamlField field) {
-    if (field.value().getTag().equals(Tag.NULL)) {
+    if (field.isNull()) {
       throw field.refusal("it has no value; give one, '' for an empty text, or remove the line");
     }
     YamlField earlier = places.put(entry, field);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.cli.bundle.YamlField;
 import io.mycelium.distribution.bundle.WrittenJson;
+import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -33,6 +35,8 @@ final class YamlRecords {
   private static final int MAX_DEPTH = 24;
   private static final int MAX_VALUES = 1_000_000;
   private static final String INTEGER = "[-+]?\\d+";
+  private static final Map<Tag, String> TAGS =
+      Map.of(Tag.INT, "!!int", Tag.FLOAT, "!!float", Tag.NULL, "!!null");
   private static final Pattern LITERAL =
       Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,900})(\\.(0|\\d{0,20}[1-9]))?");
 
@@ -100,7 +104,7 @@ final class YamlRecords {
 
   /** The entries of a map, which has none if nothing follows its name. */
   static Map<String, YamlField> entries(YamlField field) {
-    return field.value().getTag().equals(Tag.NULL) ? Map.of() : field.fields();
+    return field.isNull() ? Map.of() : field.fields();
   }
 
   private JsonNode record(YamlField field, Class<?> type, int depth) {
@@ -115,7 +119,42 @@ final class YamlRecords {
         json.set(member.name(), value(each, member.component().getGenericType(), depth + 1));
       }
     }
+    YamlField component = given.get("component");
+    YamlField input = given.get("input");
+    if (component != null
+        && input != null
+        && BundledExtensions.readsYaml(component.text())
+        && hasTags(input)) {
+      json.put("input", withTags(input));
+    }
     return json;
+  }
+
+  private static boolean hasTags(YamlField field) {
+    return switch (field.value()) {
+      case MappingNode _ -> entries(field).values().stream().anyMatch(YamlRecords::hasTags);
+      case SequenceNode _ -> field.items("[a, b]").stream().anyMatch(YamlRecords::hasTags);
+      default -> TAGS.containsKey(field.value().getTag());
+    };
+  }
+
+  /** YAML that differs from the field's JSON only in the values that name their type. */
+  private static String withTags(YamlField field) {
+    String tag = TAGS.get(field.value().getTag());
+    return switch (field.value()) {
+      case MappingNode _ ->
+          entries(field).entrySet().stream()
+              .map(entry -> Json.write(entry.getKey()) + ": " + withTags(entry.getValue()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      case SequenceNode _ ->
+          field.items("[a, b]").stream()
+              .map(YamlRecords::withTags)
+              .collect(Collectors.joining(", ", "[", "]"));
+      default ->
+          tag == null
+              ? Json.write(freeScalar(field))
+              : tag + " " + (field.isNull() ? "null" : field.text());
+    };
   }
 
   private static JsonNode scalar(YamlField field, Class<?> type) {

@@ -181,4 +181,16 @@ final class FleetDocumentTest {
         .asString()
         .contains("line 6", "0.20 stays a string; write !!float 0.20");
   }
+
+  @Test
+  void pipeline_keepsItsTagsForTheRunner_andStaysJsonWithoutAny() throws IOException {
+    String entry = RESIDENT.replace("component: c", "component: pipelines") + "    input: ";
+
+    assertThat(Json.write(read((entry + "{a: 0.0001, b: null, c: 0.20}").getBytes(UTF_8))))
+        .contains("{\"a\":0.0001,\"b\":null,\"c\":\"0.20\"}");
+    assertThat(
+            Json.write(
+                read((entry + "{a: !!float 0.20, b: [!!null null, null, x]}").getBytes(UTF_8))))
+        .contains(Json.write("{\"a\": !!float 0.20, \"b\": [!!null null, null, \"x\"]}"));
+  }
 }

@@ -1,9 +1,6 @@
 package io.mycelium.pipelines;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mycelium.api.Steps;
-import io.mycelium.api.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -37,7 +34,7 @@ final class PipelineReader {
     Field all = required(root, fields, "steps");
     Map<String, Pipeline.Step> steps = new LinkedHashMap<>();
     Set<String> warnings = new LinkedHashSet<>();
-    StepArguments arguments = new StepArguments(isJson(text), warnings::add);
+    StepArguments arguments = new StepArguments(warnings::add);
     all.fields().forEach((name, field) -> steps.put(name, step(name, field, arguments)));
     if (steps.isEmpty() || steps.size() > MAX_STEPS) {
       throw all.refusal("it has %d steps; give 1 to %d".formatted(steps.size(), MAX_STEPS));
@@ -66,14 +63,6 @@ final class PipelineReader {
         outputs,
         List.copyOf(warnings),
         fields.containsKey("strict") && flag(fields.get("strict")));
-  }
-
-  private static boolean isJson(String text) {
-    try {
-      return !Json.object(text.replaceFirst("^\uFEFF", "").getBytes(UTF_8)).isEmpty();
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
   }
 
   private static Field required(Field parent, Map<String, Field> fields, String key) {

@@ -18,11 +18,9 @@ import org.yaml.snakeyaml.nodes.Tag;
 /**
  * Turns the field {@code with} of a step into arguments like those of the command line.
  *
- * @param isJson whether the pipeline is JSON, as from a fleet file, and so has quotes around every
- *     string
  * @param warnings gets each value that may not reach the operation as its author expects
  */
-record StepArguments(boolean isJson, Consumer<String> warnings) {
+record StepArguments(Consumer<String> warnings) {
   /** The plain values inside a list or mapping that are not strings. */
   private static final Pattern NESTED_LITERAL =
       Pattern.compile("true|false|null|-?(0|[1-9][0-9]{0,17})(\\.[0-9]*[1-9])?");
@@ -59,9 +57,6 @@ record StepArguments(boolean isJson, Consumer<String> warnings) {
     if (field.isPlain() && tagged(field).isEmpty()) {
       // A colon at the end of the key makes the argument KEY:=JSON.
       if (!key.endsWith(":") && !isTypedByNode(field.text())) {
-        if (isJson) {
-          return key + ":=" + field.text();
-        }
         warnOfString(field, ", unless the operation declares its type");
       }
       return key + "=" + field.text();
@@ -143,9 +138,6 @@ record StepArguments(boolean isJson, Consumer<String> warnings) {
     if (field.isPlain()) {
       if (NESTED_LITERAL.matcher(text).matches()) {
         return text.contains(".") ? asInKeys(text) : text;
-      }
-      if (isJson) {
-        return text;
       }
       warnOfString(field, "");
     }

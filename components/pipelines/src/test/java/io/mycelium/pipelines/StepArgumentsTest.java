@@ -48,6 +48,7 @@ final class StepArgumentsTest {
           a: !!float 0.20, b: !!float 5e-8, c: !!int 007    | a:=0.20 b:=5e-8 c:=7
           a: [!!float -.5, !!float +1., !!float '0.0']      | a:=[-0.5,1.0,0.0]
           a: '0.20', b: !!str 5, c: [!!str true], d: ''     | a:="0.20" b:="5" c:=["true"] d:=""
+          "a": !!float 0.20, "b": [!!null null]             | a:=0.20 b:=[null]
           a: !!null null, b: !!bool False                   | a:=null b:=false
           a: [0.0001, 0.12345678901234567891]               | a:=[1.0E-4,0.12345678901234567891]
           <<: [{<<: {a: 1}}, {a: 2}]                        | a=1
@@ -64,14 +65,14 @@ final class StepArgumentsTest {
   }
 
   @Test
-  void pipelineInJson_keepsItsNumbers() {
+  void pipelineInJson_hasTheTypesOfYaml() {
     Pipeline pipeline =
         PipelineReader.read(
             """
-            {"steps":{"fit":{"run":"x/y","with":{"a":5E-8,"b":[1.0],"c":"3.10","d":7}}}}
+            {"steps":{"fit":{"run":"x/y","with":{"a":5E-8,"b":[1.0],"c":"3.10","d":null}}}}
             """);
 
-    assertThat(arguments(pipeline)).isEqualTo("a:=5E-8 b:=[1.0] c:=\"3.10\" d=7");
-    assertThat(pipeline.warnings()).isEmpty();
+    assertThat(arguments(pipeline)).isEqualTo("a=5E-8 b:=[\"1.0\"] c:=\"3.10\" d=null");
+    assertThat(pipeline.warnings()).hasSize(3);
   }
 }

@@ -20,11 +20,12 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class BundledExtensions {
   private static final ComponentId MACHINES = new ComponentId("vm-manager");
   private static final ComponentId VOLUMES = new ComponentId("storage-management");
+  private static final ComponentId PIPELINES = new ComponentId("pipelines");
   private static final List<ComponentId> COMPONENTS =
       List.of(
           new ComponentId("advanced-consensus"),
           new ComponentId("network-services"),
-          new ComponentId("pipelines"),
+          PIPELINES,
           VOLUMES,
           MACHINES);
 
@@ -67,6 +68,11 @@ public final class BundledExtensions {
   /** The component whose commands have this verb, if that is not its name. */
   public static Optional<ComponentId> ownerOf(String verb) {
     return Optional.ofNullable(VERBS.get(verb));
+  }
+
+  /** Whether a component reads even JSON as YAML, and so needs tags to keep some numbers. */
+  public static boolean readsYaml(String component) {
+    return PIPELINES.value().equals(component);
   }
 
   /** Refuses an extension that takes another component's verb, tasks or rows. */
