@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param emptyFolders the folders without files among the inputs, which only the client has seen
  */
 record Request(Pipeline pipeline, boolean strict, List<String> emptyFolders) {
-  /** Reads a pipeline, or JSON with it as {@code text}. */
+  /**
+   * Reads a pipeline, or JSON with it as {@code text} or {@code strict-text}. Version 0.1.0 ignores
+   * {@code strict} beside the first, and refuses it beside the second.
+   */
   static Request read(byte[] input) {
     Map<String, @Nullable Object> fields = fields(input);
     Pipeline pipeline =
         PipelineReader.read(
-            fields.get("text") instanceof String text
+            fields.getOrDefault("strict-text", fields.get("text")) instanceof String text
                 ? text
                 : new String(input, StandardCharsets.UTF_8));
     return new Request(

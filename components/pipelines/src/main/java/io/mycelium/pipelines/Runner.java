@@ -74,6 +74,14 @@ final class Runner {
 
   /** Runs until no step can go on, and throws the first failure. */
   void run() {
+    try {
+      runSteps();
+    } catch (TaskFailedException e) {
+      throw warnings.addedTo(e);
+    }
+  }
+
+  private void runSteps() {
     inputs = List.of(new Source.Batch("", fleet.expand(fleet.ask(Steps::inputs))));
     checkInputs();
     record(false);
@@ -99,7 +107,11 @@ final class Runner {
 
   /** The outputs of a run that has succeeded, or lists of them. */
   List<Entry> outputs() {
-    return fleet.pack(Source.gather(pipeline.outputs(), this::outputsOf), FileNames.MAX_FILES);
+    try {
+      return fleet.pack(Source.gather(pipeline.outputs(), this::outputsOf), FileNames.MAX_FILES);
+    } catch (TaskFailedException e) {
+      throw warnings.addedTo(e);
+    }
   }
 
   /** Finds the faults that the input files show before any task starts. */

@@ -15,9 +15,13 @@ import java.util.stream.Gatherers;
 final class Warnings {
   static final String FIELD = "warnings";
 
+  private static final String STRICT = "strict";
   private static final int MAX_RESULT_BYTES = TaskContext.MAX_RESULT_BYTES / 4;
   private static final int MAX_STATUS_BYTES = TaskContext.MAX_STATUS_BYTES * 3 / 4;
   private static final int MAX_NAMES = 10;
+
+  /** A node keeps 1,024 characters of a failure, which include its code and the last line. */
+  private static final int MAX_FAILURE_BYTES = 750;
 
   private final TaskContext task;
   private final boolean strict;
@@ -63,9 +67,22 @@ final class Warnings {
   void failIfFatal() {
     if (areFatal()) {
       throw new TaskFailedException(
-          "strict",
-          "a strict run allows no warning: " + String.join("\n", within(MAX_STATUS_BYTES)));
+          STRICT,
+          "a strict run allows no warning: " + String.join("\n", within(MAX_FAILURE_BYTES)));
     }
+  }
+
+  /** The failure with the warnings, since a failed task has neither a result nor a status. */
+  TaskFailedException addedTo(TaskFailedException failure) {
+    if (texts.isEmpty() || failure.code().equals(STRICT)) {
+      return failure;
+    }
+    String message = String.valueOf(failure.getMessage());
+    return new TaskFailedException(
+        failure.code(),
+        message
+            + "\nwarning: "
+            + String.join("\nwarning: ", within(MAX_FAILURE_BYTES - message.length())));
   }
 
   private List<String> within(int maxBytes) {

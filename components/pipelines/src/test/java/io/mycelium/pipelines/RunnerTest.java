@@ -207,4 +207,21 @@ final class RunnerTest {
         .contains("the settings of c changed before step fit ended");
     assertThat(run(pipeline, fleet, false).warnings()).isEmpty();
   }
+
+  @Test
+  void failure_ofAStepOrOfTheOutputs_hasTheWarnings() {
+    String pipeline = "{steps: {a: {run: c/a, with: {rate: 0.20}}}, outputs: a/none}";
+
+    for (String text : List.of(pipeline, pipeline.replace("c/a", "c/fail"))) {
+      assertThatThrownBy(() -> run(text, fleet(8, 0), false).outputs())
+          .hasMessageContainingAll("\nwarning: ", "0.20 stays a string");
+    }
+  }
+
+  @Test
+  void strictText_isAStrictPipeline() {
+    byte[] input = Json.bytes(Map.of("strict", true, "strict-text", CHAIN));
+
+    assertThat(Request.read(input).strict()).isTrue();
+  }
 }

@@ -83,4 +83,22 @@ final class ExtensionTest {
     assertThatThrownBy(() -> parse("{'residents': [{'name': 'storage', 'run': 'x', 'on': 'all'}]}"))
         .hasMessageContaining("choose another name");
   }
+
+  @Test
+  void strictPipeline_isNotInTheFieldThatTheFirstRunnerReads() {
+    for (boolean strict : List.of(true, false)) {
+      Scope scope = new Scope().with("strict", strict).with("dry-run", true);
+
+      assertThat(
+              BundledExtensions.of(new ComponentId("pipelines")).orElseThrow().commands().stream()
+                  .flatMap(command -> command.steps().stream())
+                  .filter(step -> scope.holds(step.when()))
+                  .map(step -> step.action() instanceof Step.Submit(var run) ? run : step.action())
+                  .filter(Step.Run.class::isInstance)
+                  .map(run -> ((Step.Run) run).input()))
+          .hasSize(3)
+          .allMatch(input -> input.containsKey("text") != strict)
+          .allMatch(input -> input.containsKey("strict-text") == strict);
+    }
+  }
 }
