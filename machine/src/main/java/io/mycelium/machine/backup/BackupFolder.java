@@ -30,8 +30,10 @@ import java.util.zip.ZipFile;
  */
 public record BackupFolder(Path path, String fleet) {
   private static final String INCOMPLETE = "-incomplete";
+  private static final String FOR_KEYS = "-keys";
   private static final Pattern NUMBERED =
-      Pattern.compile("(\\d{6,18})-\\d{8}T\\d{6}Z(" + INCOMPLETE + ")?\\.backup");
+      Pattern.compile(
+          "(\\d{6,18})-\\d{8}T\\d{6}Z(" + FOR_KEYS + ")?(" + INCOMPLETE + ")?\\.backup");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -75,15 +77,16 @@ public record BackupFolder(Path path, String fleet) {
     return backups().stream().mapToLong(BackupFolder::number).findFirst().orElse(0) + 1;
   }
 
-  /** Makes the draft the newest backup. */
-  Path commit(Instant time, boolean complete) throws IOException {
+  /** Makes the draft the newest backup; {@code forKeys} if only a new key has made it due. */
+  Path commit(Instant time, boolean forKeys, boolean complete) throws IOException {
     Path file =
         path.resolve(
             String.format(
                 Locale.ROOT,
-                "%06d-%s%s.backup",
+                "%06d-%s%s%s.backup",
                 nextNumber(),
                 TIME.format(time),
+                forKeys ? FOR_KEYS : "",
                 complete ? "" : INCOMPLETE));
     AtomicFile.rename(draft(), file);
     DurableFile.force(path);
@@ -93,18 +96,23 @@ public record BackupFolder(Path path, String fleet) {
 
   /**
    * Deletes the backups behind the newest {@code keep} readable ones, except the newest complete
-   * one; returns whether there were any.
+   * one; returns whether there were any. Those for new keys are counted apart, so that they
+   * displace only each other.
    */
   boolean prune(int keep) throws IOException {
     int kept = 0;
+    int keptForKeys = 0;
     boolean hasComplete = false;
     boolean pruned = false;
     for (Path file : backups()) {
       Optional<String> of = fleetOf(file);
       boolean good = of.filter(fleet::equals).isPresent();
       boolean complete = good && !file.toString().endsWith(INCOMPLETE + ".backup");
-      if (kept < keep || (complete && !hasComplete)) {
-        kept += good ? 1 : 0;
+      boolean forKeys = String.valueOf(file.getFileName()).contains(FOR_KEYS);
+      boolean isRecent = kept < keep && (!forKeys || keptForKeys < keep);
+      if (isRecent || (complete && !hasComplete)) {
+        kept += good && !forKeys ? 1 : 0;
+        keptForKeys += good && forKeys ? 1 : 0;
         hasComplete |= complete;
       } else if (good || of.isEmpty()) {
         Files.delete(file);

@@ -104,14 +104,14 @@ public final class ScheduledBackup {
     try (Closeable _ = () -> tidy(owner);
         Closeable _ = () -> FileTree.delete(scratch(fleet));
         ComponentBackup components = new ComponentBackup(fleet)) {
-      Taken taken = write(components, owner);
+      Taken taken = write(components, runs);
       // Before the deletions: retries after their failure would soon displace all older backups.
       runs.succeeded(ports.clock().instant(), taken.lacks()).write(fleet.root());
       return taken;
     }
   }
 
-  private Taken write(ComponentBackup components, BackupRuns.Owner owner)
+  private Taken write(ComponentBackup components, BackupRuns runs)
       throws IOException, InterruptedException {
     FileTree.delete(scratch(fleet));
     PrivateFiles.createDirectories(scratch(fleet));
@@ -140,8 +140,11 @@ public final class ScheduledBackup {
     shared.absentSealedFiles().ifPresent(leftOut::add);
     Files.delete(journal);
     check();
-    requireOwner(owner);
-    Path file = folder.commit(time, lacks.isEmpty() && components.hasAll());
+    requireOwner(runs.owner());
+    // Decided at the end, because this backup also serves a due time that has passed meanwhile.
+    boolean forKeys =
+        !runs.isDue(plan, ports.clock().instant()) && !SavedFiles.unsavedKeys(fleet).isEmpty();
+    Path file = folder.commit(time, forKeys, lacks.isEmpty() && components.hasAll());
     // These files are in the backup, so no older one has to stay for them.
     shared.vanishedFiles().ifPresent(lacks::add);
     LastBackup.record(fleet.root(), time, file);

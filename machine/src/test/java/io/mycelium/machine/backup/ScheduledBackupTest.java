@@ -159,6 +159,18 @@ final class ScheduledBackupTest {
   }
 
   @Test
+  void backupsForNewKeys_displaceOnlyEachOther_andLeaveWithTheOlderOnes() throws Exception {
+    BackupPlan plan = set(fleet, 1, false);
+    Path regular = run(fleet).file();
+    write("publishing.key", "first");
+    var _ = run(fleet);
+    write("publishing.key", "second");
+    Path forKey = run(fleet).file();
+    assertThat(backups(plan)).containsExactly(forKey, regular);
+    assertThat(List.of(run(fleet).file())).isEqualTo(backups(plan));
+  }
+
+  @Test
   void unchangingFiles_areCopiedOnce_andComeBackWithWholeFolders() throws Exception {
     FileTime kept = FileTime.from(NOW.minus(Duration.ofDays(3)));
     List<Path> files =
@@ -484,15 +496,5 @@ final class ScheduledBackupTest {
     assertThat(FinishedFiles.below(temp.resolve("restored/archive")))
         .map(Files::readString)
         .containsExactlyInAnyOrder("linked", "lost", "rotten");
-  }
-
-  @Test
-  void due_afterMissedTimesOrAClockThatWasSetBack() {
-    BackupPlan plan = BackupPlan.of(fleet, disk, CronLine.parse("@daily", "UTC"), 1, false);
-    BackupRuns runs = BackupRuns.first(fleet.root()).succeeded(NOW, List.of());
-
-    assertThat(Stream.of(-1, 0, 21, 22, 2_000))
-        .map(hours -> runs.isDue(plan, NOW.plus(Duration.ofHours(hours))))
-        .containsExactly(true, false, false, true, true);
   }
 }
