@@ -11,13 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The mounts of the node, by which two unrelated paths may lead to the same files. */
-record MountTable(List<Mount> mounts) {
+public record MountTable(List<Mount> mounts) {
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
   /** The folder {@code root} of a file system, shown at the path {@code at}. */
-  record Mount(String device, Path root, Path at) {}
+  public record Mount(String device, Path root, Path at) {}
 
-  static MountTable read() {
+  /** The mounts that this process sees. */
+  public static MountTable read() {
     return new MountTable(
         ProcFile.read(Path.of("/proc/self/mountinfo"))
             .lines()
@@ -36,6 +37,13 @@ record MountTable(List<Mount> mounts) {
                     Matcher.quoteReplacement(
                         Character.toString(Integer.parseInt(octal.group(1), 8))));
     return Path.of(new String(bytes.getBytes(ISO_8859_1), UTF_8));
+  }
+
+  /** Whether one mount has both of these paths, which have no links, as a rename requires. */
+  public boolean shareAMount(Path one, Path other) {
+    return mounts.stream()
+        .map(Mount::at)
+        .allMatch(at -> one.startsWith(at) == other.startsWith(at));
   }
 
   /** Whether some file is at or below both of these paths, which have no links. */

@@ -116,6 +116,7 @@ final class NodeAdmission {
   }
 
   void replace(String name) {
+    NodeMounts.read().requireReplaceable(fleet, name);
     Path old = replaced(name);
     try {
       // Without the authority's key no node can be admitted, so the old node must then stay.

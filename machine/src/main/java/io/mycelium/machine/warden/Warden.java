@@ -3,6 +3,7 @@ package io.mycelium.machine.warden;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.identity.NodeMounts;
 import io.mycelium.machine.identity.WardenKey;
 import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.machine.warden.NodeStatus.Phase;
@@ -325,6 +326,7 @@ public final class Warden implements AutoCloseable {
   /** Stops a node gracefully if it runs, without a time limit; a new node then takes its name. */
   void replaceAfterEnd(String name) {
     node(name);
+    NodeMounts.read().requireReplaceable(plan.fleet(), name);
     starter.replaceAtNextStart(name);
     NodeProcess process = processes.get(name);
     if (process != null) {

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.warden.NodeLog;
+import io.mycelium.runtime.exec.MountTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,42 @@ final class FleetDirectoryTest {
 
   private FleetDirectory found(String name) {
     return FleetDirectory.openOrFound(temp.resolve(name), CLOCK, RANDOM);
+  }
+
+  @Test
+  void mountPoint_thatAReplacementWouldRename_isRefused() throws IOException {
+    FleetDirectory fleet = found("a");
+    Path node = Files.createDirectories(fleet.node("node-1")).toRealPath();
+    Files.createDirectory(node.resolve("data"));
+
+    for (String folder : List.of("", "data", "data/storage-management")) {
+      assertThatThrownBy(() -> mountedAt(node.resolve(folder)).requireReplaceable(fleet, "node-1"))
+          .hasMessageContaining(folder + " is on another mount");
+    }
+    mountedAt(node.resolve("data/redis")).requireReplaceable(fleet, "node-1");
+    mountedAt(fleet.root().toRealPath()).requireReplaceable(fleet, "node-1");
+  }
+
+  private static NodeMounts mountedAt(Path folder) {
+    return new NodeMounts(
+        new MountTable(List.of(new MountTable.Mount("8:1", Path.of("/"), folder))));
+  }
+
+  @Test
+  void replace_ofANodeOnAnotherMount_isRefusedBeforeAnyChange() throws IOException {
+    FleetDirectory fleet = found("a");
+    fleet.admit("node-1", CLOCK, RANDOM);
+    Path disk = Files.createTempDirectory(Path.of("/dev/shm"), "node");
+    try {
+      Path node = Files.createSymbolicLink(fleet.node("node-2"), disk);
+      Files.createDirectories(node.resolve("data/redis"));
+
+      assertThatThrownBy(() -> fleet.replace("node-2", CLOCK, RANDOM))
+          .hasMessageContainingAll(node.toString(), "another mount", "Nothing was changed");
+      assertThat(node.resolve("data/redis")).exists();
+    } finally {
+      FileTree.delete(disk);
+    }
   }
 
   @Test
