@@ -139,6 +139,16 @@ public record NodeFolders(Path root) {
     return root.resolve("ended.by");
   }
 
+  /** Exists while the node reports a sealed file without a second copy. */
+  public Path sealedSingle() {
+    return root.resolve("sealed.single");
+  }
+
+  /** The private keys of the node's groups. */
+  public Path groups() {
+    return root.resolve("groups");
+  }
+
   /** The fleet keys for secrets. */
   public Path secretKeys() {
     return root.resolve(FleetDirectory.SECRET_KEYS);
@@ -150,7 +160,6 @@ public record NodeFolders(Path root) {
   }
 
   public RuntimeSlots.Folders slots(StorageQuotas quotas) {
-    return new RuntimeSlots.Folders(
-        root.resolve("unpacked"), scratch(), data(), root.resolve("groups"), quotas);
+    return new RuntimeSlots.Folders(root.resolve("unpacked"), scratch(), data(), groups(), quotas);
   }
 }

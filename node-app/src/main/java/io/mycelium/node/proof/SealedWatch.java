@@ -10,6 +10,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.problem.Finding;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Looks after the sealed files on one member, and checks them. One caller; calls block. */
 final class SealedWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(SealedWatch.class);
+
   /** The member with the other copy of a file may be restarting. */
   private static final int SINGLE_COPY_ROUNDS = 15;
 
@@ -30,6 +35,10 @@ final class SealedWatch {
   private final JournalProof log;
   private final SealedFileKeeper files;
   private final SecondCopies copies;
+
+  /** Exists while a single copy is reported, so that a restart does not begin the rounds anew. */
+  private final Path singleMarker;
+
   private final Supplier<ProblemSettings> problems;
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private int singleRounds;
@@ -42,10 +51,13 @@ final class SealedWatch {
       JournalProof log,
       SealedFileKeeper files,
       SecondCopies copies,
+      Path singleMarker,
       Supplier<ProblemSettings> problems) {
     this.log = log;
     this.files = files;
     this.copies = copies;
+    this.singleMarker = singleMarker;
+    this.singleRounds = Files.exists(singleMarker) ? SINGLE_COPY_ROUNDS : 0;
     this.problems = problems;
   }
 
@@ -91,6 +103,15 @@ final class SealedWatch {
                 .toList());
     singleRounds = found.isPresent() ? singleRounds + 1 : 0;
     single = singleRounds >= SINGLE_COPY_ROUNDS ? found : Optional.empty();
+    try {
+      if (single.isEmpty()) {
+        Files.deleteIfExists(singleMarker);
+      } else if (Files.notExists(singleMarker)) {
+        Files.createFile(singleMarker);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} is out of date", singleMarker, e);
+    }
   }
 
   /** Compares each file on this machine with its seal and with the journal. */

@@ -48,7 +48,13 @@ final class SealingWiring {
     this.log = log;
     this.files = files;
     this.copies = SecondCopies.of(context, files);
-    this.watch = new SealedWatch(log, files, copies, context.live().reading(ProblemSettings::from));
+    this.watch =
+        new SealedWatch(
+            log,
+            files,
+            copies,
+            context.folders().sealedSingle(),
+            context.live().reading(ProblemSettings::from));
     this.check = Deadline.after(Collections.min(List.of(FIRST_CHECK, checkInterval())));
   }
 

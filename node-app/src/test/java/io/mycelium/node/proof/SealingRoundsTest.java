@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +38,7 @@ final class SealingRoundsTest {
   private H2Log h2;
   private SignedLog log;
   private SealedWatch watch;
+  private Supplier<SealedWatch> newWatch;
   private SealingRounds rounds;
   private Set<String> ignored = Set.of();
   private long nanos;
@@ -67,9 +69,15 @@ final class SealingRoundsTest {
             () -> journalIsElsewhere,
             () -> backedUp::contains,
             holder -> Optional.of(twoMachines ? holder.value() : "host"));
-    watch =
-        new SealedWatch(
-            log.proof(), files, copies, () -> new ProblemSettings(ignored, Duration.ZERO));
+    newWatch =
+        () ->
+            new SealedWatch(
+                log.proof(),
+                files,
+                copies,
+                node.resolve("single"),
+                () -> new ProblemSettings(ignored, Duration.ZERO));
+    watch = newWatch.get();
     rounds =
         new SealingRounds(
             new SealingRounds.Ports(
@@ -197,9 +205,18 @@ final class SealingRoundsTest {
     IntStream.range(0, 15).forEach(_ -> watch.tend());
     assertThat(watch.findings("node-1").toString()).contains("backup-incomplete");
 
+    watch = newWatch.get();
+    watch.tend();
+    assertThat(watch.findings("node-1").toString()).as("restarted").contains("backup-incomplete");
+
     backedUp.add(firstSeal().digest());
     watch.tend();
     assertThat(watch.findings("node-1")).isEmpty();
+
+    backedUp.clear();
+    watch = newWatch.get();
+    watch.tend();
+    assertThat(watch.findings("node-1")).as("another member may be starting too").isEmpty();
   }
 
   @Test
