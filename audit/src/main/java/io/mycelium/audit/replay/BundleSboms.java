@@ -49,11 +49,17 @@ public record BundleSboms(Chunks chunks) implements Sboms {
 
   @Override
   public Optional<List<String>> libraries(Manifest bundle) {
+    return Sboms.isOpenIn(bundle)
+        ? file(bundle, FILE).flatMap(BundleSboms::purls)
+        : Optional.empty();
+  }
+
+  /** One file of a bundle; empty if it is missing, damaged or larger than an SBOM may be. */
+  public Optional<byte[]> file(Manifest bundle, String path) {
     long start = 0;
-    for (Entry entry : Sboms.isOpenIn(bundle) ? bundle.entries() : List.<Entry>of()) {
-      if (entry.path().equals(FILE) && entry.lengthBytes() <= MAX_BYTES) {
-        return read(ContentLayout.of(bundle), start, start + entry.lengthBytes())
-            .flatMap(BundleSboms::purls);
+    for (Entry entry : bundle.entries()) {
+      if (entry.path().equals(path) && entry.lengthBytes() <= MAX_BYTES) {
+        return read(ContentLayout.of(bundle), start, start + entry.lengthBytes());
       }
       start += entry.lengthBytes();
     }

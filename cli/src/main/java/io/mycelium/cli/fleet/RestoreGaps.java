@@ -13,6 +13,7 @@ import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.cli.audit.LocalLog;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ConfidentialFiles;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Json;
@@ -75,6 +76,7 @@ final class RestoreGaps {
       ReleaseLog releases = JournalAudit.releases(store.reader(), fleet.rootPublicKey());
       found.findOwnKeys(releases);
       found.findBundles(releases);
+      found.findGroupKeys(releases);
     } catch (RuntimeException e) {
       // A damaged journal can fail in any way, and must still be restored.
       found.gaps.add(unknown(e));
@@ -189,6 +191,18 @@ final class RestoreGaps {
               "publishing.key: if that has signed them, run 'mycelium publish --replace' with a higher version",
               false));
     }
+  }
+
+  private void findGroupKeys(ReleaseLog releases) {
+    gaps.addAll(
+        GroupKeyGaps.of(
+            fleet,
+            releases
+                .bundles()
+                .filter(release -> release.withdrawn().isEmpty())
+                .map(release -> release.verified().manifest())
+                .filter(ConfidentialFiles::isIn)
+                .toList()));
   }
 
   private void findLogFiles(boolean isLater) {

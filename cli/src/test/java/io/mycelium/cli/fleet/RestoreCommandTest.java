@@ -9,13 +9,24 @@ import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.cli.RootCommand;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.BundleWriter;
+import io.mycelium.distribution.bundle.ConfidentialFiles;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.trust.GroupKey;
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.machine.backup.FleetBackup;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.source.FleetSource;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
@@ -28,10 +39,52 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RestoreCommandTest {
+
+  @Test
+  void encryptedRelease_withoutAKeyOfItsGroups_isANote(@TempDir Path temp) throws IOException {
+    FleetDirectory fleet = found(temp);
+    SecureRandom random = new SecureRandom();
+    GroupKey edge = GroupKey.generate(random);
+    Program program =
+        new Program(
+            Map.of("main", new Program.Operation(List.of("a"))),
+            Map.of(),
+            false,
+            Set.of(),
+            Map.of());
+    Path file = temp.resolve("app.bundle");
+    Manifest bundle =
+        BundleWriter.write(
+            Declaration.ofProgram(
+                new ComponentId("app"),
+                Version.parse("1.0.0"),
+                "linux-x86_64",
+                0,
+                Map.of(),
+                program),
+            ConfidentialFiles.encrypt(
+                Map.of("A", Files.writeString(temp.resolve("plain"), "text")),
+                List.of(edge.publicKey(), GroupKey.generate(random).publicKey()),
+                temp,
+                random),
+            SigningKey.generate(random),
+            file);
+    var _ = new FleetSource(fleet.source()).put(file, bundle.root());
+
+    List<RestoreGaps.Gap> gaps = GroupKeyGaps.of(fleet, List.of(bundle));
+    assertThat(RestoreGaps.lines(gaps)).contains("app@1.0.0", edge.publicKey().id().hex());
+    assertThat(gaps).noneMatch(RestoreGaps.Gap::failsCheck);
+
+    Path groups = Files.createDirectories(fleet.node("node-1").resolve("groups"));
+    KeyFiles.writeGroup(groups.resolve("edge.key"), temp.resolve("edge.pub"), edge);
+    assertThat(GroupKeyGaps.of(fleet, List.of(bundle))).isEmpty();
+  }
 
   @Test
   void restore_ofABackupWithoutASealedFile_namesTheSealedFolder(@TempDir Path temp)

@@ -19,6 +19,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.crypto.Cipher;
@@ -115,7 +116,12 @@ public final class ConfidentialFiles {
     }
   }
 
-  private static byte[] contentKey(Manifest manifest, byte[] encoded, Collection<GroupKey> keys) {
+  /** The groups that the content of the file {@value #KEYS} names. */
+  public static List<KeyId> groups(byte[] encoded) {
+    return List.copyOf(wrappedKeys(encoded).keySet());
+  }
+
+  private static Map<KeyId, byte[]> wrappedKeys(byte[] encoded) {
     Map<KeyId, byte[]> wrapped = new LinkedHashMap<>();
     try {
       CborReader in = new CborReader(encoded, MAX_KEYS_BYTES);
@@ -129,6 +135,11 @@ public final class ConfidentialFiles {
       throw new VerificationException(
           Reason.MALFORMED_MANIFEST, KEYS + " is malformed: " + e.getMessage(), e);
     }
+    return wrapped;
+  }
+
+  private static byte[] contentKey(Manifest manifest, byte[] encoded, Collection<GroupKey> keys) {
+    Map<KeyId, byte[]> wrapped = wrappedKeys(encoded);
     for (GroupKey key : keys) {
       byte[] own = wrapped.get(key.publicKey().id());
       if (own != null) {
