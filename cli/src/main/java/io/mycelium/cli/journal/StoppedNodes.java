@@ -2,8 +2,10 @@ package io.mycelium.cli.journal;
 
 import io.mycelium.cli.client.DirectoryAccess;
 import io.mycelium.cli.client.LocalNodes;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetLock;
+import io.mycelium.machine.warden.HandoverReport;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenState;
 import java.nio.file.Path;
@@ -21,11 +23,17 @@ public final class StoppedNodes {
 
   /** Makes the change, lets a warden start its nodes, and returns both in words. */
   public static String during(Path data, Supplier<String> change) {
+    return during(data, END_LIMIT, change);
+  }
+
+  static String during(Path data, Duration endLimit, Supplier<String> change) {
     var _ = DirectoryAccess.open(data);
     Optional<WardenClient> warden = WardenClient.find(data);
     List<WardenState.NodeState> nodes = LocalNodes.all(data);
     for (WardenState.NodeState node : nodes) {
-      if ((warden.isPresent() && !node.isHeld()) || !node.process().awaitEnd(END_LIMIT)) {
+      if ((warden.isPresent() && !node.isHeld())
+          || !HandoverReport.awaitEnd(
+              node.directory(data), node.process(), Deadline.after(endLimit))) {
         throw new RefusedException(
             "%s is not stopped; run 'mycelium down' first, or 'mycelium node-process end %s'"
                 .formatted(node.name(), node.name()));

@@ -52,7 +52,7 @@ public record HandoverReport(ProcessMark process, String progress, String warnin
   }
 
   /** Waits for the end of a stopping node, longer if it has begun a handover; false if it runs. */
-  static boolean awaitEnd(Path node, ProcessMark process, Deadline usual) {
+  public static boolean awaitEnd(Path node, ProcessMark process, Deadline usual) {
     return process.awaitEnd(usual.left())
         || (read(node, process).isPresent()
             && process.awaitEnd(new Deadline(usual.nanos() + LIMIT.toNanos()).left()));
