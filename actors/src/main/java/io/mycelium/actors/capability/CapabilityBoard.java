@@ -14,10 +14,20 @@ public final class CapabilityBoard {
   private final Map<NodeId, List<Capability>> reported = new ConcurrentHashMap<>();
   private final Map<NodeId, NodeOffer> offers = new ConcurrentHashMap<>();
   private volatile LongSupplier ownProgramBytes = () -> 0;
+  private volatile LongSupplier ownMaxTaskBytes = () -> 0;
 
-  /** Sets the source of {@link NodeOffer#programBytes} for this node's own offer. */
-  public void measureProgramsBy(LongSupplier freeBytes) {
+  /**
+   * Sets the sources of {@link NodeOffer#programBytes} and {@link NodeOffer#maxTaskBytes} for this
+   * node's own offer.
+   */
+  public void measureProgramsBy(LongSupplier freeBytes, LongSupplier maxTaskBytes) {
     ownProgramBytes = freeBytes;
+    ownMaxTaskBytes = maxTaskBytes;
+  }
+
+  /** The memory for programs that services and residents leave on this node now. */
+  public long ownMaxTaskBytes() {
+    return ownMaxTaskBytes.getAsLong();
   }
 
   /** The memory with which one more program would start on this node now. */

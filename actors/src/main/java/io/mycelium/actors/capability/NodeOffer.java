@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param programBytes the memory with which one more program would start at once; 0 from such a
  *     node
  * @param certificateEndMs when its certificate expires; 0 if it does not tell
+ * @param maxTaskBytes the memory for programs that services and residents leave; 0 from a node
+ *     before version 0.4.0
  */
 public record NodeOffer(
     List<String> labels,
@@ -21,10 +23,22 @@ public record NodeOffer(
     long claimedMilliCpus,
     @Nullable NodeDisk disk,
     long programBytes,
-    long certificateEndMs) {
+    long certificateEndMs,
+    long maxTaskBytes) {
   /** Copies the list. */
   public NodeOffer {
     labels = List.copyOf(labels);
+  }
+
+  /** An offer without the memory that is left for tasks. */
+  public NodeOffer(
+      List<String> labels,
+      int milliCpus,
+      long claimedMilliCpus,
+      @Nullable NodeDisk disk,
+      long programBytes,
+      long certificateEndMs) {
+    this(labels, milliCpus, claimedMilliCpus, disk, programBytes, certificateEndMs, 0);
   }
 
   /** An offer without the end of a certificate. */
@@ -45,17 +59,36 @@ public record NodeOffer(
   /** A copy with these measurements. */
   public NodeOffer with(NodeDisk measured, long forPrograms) {
     return new NodeOffer(
-        labels, milliCpus, claimedMilliCpus, measured, forPrograms, certificateEndMs);
+        labels, milliCpus, claimedMilliCpus, measured, forPrograms, certificateEndMs, maxTaskBytes);
   }
 
   /** A copy with the expiry of the node's certificate. */
   public NodeOffer certifiedUntil(Instant end) {
     return new NodeOffer(
-        labels, milliCpus, claimedMilliCpus, disk, programBytes, end.toEpochMilli());
+        labels, milliCpus, claimedMilliCpus, disk, programBytes, end.toEpochMilli(), maxTaskBytes);
+  }
+
+  /** A copy with the memory that services and residents leave. */
+  public NodeOffer leavingForTasks(long bytes) {
+    // Zero would mean that the node does not tell.
+    return new NodeOffer(
+        labels,
+        milliCpus,
+        claimedMilliCpus,
+        disk,
+        programBytes,
+        certificateEndMs,
+        Math.max(1, bytes));
+  }
+
+  /** Whether a program with this memory is known not to fit beside the services and residents. */
+  public boolean neverFits(long bytes) {
+    return maxTaskBytes > 0 && bytes > maxTaskBytes;
   }
 
   NodeOffer claiming(long claimed) {
-    return new NodeOffer(labels, milliCpus, claimed, disk, programBytes, certificateEndMs);
+    return new NodeOffer(
+        labels, milliCpus, claimed, disk, programBytes, certificateEndMs, maxTaskBytes);
   }
 
   /** Why the node can't run a task with these demands even when idle; empty if it can. */

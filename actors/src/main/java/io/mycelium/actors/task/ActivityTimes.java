@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +80,9 @@ final class ActivityTimes {
       return ofWaiting(waiting, view, now);
     }
     if (memory.isQueued()) {
-      return activity(state, Kind.QUEUED, entered, own);
+      return fitsNowhere(state.order(), memory.awaitedBytes(), own, view)
+          ? activity(state, Kind.NO_ROOM, entered, List.of())
+          : activity(state, Kind.QUEUED, entered, own);
     }
     return state.order().body() instanceof NetworkTask.HostVirtualMachine || runsSteps(state, view)
         ? activity(state, Kind.PASSIVE, entered, List.of())
@@ -103,6 +106,16 @@ final class ActivityTimes {
     return runsSteps(waiting, view)
         ? activity(waiting, Kind.PASSIVE, ready, List.of())
         : activity(waiting, Kind.QUEUED, ready, eligible);
+  }
+
+  /** The other eligible nodes count, because a waiting attempt moves to one that gets room. */
+  private static boolean fitsNowhere(
+      TaskState.Order order, long bytes, List<NodeId> own, FleetView view) {
+    Predicate<NodeId> tooSmall =
+        node ->
+            view.capabilities().offerOf(node).filter(offer -> offer.neverFits(bytes)).isPresent();
+    return own.stream().anyMatch(tooSmall)
+        && eligibleWhenIdle(order, view).stream().allMatch(tooSmall);
   }
 
   /** Under full load, placement names every eligible node instead of choosing one. */

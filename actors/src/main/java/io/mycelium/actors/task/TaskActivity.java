@@ -20,6 +20,8 @@ public record TaskActivity(Kind kind, ComponentId component, Instant since, List
     WORKING,
     /** It waits for room that other tasks hold. */
     QUEUED,
+    /** Services and residents leave too little memory for its program on every eligible node. */
+    NO_ROOM,
     /** No node could take it, even without other tasks. */
     NO_NODE,
     /** Its components are being fetched or loaded. */

@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskActivity.Kind;
 import io.mycelium.api.ComponentId;
@@ -46,6 +47,23 @@ final class ActivityTimesTest {
     assertThat(times.of((TaskState.Open) state, memory, view, minute(minute)))
         .extracting(TaskActivity::kind, TaskActivity::since)
         .containsExactly(kind, minute(since));
+  }
+
+  @Test
+  void program_hasNoRoom_onlyIfServicesLeaveTooLittleOnEveryNode() {
+    view = Tasks.fleetOf(2);
+    NodeOffer older = new NodeOffer(List.of(), 1_000, 0);
+    submit(Tasks.search());
+    start(1, 1);
+    var _ = memory.progress(new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 64), 0);
+    view.capabilities().putOffer(NODE, older.leavingForTasks(63));
+
+    for (NodeOffer other : List.of(older, older.leavingForTasks(64))) {
+      view.capabilities().putOffer(Tasks.node(2), other);
+      expect(9, Kind.QUEUED, 1);
+    }
+    view.capabilities().putOffer(Tasks.node(2), older.leavingForTasks(0));
+    expect(9, Kind.NO_ROOM, 1);
   }
 
   @Test

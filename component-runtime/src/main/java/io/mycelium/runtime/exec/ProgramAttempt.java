@@ -1,6 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.FailureText;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a program, from its place in the queue to its outcome. */
@@ -312,6 +314,13 @@ final class ProgramAttempt implements RunningTask, Runnable {
       killAtNanos = earlier != null && earlier - at < 0 ? earlier : Long.valueOf(at);
     }
     var _ = giveBack();
+  }
+
+  /** The memory that the attempt holds among the node's programs, if it is of such a task. */
+  long reservedBytes(Predicate<TaskId> tasks) {
+    return started && !invocation.isCheck() && tasks.test(invocation.task())
+        ? slot.memoryBytes()
+        : 0;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +150,10 @@ final class ProgramSlot implements LoadedSlot {
   @Override
   public long memoryBytes() {
     return attempts.stream().mapToLong(ProgramAttempt::memoryBytes).sum();
+  }
+
+  long reservedBytes(Predicate<TaskId> tasks) {
+    return attempts.stream().mapToLong(attempt -> attempt.reservedBytes(tasks)).sum();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.mycelium.runtime.exec;
 
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
@@ -30,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Loads components that are programs. The one file of a request is the folder of their files. */
@@ -195,6 +197,12 @@ public final class ProgramTier implements Tier {
   /** The memory with which one more attempt would start at once. */
   public long freeBytes() {
     return queue.freeBytes();
+  }
+
+  /** The memory for programs that the running attempts of these tasks leave. */
+  public long bytesLeftBy(Predicate<TaskId> tasks) {
+    return settings.programs().totalMemoryBytes()
+        - slots.stream().mapToLong(slot -> slot.reservedBytes(tasks)).sum();
   }
 
   /** Kills all attempts; completes when their processes are gone, or their time is over. */

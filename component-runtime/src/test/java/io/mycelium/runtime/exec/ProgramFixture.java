@@ -66,7 +66,7 @@ final class ProgramFixture implements AutoCloseable {
   volatile LongSupplier nanos = System::nanoTime;
 
   private final NodeId node;
-  private final ProgramTier tier;
+  final ProgramTier tier;
   private List<Dependency> images = List.of();
   private final AtomicLong numbers = new AtomicLong();
 

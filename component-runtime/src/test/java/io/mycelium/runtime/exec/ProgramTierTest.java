@@ -59,6 +59,9 @@ final class ProgramTierTest extends ProgramContract {
     ProgramFixture.Attempt first = node.run("exec sleep 600");
     ProgramFixture.Attempt large = node.run("echo large");
     assertThat(large.progress()).singleElement().asString().contains("192 MiB of 320 MiB");
+    await().until(first.running()::hasStarted);
+    assertThat(node.tier.bytesLeftBy(_ -> true)).isEqualTo(128L << 20);
+    assertThat(node.tier.bytesLeftBy(_ -> false)).isEqualTo(320L << 20);
     node.memoryBytes = 0;
     assertThat(node.run("echo small").text()).isEqualTo("small\n");
     first.running().cancel();

@@ -15,6 +15,7 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.NodeSettings;
+import io.mycelium.node.problem.TaskProblems;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
@@ -103,7 +104,11 @@ final class RuntimeWiring implements AutoCloseable {
     context
         .live()
         .follow(config -> programTier.limit(NodeSettings.from(config).programs().maxRunning()));
-    context.spores().capabilities().measureProgramsBy(programTier::freeBytes);
+    context
+        .spores()
+        .capabilities()
+        .measureProgramsBy(
+            programTier::freeBytes, () -> programTier.bytesLeftBy(TaskProblems::isEndless));
     SlotLeftovers.delete(folders, System.nanoTime());
     this.tiers = NodeTiers.of(context, runtime, confinement).with(Isolation.PROGRAM, programTier);
   }

@@ -51,6 +51,7 @@ public final class CapabilityWiring {
                 offered
                     .get()
                     .with(disk.get(), context.spores().capabilities().ownProgramBytes())
+                    .leavingForTasks(context.spores().capabilities().ownMaxTaskBytes())
                     .certifiedUntil(context.self().certificateEnd()),
             context.spores().capabilities(),
             EXCHANGE_EVERY));

@@ -43,12 +43,14 @@ public final class TaskProblems {
    */
   public record HeldUp(Problem problem, List<String> queuedOn) implements ApiRecord {}
 
+  /** Whether a task is of a service or a resident, and so keeps its room. */
+  public static boolean isEndless(TaskId task) {
+    return ServiceName.ofTask(task).isPresent() || ResidentName.ofTask(task).isPresent();
+  }
+
   /** The node and the subject for which a task shows that work goes on. */
   static List<String> busy(TaskId task, TaskActivity activity) {
-    if (activity.kind() == Kind.QUEUED
-        || activity.nodes().isEmpty()
-        || ServiceName.ofTask(task).isPresent()
-        || ResidentName.ofTask(task).isPresent()) {
+    if (activity.kind() == Kind.QUEUED || activity.nodes().isEmpty() || isEndless(task)) {
       return List.of();
     }
     String node = activity.nodes().getFirst().shortForm();
@@ -92,6 +94,15 @@ public final class TaskProblems {
                       activity,
                       "finds no node that can take it",
                       "start or add a node that fits"),
+                  List.of()));
+      case NO_ROOM ->
+          Optional.of(
+              new HeldUp(
+                  problem(
+                      task,
+                      activity,
+                      "waits for room that no running task will free",
+                      "add a node, or free memory that services or residents hold"),
                   List.of()));
       case PREPARING ->
           Optional.of(

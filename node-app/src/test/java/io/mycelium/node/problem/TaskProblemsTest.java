@@ -53,6 +53,13 @@ final class TaskProblemsTest {
   }
 
   @Test
+  void task_thatNeverFits_isListedWhileSmallerOnesRun() {
+    add(here, "large", Kind.NO_ROOM);
+    add(here, "small", Kind.WORKING);
+    assertThat(listed(5)).containsExactly("task-stuck:task/large");
+  }
+
+  @Test
   void heldUpTasks_areListedUnderTheirWork_afterTheLimit() {
     Stream.of("report.manual-1", "job.nightly.20270104T0000Z.7", "job.batch.1", "resident.agent.3")
         .forEach(task -> add(here, task, Kind.NO_NODE));
