@@ -1,5 +1,6 @@
 package io.mycelium.pipelines;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -23,6 +24,10 @@ record Glob(String text, Pattern pattern, String base, boolean ofFolders) {
   /** A list of names in braces, in a part without wildcards. A list of extensions is none. */
   private static final Pattern NAMES =
       Pattern.compile("((?:.*/)?[^/*?.{]*)\\{([^/*?\\[\\]{}]+)}([^/*?{}]*(?:/.*)?)");
+
+  /** A list in braces after the last wildcard. */
+  private static final Pattern ENDINGS =
+      Pattern.compile(".*[*?].*\\{([^*?\\[\\]{}]+)}([^*?\\[\\]{}]*)");
 
   /** The folders up to the last one with a star. */
   private static final Pattern FOLDERS = Pattern.compile(".*\\*[^/]*/");
@@ -113,6 +118,17 @@ record Glob(String text, Pattern pattern, String base, boolean ofFolders) {
     return list.matches()
         ? Stream.of(list.group(2).split(",", -1))
             .flatMap(name -> ifValid(list.group(1) + name + list.group(3)).stream())
+            .toList()
+        : List.of();
+  }
+
+  /** The endings that the glob lists, longest first: <code>*{1,2}.fq</code> has 1.fq and 2.fq. */
+  List<String> endings() {
+    Matcher list = ENDINGS.matcher(text);
+    return list.matches()
+        ? Stream.of(list.group(1).split(",", -1))
+            .map(name -> name + list.group(2))
+            .sorted(Comparator.comparingInt(String::length).reversed())
             .toList()
         : List.of();
   }

@@ -83,6 +83,7 @@ final class Omissions {
       return;
     }
     checkAlternatives(source);
+    checkPartners(source);
 
     if (files.getFirst().item().isEmpty()) {
       source.glob().folders().ifPresent(folders -> checkFolders(source, folders));
@@ -91,6 +92,7 @@ final class Omissions {
       Set<String> read = takenBy(source).map(File::item).collect(Collectors.toSet());
       checkItems(source);
       checkStdout(source, read);
+      checkSilentItems(source);
       if (source.glob().lastPart().contains("*")) {
         checkFiles(source, file -> read.contains(file.item()));
       }
@@ -106,6 +108,45 @@ final class Omissions {
             .map(Glob::text)
             .toList(),
         "correct the glob");
+  }
+
+  /** Listed endings belong together if some name occurs with two of them, as paired reads do. */
+  private void checkPartners(Source source) {
+    List<String> endings = source.glob().endings();
+    Set<String> names = takenBy(source).map(File::name).collect(Collectors.toSet());
+    Set<String> stems = new TreeSet<>();
+    for (String name : names) {
+      endings.stream()
+          .filter(name::endsWith)
+          .findFirst()
+          .ifPresent(ending -> stems.add(name.substring(0, name.length() - ending.length())));
+    }
+    if (stems.size() < names.size()) {
+      warn(
+          source,
+          "lacks these files, whose partners it has",
+          stems.stream()
+              .flatMap(stem -> endings.stream().map(stem::concat))
+              .filter(name -> !names.contains(name))
+              .toList(),
+          "add them");
+    }
+  }
+
+  /** A task without files passes on its standard output, even an empty one. */
+  private void checkSilentItems(Source source) {
+    if (!takenBy(source).allMatch(Omissions::isStdout)) {
+      Set<String> silent =
+          takenBy(source).map(File::item).collect(Collectors.toCollection(TreeSet::new));
+      takenBy(source)
+          .filter(file -> !isStdout(file) || file.entry().sizeBytes() > 0)
+          .forEach(file -> silent.remove(file.item()));
+      warn(
+          source,
+          "gets only an empty 'stdout' of these items, while others have written files",
+          silent,
+          "let step %s write their files".formatted(source.step()));
+    }
   }
 
   private void checkItems(Source source) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class OmissionsTest {
-  /** An item is {@code NAME=FILE,FILE}, and {@code stdout!} is a large standard output. */
+  /** An item is {@code NAME=FILE,FILE}; {@code stdout!} is large, and {@code stdout?} empty. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -38,6 +38,10 @@ final class OmissionsTest {
           s                   | a=log b=log,stdout!           | a
           s                   | a=log b=stdout                |
           s/*/log             | a=log b=log,stdout!           |
+          s                   | a=n b=stdout?                 | b
+          s/*/stdout          | a=stdout b=stdout?            |
+          s/*/*.{bam,bai}     | a=x.bam,x.bai b=x.bam         | b/x.bai
+          s/*/{good,bad}      | a=good b=bad                  |
           """)
   void outputs_thatASourceSeemsToAskFor_areNamed(
       String sources, String items, @Nullable String named) {
@@ -64,6 +68,9 @@ final class OmissionsTest {
           input/t/*/                     | t/a/x t/a/e/ t/README t/b/           | t/b
           input/t/*/r1; input/t/*/r2     | t/a/r1 t/a/r2 t/b/r1                 | t/b
           input/t/{a,b}.csv              | t/a.csv t/c.csv                      | t/b.csv
+          input/t/*/{r1,r2}.fq           | t/a/r1.fq t/a/r2.fq t/b/r1.fq        | t/b/r2.fq
+          input/*_R{1,2}.fq              | a_R1.fq a_R2.fq b_R2.fq              | b_R1.fq
+          input/*_{1,11}                 | a_1 a_11 b_1 b_11                    |
           input/t/a.{fq,fastq}           | t/a.fq                               |
           input/t/*                      | t/a more/b extra                     | extra more
           some input/*.csv               | a.csv b.txt                          |
@@ -83,10 +90,11 @@ final class OmissionsTest {
 
   private static Source.Batch batch(String item, Stream<String> names) {
     return new Source.Batch(
-        item,
-        names
-            .map(name -> new Entry(name.replace("!", ""), name.endsWith("!") ? 70_000 : 1, ""))
-            .toList());
+        item, names.map(name -> new Entry(name.replaceAll("[!?]", ""), sizeOf(name), "")).toList());
+  }
+
+  private static int sizeOf(String name) {
+    return name.endsWith("!") ? 70_000 : name.endsWith("?") ? 0 : 1;
   }
 
   private static List<Source> sources(String texts) {
