@@ -26,6 +26,8 @@ public final class Program implements SlotPrograms.Kept {
   private final Process process;
   private final ProcessTree tree;
   private final Confinement.Held held;
+  private final Object releaseLock = new Object();
+  private boolean released;
   private final Duration killLimit;
   private final CompletableFuture<Integer> exit;
   private final ExitListeners listeners;
@@ -50,7 +52,14 @@ public final class Program implements SlotPrograms.Kept {
     this.exit = process.onExit().thenApply(Process::exitValue);
     this.listeners = new ExitListeners(exit);
     // The program's descendants must not outlive it, since nothing counts them any more.
-    var _ = exit.thenCompose(status -> kill()).thenAccept(left -> held.close());
+    var _ = exit.thenCompose(status -> kill()).thenAccept(left -> release());
+  }
+
+  private void release() {
+    synchronized (releaseLock) {
+      released = true;
+      held.close();
+    }
   }
 
   /** Enforces the program's memory limit until it exits, and logs each limit that stops it. */
@@ -156,7 +165,11 @@ public final class Program implements SlotPrograms.Kept {
    * the survivors once all are gone or their time is over.
    */
   CompletableFuture<List<Long>> kill() {
-    held.kill();
+    synchronized (releaseLock) {
+      if (!released) {
+        held.kill();
+      }
+    }
     return tree.end(Optional.of(process.toHandle()), killLimit);
   }
 
