@@ -29,6 +29,9 @@ final class ComponentNamesTest {
           "VolumeList.java",
           "ViewsApi.java",
           "TrustScores.java",
+          // Released bundles whose data belongs to the key of their node.
+          "FleetDirectory.java",
+          "RenewedNode.java",
           // The policy engine.
           "Protocol.java",
           "PolicyCommand.java",
