@@ -1,11 +1,13 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The commands from the holder of a lease to the runner of its slot. */
 public sealed interface RunnerCommand extends WireMessage {
@@ -28,6 +30,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param standing whether a service or resident owns its task; an older node sends none
    * @param lane whose turn it takes among the attempts that wait on the node
    * @param batch whether its input is a batch of a job's items
+   * @param adoption null if the attempt must end with its node's incarnation
    */
   record Start(
       Lease lease,
@@ -43,13 +46,48 @@ public sealed interface RunnerCommand extends WireMessage {
       boolean erasable,
       boolean standing,
       Lane lane,
-      boolean batch)
+      boolean batch,
+      @Added @Nullable AdoptionTerms adoption)
       implements RunnerCommand {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Start {
       beside = List.copyOf(beside);
       files = List.copyOf(Objects.requireNonNullElse(files, List.of()));
       lane = Objects.requireNonNullElse(lane, Lane.NONE);
+    }
+
+    /** An attempt that ends with its node's incarnation. */
+    public Start(
+        Lease lease,
+        List<Lease> beside,
+        String operation,
+        byte[] input,
+        ActorRef<RunnerReport> replyTo,
+        long continueMs,
+        List<TaskFile> files,
+        int milliCpus,
+        int priority,
+        long offlineMs,
+        boolean erasable,
+        boolean standing,
+        Lane lane,
+        boolean batch) {
+      this(
+          lease,
+          beside,
+          operation,
+          input,
+          replyTo,
+          continueMs,
+          files,
+          milliCpus,
+          priority,
+          offlineMs,
+          erasable,
+          standing,
+          lane,
+          batch,
+          null);
     }
 
     /** An attempt that no worker runs by itself. */

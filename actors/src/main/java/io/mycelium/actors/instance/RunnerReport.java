@@ -1,11 +1,13 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A runner's report on an attempt: core types and bytes only, errors as rendered text. */
@@ -29,6 +31,8 @@ public sealed interface RunnerReport extends WireMessage {
    * @param queued whether the attempt still waits for its processors or its memory
    * @param health null if the operation has no health check
    * @param awaitedBytes the memory of a program that waits among the node's programs; else 0
+   * @param token declares the attempt adoptable; random, since a restore or sealing lets another
+   *     attempt have the same id and number; null if the attempt ends with its incarnation
    */
   record Progress(
       TaskId task,
@@ -38,11 +42,29 @@ public sealed interface RunnerReport extends WireMessage {
       String status,
       boolean queued,
       @Nullable Health health,
-      long awaitedBytes)
+      long awaitedBytes,
+      @Added @Nullable String token)
       implements RunnerReport {
-    /** Supplies the status that a node of an earlier build omits. */
+
+    private static final Pattern TOKEN = Pattern.compile("[0-9a-zA-Z-]{1,64}");
+
+    /** Supplies the status that a node of an earlier build omits, and drops a malformed token. */
     public Progress {
       status = Objects.requireNonNullElse(status, "");
+      token = token != null && TOKEN.matcher(token).matches() ? token : null;
+    }
+
+    /** Progress of an attempt that is not adoptable. */
+    public Progress(
+        TaskId task,
+        long attempt,
+        double fraction,
+        String message,
+        String status,
+        boolean queued,
+        @Nullable Health health,
+        long awaitedBytes) {
+      this(task, attempt, fraction, message, status, queued, health, awaitedBytes, null);
     }
 
     /** Progress of an attempt that does not wait for memory. */

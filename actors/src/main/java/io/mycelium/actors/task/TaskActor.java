@@ -178,6 +178,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           earlier.ranOn(state, report.attempt(), node)
               ? fromRunner(state, report)
               : Decision.none();
+      case TaskCommand.Offer offer ->
+          Decision.reply(offer.replyTo()::tell, new TaskReply.Unknown(task));
       case TaskCommand.TryPlace() -> tryPlace(state);
       case TaskCommand.Tick() -> tick(state);
       case TaskCommand.Idle() -> {

@@ -28,6 +28,7 @@ public final class TaskCauses {
       case TaskCommand.Move move -> move.cause();
       case TaskCommand.Retry retry -> retry.cause();
       case TaskCommand.LeaseLost _, TaskCommand.NodeEnded _ -> origin.withCommand("lease-lost");
+      case TaskCommand.Offer _ -> origin.withCommand("offer");
       case TaskCommand.Steer _ -> origin.withCommand("steer");
       case TaskCommand.LeaseOutdated _ -> origin.withCommand("lease-outdated");
       case TaskCommand.FromInstance _ -> origin.withCommand("lease-reply");

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
@@ -106,6 +107,13 @@ public sealed interface TaskCommand extends WireMessage {
 
   /** A worker's runner reported; its gateway has proven the node. */
   record FromWorker(NodeId node, RunnerReport report) implements TaskCommand {}
+
+  /**
+   * A node offers an attempt for adoption; repeatable. On {@link TaskReply.Accepted} the node keeps
+   * the program as it is, and on any other reply it kills it. Only a runner's order resumes it.
+   */
+  record Offer(NodeId node, AttemptOffer offer, ActorRef<TaskReply> replyTo)
+      implements TaskCommand {}
 
   /** Stops the entity, not the task, before its shard moves. */
   record Stop() implements TaskCommand {}
