@@ -1,6 +1,6 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.TaskQueue;
+import io.mycelium.actors.task.ItemId;
 import io.mycelium.api.TaskId;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -69,7 +69,7 @@ public record JobName(String value) {
 
   /** The beginning of the ids of its tasks. */
   public String taskPrefix() {
-    return TaskQueue.ITEM_PREFIX + value + ".";
+    return ItemId.ITEM_PREFIX + value + ".";
   }
 
   /** The task of an item. */

@@ -143,9 +143,12 @@ public record FleetView(
   }
 
   /** A copy in which a node's ended incarnation is unreachable. */
-  FleetView without(TaskState.NodeStart ended) {
+  FleetView without(NodeId stopped, long ended) {
     return new FleetView(
-        nodes.stream().map(node -> node.unless(ended)).toList(), releases, load, capabilities);
+        nodes.stream().map(node -> node.unless(stopped, ended)).toList(),
+        releases,
+        load,
+        capabilities);
   }
 
   /** One node as others see it. */
@@ -179,8 +182,8 @@ public record FleetView(
           node, incarnation, kind, zone, free, holdings, reachable, drained, worker);
     }
 
-    private NodeFacts unless(TaskState.NodeStart ended) {
-      return node.equals(ended.node()) && incarnation <= ended.incarnation()
+    private NodeFacts unless(NodeId stopped, long ended) {
+      return node.equals(stopped) && incarnation <= ended
           ? new NodeFacts(node, incarnation, kind, zone, capacity, holdings, false, drained, worker)
           : this;
     }

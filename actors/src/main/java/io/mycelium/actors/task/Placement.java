@@ -231,7 +231,7 @@ public sealed interface Placement {
                 .thenComparingLong(is -> -missingCpus(is.node().node(), work.options(), view))
                 // A job repays a download, and would otherwise leave nodes idle to its end.
                 .thenComparingLong(
-                    is -> TaskQueue.isItem(task) ? -Processors.depth(is, work, view) : 0)
+                    is -> ItemId.isItem(task) ? -Processors.depth(is, work, view) : 0)
                 .thenComparingLong(
                     is ->
                         score(is)

@@ -94,7 +94,7 @@ public record Scheduling(
   }
 
   private static TaskId predecessor(String job) {
-    return new TaskId(TaskQueue.ITEM_PREFIX + job);
+    return new TaskId(ItemId.ITEM_PREFIX + job);
   }
 
   /** The tasks that must succeed first, and then the job as {@code job.NAME}. */

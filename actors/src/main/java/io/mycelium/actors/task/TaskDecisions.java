@@ -133,7 +133,7 @@ final class TaskDecisions {
   static Placement placement(TaskState.Waiting waiting, FleetView view) {
     TaskState.Order order = waiting.order();
     TaskState.NodeStart stopped = waiting.losses().stopped();
-    FleetView live = stopped == null ? view : view.without(stopped);
+    FleetView live = stopped == null ? view : view.without(stopped.node(), stopped.incarnation());
     return Steering.firstEligible(order, order.preferred(), live)
         .map(Placement.class::cast)
         .orElseGet(() -> Placement.of(order.task(), order.body(), live, waiting.losses().on()));
@@ -233,7 +233,7 @@ final class TaskDecisions {
   /** Removes the attempt's ended incarnation from the view, which may still have its card. */
   private static FleetView withoutItsNode(TaskState state, FleetView view) {
     return state instanceof TaskState.Attempting current
-        ? view.without(new TaskState.NodeStart(current.node(), current.incarnation()))
+        ? view.without(current.node(), current.incarnation())
         : view;
   }
 

@@ -25,7 +25,7 @@ final class TaskMoves {
       return List.of();
     }
     TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true, true);
-    FleetView others = view.without(new TaskState.NodeStart(from, current.incarnation()));
+    FleetView others = view.without(from, current.incarnation());
     if (!(state.after(moved) instanceof TaskState.Waiting waiting)
         || !(TaskDecisions.placement(waiting, others.with(FleetView.Load.NONE))
             instanceof Placement.Here next)

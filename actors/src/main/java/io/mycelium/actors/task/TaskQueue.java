@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * processors, in theirs. Thread-safe.
  */
 public final class TaskQueue {
-  /** The beginning of the ids of the items of jobs. */
-  public static final String ITEM_PREFIX = "job.";
-
   private volatile QueueLimits limits;
   private final DoubleSupplier share;
   private final Map<TaskId, Demand> placed = new HashMap<>();
@@ -87,7 +84,7 @@ public final class TaskQueue {
   /** Why one more task may not wait; empty if it may. */
   synchronized Optional<String> refusal(
       TaskId task, Lane lane, int moreInputBytes, boolean deferred) {
-    if (isItem(task)) {
+    if (ItemId.isItem(task)) {
       Optional<String> exceeded = items.refusal(lane, moreInputBytes, limits);
       if (exceeded.isPresent()) {
         return exceeded;
@@ -159,7 +156,7 @@ public final class TaskQueue {
     int own = onNode.getOrDefault(demand.pool().node(), 0);
     // One task is too small a sample, so only the further ones are scaled to the fleet.
     // The items of a job are in every queue alike.
-    int unscaled = isItem(task) ? 0 : Math.min(own, 1);
+    int unscaled = ItemId.isItem(task) ? 0 : Math.min(own, 1);
     long tasks = unscaled + Math.round((own - unscaled) / share.getAsDouble());
     Pool pool = pools.get(demand.pool());
     if (pool == null) {
@@ -194,14 +191,10 @@ public final class TaskQueue {
         .toList();
   }
 
-  static boolean isItem(TaskId task) {
-    return task.value().startsWith(ITEM_PREFIX) || StepId.isOne(task);
-  }
-
   private void countWaiter(TaskId task, Waiter waiter, int change) {
     long bytes = (long) change * waiter.inputBytes();
     inputBytes += bytes;
-    if (isItem(task)) {
+    if (ItemId.isItem(task)) {
       items.count(waiter.lane(), change, bytes);
     }
   }

@@ -76,7 +76,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     Lane lane() {
       String id = StepId.isOne(task) ? StepId.PREFIX : task.value();
       return new Lane(
-          cause.principal(), TaskQueue.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
+          cause.principal(), ItemId.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
     }
 
     private Order retried(Cause by) {

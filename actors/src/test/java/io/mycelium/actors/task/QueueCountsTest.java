@@ -49,8 +49,8 @@ final class QueueCountsTest {
 
   @Test
   void items_getAQuarterOfTheInput_butTheFirstMayBeLarger() {
-    TaskId first = new TaskId(TaskQueue.ITEM_PREFIX + "a.1");
-    TaskId second = new TaskId(TaskQueue.ITEM_PREFIX + "a.2");
+    TaskId first = new TaskId(ItemId.ITEM_PREFIX + "a.1");
+    TaskId second = new TaskId(ItemId.ITEM_PREFIX + "a.2");
     assertThat(queue.refusal(first, Lane.NONE, 300, false)).isEmpty();
 
     waits(first, 60, "priority=0");

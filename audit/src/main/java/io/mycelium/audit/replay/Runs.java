@@ -4,8 +4,8 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.step.RunSteps;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.task.ItemId;
 import io.mycelium.actors.task.StepId;
-import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.audit.replay.History.Kind;
 import java.time.Instant;
 import java.util.Collection;
@@ -66,8 +66,8 @@ final class Runs {
   /** The job with reuse that has submitted a task with this cause. */
   Optional<String> jobOf(Cause cause) {
     return starter(cause)
-        .filter(name -> name.startsWith(TaskQueue.ITEM_PREFIX) && !isRun(name))
-        .map(name -> name.substring(TaskQueue.ITEM_PREFIX.length()));
+        .filter(name -> name.startsWith(ItemId.ITEM_PREFIX) && !isRun(name))
+        .map(name -> name.substring(ItemId.ITEM_PREFIX.length()));
   }
 
   private static Optional<String> starter(Cause cause) {

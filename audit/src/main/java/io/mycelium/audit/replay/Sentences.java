@@ -6,12 +6,12 @@ import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.ItemId;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
-import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -66,7 +66,7 @@ final class Sentences {
   static Optional<String> awaitedJob(TaskState before, TaskEvent.PredecessorSucceeded event) {
     return before instanceof TaskState.Known task
         ? Optional.ofNullable(task.order().body().work().options().afterJob())
-            .filter(job -> event.predecessor().value().equals(TaskQueue.ITEM_PREFIX + job))
+            .filter(job -> event.predecessor().value().equals(ItemId.ITEM_PREFIX + job))
         : Optional.empty();
   }
 

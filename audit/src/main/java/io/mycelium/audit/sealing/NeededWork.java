@@ -5,9 +5,9 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.task.ItemId;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.proof.AwaitedTasks;
 import io.mycelium.audit.retention.Retained;
@@ -123,10 +123,10 @@ final class NeededWork {
 
   /** The id of an item names its job, and as a predecessor {@code job.NAME} is a whole job. */
   private static Stream<String> jobsIn(String task) {
-    return task.startsWith(TaskQueue.ITEM_PREFIX)
+    return task.startsWith(ItemId.ITEM_PREFIX)
         ? Stream.concat(
             JobName.ofTask(new TaskId(task)).map(JobName::value).stream(),
-            Stream.of(task.substring(TaskQueue.ITEM_PREFIX.length())))
+            Stream.of(task.substring(ItemId.ITEM_PREFIX.length())))
         : Stream.empty();
   }
 

@@ -5,10 +5,10 @@ import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.task.ItemId;
 import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.fleet.api.ApiError;
@@ -200,7 +200,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     Predicate<String> isRun = run -> ScheduleName.ofRun(run).filter(schedule::equals).isPresent();
     List<JobPlan> rules = events.plans(schedule);
     requireEnded(job -> isRun.test(job.value()));
-    List<String> prefixes = List.of(schedule + ".", TaskQueue.ITEM_PREFIX + schedule + ".");
+    List<String> prefixes = List.of(schedule + ".", ItemId.ITEM_PREFIX + schedule + ".");
     Found found =
         find(
             job -> isRun.test(job.value()),

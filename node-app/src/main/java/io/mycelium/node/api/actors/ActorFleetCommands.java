@@ -240,18 +240,13 @@ final class ActorFleetCommands implements FleetCommands {
         && asking.untilAnswered(TaskActor.KEY, task.id().value(), TaskCommand.Describe::new)
             instanceof TaskReply.Description known
         && known.body() instanceof NetworkTask.RunComponent stored
-        && isOnePreRelease(stored.range())) {
+        && TaskBodies.isOnePreRelease(stored.range())) {
       return submit(
           task.id(),
           new NetworkTask.RunComponent(asked.component(), stored.range(), asked.work()),
           cause);
     }
     return reply;
-  }
-
-  static boolean isOnePreRelease(VersionRange range) {
-    Version lower = range.lower();
-    return lower != null && !lower.isRelease() && lower.equals(range.upper());
   }
 
   private TaskReply submit(TaskId task, NetworkTask body, Cause cause) {

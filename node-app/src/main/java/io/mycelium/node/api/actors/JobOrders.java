@@ -96,7 +96,7 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs, Recipe
   private static JobPlan repeated(JobPlan asked, JobPlan stored) {
     NetworkTask.Need need = asked.template().loads().getFirst();
     VersionRange range = stored.template().loads().getFirst().range();
-    return need.range().equals(VersionRange.ANY) && ActorFleetCommands.isOnePreRelease(range)
+    return need.range().equals(VersionRange.ANY) && TaskBodies.isOnePreRelease(range)
         ? asked.with(new NetworkTask.RunComponent(need.component(), range, asked.template().work()))
         : asked;
   }

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
@@ -15,6 +16,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.routes.FleetFile.ServiceEntry;
+import io.mycelium.node.wiring.NodeContext;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -41,14 +43,18 @@ final class ServiceOrders {
   private final Function<String, KeyValueStore> locks;
   private final InstantSource clock;
 
-  ServiceOrders(KindPorts ports) {
-    this.asking = ports.asking();
+  ServiceOrders(
+      NodeContext context,
+      TaskBoard tasks,
+      RuleChecks checks,
+      IntFunction<Optional<String>> whyTaken) {
+    this.asking = new EntityClient(context.entities(), context.journal());
     this.services = new ServiceQueries(asking);
-    this.tasks = ports.tasks();
-    this.checks = ports.checks();
-    this.whyTaken = ports.whyTaken();
-    this.locks = who -> ports.context().store("host-names", who);
-    this.clock = ports.clock();
+    this.tasks = tasks;
+    this.checks = checks;
+    this.whyTaken = whyTaken;
+    this.locks = who -> context.store("host-names", who);
+    this.clock = HybridClock.of(context.system());
   }
 
   /** The rule of a request or a file; throws {@link IllegalArgumentException} if it is invalid. */

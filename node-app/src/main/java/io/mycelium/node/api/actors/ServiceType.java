@@ -36,7 +36,7 @@ final class ServiceType implements ResourceType {
   @Override
   public List<Route> start(KindPorts ports) {
     ports.waker().wakeAll(kind(), ServiceActor.TYPE);
-    ServiceOrders services = new ServiceOrders(ports);
+    ServiceOrders services = orders(ports);
     return List.of(
         Route.of(
             ServicesApi.ADD_SERVICE,
@@ -68,11 +68,15 @@ final class ServiceType implements ResourceType {
     return Optional.of(
         new ServiceSection(
             new ServiceQueries(ports.asking()),
-            new ServiceOrders(ports),
+            orders(ports),
             ports.checks(),
             request.fields(),
             request.services(),
             request.who()));
+  }
+
+  private static ServiceOrders orders(KindPorts ports) {
+    return new ServiceOrders(ports.context(), ports.tasks(), ports.checks(), ports.whyTaken());
   }
 
   private static ServiceName name(ApiRequest request) {

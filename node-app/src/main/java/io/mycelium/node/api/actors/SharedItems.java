@@ -5,8 +5,8 @@ import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.task.ItemId;
 import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.Work;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiError;
@@ -51,7 +51,7 @@ final class SharedItems {
     SharedTasks.Asker asker =
         new SharedTasks.Asker(
             new Principal(by.name(), Role.valueOf(by.role())),
-            SharedTasks.traceOf(TaskQueue.ITEM_PREFIX + name, by.trace()),
+            SharedTasks.traceOf(ItemId.ITEM_PREFIX + name, by.trace()),
             recipe,
             settings,
             job.plan().isErasable());

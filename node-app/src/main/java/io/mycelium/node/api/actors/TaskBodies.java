@@ -98,6 +98,11 @@ final class TaskBodies {
     }
   }
 
+  static boolean isOnePreRelease(VersionRange range) {
+    Version lower = range.lower();
+    return lower != null && !lower.isRelease() && lower.equals(range.upper());
+  }
+
   /** The same task for exactly one version of the component that runs its operation. */
   static NetworkTask withVersion(NetworkTask body, Version version) {
     VersionRange only = VersionRange.exactly(version);
