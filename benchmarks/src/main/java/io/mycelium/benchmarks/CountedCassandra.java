@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.net.URI;

@@ -2,9 +2,9 @@ package io.mycelium.simulation;
 
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
-import io.mycelium.actors.task.FleetView;
 import io.mycelium.machine.lease.WriteFence;
 import io.mycelium.persistence.AnsweringTime;
 import java.time.Duration;

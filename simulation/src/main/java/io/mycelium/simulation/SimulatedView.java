@@ -2,8 +2,8 @@ package io.mycelium.simulation;
 
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.fleet.Membership;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetViews;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -10,7 +10,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.SecurityApi.TokenFacts;
 import io.mycelium.machine.identity.FleetTokens;
-import io.mycelium.node.api.actors.TokenOrders;
+import io.mycelium.node.api.token.TokenOrders;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.KeptFiles;
-import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;

@@ -1,6 +1,6 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 

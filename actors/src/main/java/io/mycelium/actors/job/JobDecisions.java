@@ -1,8 +1,8 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Processors;
-import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.placement.Processors;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.StepId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

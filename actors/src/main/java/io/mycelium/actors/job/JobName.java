@@ -1,6 +1,6 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.ItemId;
+import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.api.TaskId;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -2,8 +2,8 @@ package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.step.Recipe;
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.distribution.Digest;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.body.NetworkTask;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;

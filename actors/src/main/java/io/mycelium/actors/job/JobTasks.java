@@ -1,10 +1,10 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.mycelium.actors.registry;
 
 import io.mycelium.actors.instance.Releases;
-import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.version.CompatibilityMatrix;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.DependencyResolver;

@@ -1,9 +1,9 @@
 package io.mycelium.actors.registry;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.Besides;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.release.PolicyCache;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetView.Besides;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.actors.version.CompatibilityMatrix;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.DependencyResolver;

@@ -2,13 +2,13 @@ package io.mycelium.actors.resident;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Placement;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.actors.task.Withdrawal;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EntityType;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.ReconcilingEntity;
-import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskCauses;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;

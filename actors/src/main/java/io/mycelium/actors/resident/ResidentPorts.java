@@ -1,7 +1,7 @@
 package io.mycelium.actors.resident;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;

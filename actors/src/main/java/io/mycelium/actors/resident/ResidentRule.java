@@ -1,9 +1,9 @@
 package io.mycelium.actors.resident;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Scheduling;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Scheduling;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;

@@ -1,7 +1,7 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import java.util.List;
 import java.util.Locale;

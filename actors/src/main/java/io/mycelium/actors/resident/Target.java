@@ -1,10 +1,10 @@
 package io.mycelium.actors.resident;
 
 import io.mycelium.actors.capability.CapabilityBoard;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.NetworkTask.Need;
-import io.mycelium.actors.task.Placement;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.task.body.NetworkTask.Need;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;

@@ -2,9 +2,9 @@ package io.mycelium.actors.role;
 
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.fleet.PromotionSettings;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.CardCapacity;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;

@@ -1,8 +1,8 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.placement.FleetView.ReleaseView;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.Target;
-import io.mycelium.actors.task.FleetView.ReleaseView;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.placement.FleetView.ReleaseView;
 import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.actors.service.Revisions.Proven;
-import io.mycelium.actors.task.FleetView.ReleaseView;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import java.util.List;

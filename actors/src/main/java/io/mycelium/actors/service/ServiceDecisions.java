@@ -1,7 +1,7 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.actors.service.Replica.Stage;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Digest;
 import java.nio.charset.StandardCharsets;

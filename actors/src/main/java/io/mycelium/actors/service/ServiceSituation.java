@@ -1,10 +1,10 @@
 package io.mycelium.actors.service;
 
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.service.Rejections.Rejection;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;

@@ -1,6 +1,6 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.task.FleetView.NodeFacts;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.api.NodeId;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.mycelium.actors.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;

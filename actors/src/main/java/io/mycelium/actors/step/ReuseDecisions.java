@@ -1,9 +1,9 @@
 package io.mycelium.actors.step;
 
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.StepId;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.StepId;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;

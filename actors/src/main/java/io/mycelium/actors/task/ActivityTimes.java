@@ -1,6 +1,9 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.TaskActivity.Kind;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,6 +4,8 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.FailureCode;

@@ -1,5 +1,7 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import java.util.List;
 import java.util.function.BiFunction;

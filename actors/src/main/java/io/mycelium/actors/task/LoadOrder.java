@@ -1,8 +1,10 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.task.FleetView.Besides;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
-import io.mycelium.actors.task.NetworkTask.Need;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.Besides;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
+import io.mycelium.actors.placement.FleetViews;
+import io.mycelium.actors.task.body.NetworkTask.Need;
 import io.mycelium.api.ComponentId;
 import java.util.Comparator;
 import java.util.List;

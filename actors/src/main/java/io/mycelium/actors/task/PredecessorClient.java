@@ -1,6 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.ListedFiles;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
 import java.util.HashMap;
 import java.util.Map;

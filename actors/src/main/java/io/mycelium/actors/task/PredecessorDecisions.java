@@ -1,6 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureCode;

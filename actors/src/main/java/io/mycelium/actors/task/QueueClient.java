@@ -2,7 +2,12 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetViews;
+import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.placement.PromisedRoom;
 import io.mycelium.actors.task.TaskDecisions.Submission;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;

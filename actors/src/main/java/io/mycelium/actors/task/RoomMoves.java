@@ -2,8 +2,12 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.RunnerReport;
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.actors.task.PromisedRoom.Amount;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
+import io.mycelium.actors.placement.NodeRoom;
+import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.placement.PromisedRoom.Amount;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.Comparator;

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;

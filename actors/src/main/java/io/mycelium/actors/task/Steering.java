@@ -1,5 +1,7 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.util.List;

@@ -3,6 +3,9 @@ package io.mycelium.actors.task;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.FailureCode;

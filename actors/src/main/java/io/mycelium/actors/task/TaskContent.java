@@ -3,6 +3,8 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.List;

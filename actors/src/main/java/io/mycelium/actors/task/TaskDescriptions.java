@@ -1,7 +1,10 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.TaskReply.Description;
 import io.mycelium.actors.task.TaskReply.Phase;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Instant;

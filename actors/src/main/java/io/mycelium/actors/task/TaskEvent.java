@@ -8,6 +8,7 @@ import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;

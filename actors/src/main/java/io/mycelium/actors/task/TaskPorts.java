@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.placement.FleetViews;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,7 +1,11 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.PromisedRoom;
 import io.mycelium.actors.queue.Reservations;
+import io.mycelium.actors.task.body.ItemId;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;

@@ -1,6 +1,9 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;

@@ -12,16 +12,17 @@
  * io.mycelium.actors.task.TaskQueue} of the node that hosts its entity. An attempt whose node was
  * stopped on purpose does not count. A failed or cancelled task can be {@code Retried}.
  *
- * <p>{@link io.mycelium.actors.task.Scheduling} options make a task wait for a time or for other
- * tasks, repeat a failed operation, and set its place in the queue.
+ * <p>{@link io.mycelium.actors.task.body.Scheduling} options make a task wait for a time or for
+ * other tasks, repeat a failed operation, and set its place in the queue.
  *
  * <p>Without failures, a task stores four events in three writes: {@code Submitted} with {@code
  * Placed}, {@code Running} once every lease is granted and before the runner is started, and the
  * outcome. Preparation, progress and log lines stay in memory.
  *
- * <p>{@link io.mycelium.actors.task.TaskDecisions} and {@link io.mycelium.actors.task.Placement}
- * decide, as pure functions; {@link io.mycelium.actors.task.TaskActor} persists events, sends
- * requests and resumes open work after a recovery.
+ * <p>{@link io.mycelium.actors.task.TaskDecisions} and {@link
+ * io.mycelium.actors.placement.Placement} decide, as pure functions; {@link
+ * io.mycelium.actors.task.TaskActor} persists events, sends requests and resumes open work after a
+ * recovery.
  */
 @NullMarked
 package io.mycelium.actors.task;

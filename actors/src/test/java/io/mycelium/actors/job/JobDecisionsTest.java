@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.Scheduling;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Scheduling;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.distribution.Digest;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;

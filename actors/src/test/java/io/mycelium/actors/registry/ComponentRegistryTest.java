@@ -4,7 +4,7 @@ import static io.mycelium.actors.registry.Published.HELLO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.Releases;
-import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;

@@ -15,7 +15,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
-import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;

@@ -1,10 +1,10 @@
 package io.mycelium.actors.resident;
 
 import io.mycelium.actors.node.NodeKind;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;

@@ -6,11 +6,11 @@ import static io.mycelium.actors.resident.Residents.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.service.ServiceEvent.Failed;
 import io.mycelium.actors.service.ServiceEvent.Stopping;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;

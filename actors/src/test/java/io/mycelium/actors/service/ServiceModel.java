@@ -6,14 +6,14 @@ import static io.mycelium.actors.resident.Residents.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.Residents;
 import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.service.Replica.Stage;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;

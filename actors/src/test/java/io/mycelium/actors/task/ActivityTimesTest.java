@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskActivity.Kind;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;

@@ -6,7 +6,10 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.TASK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.task.TaskDecisions.Submission;
+import io.mycelium.actors.task.body.Work;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,8 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskDecisions.Submission;
 import io.mycelium.api.ComponentId;
 import java.util.List;

@@ -8,6 +8,8 @@ import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

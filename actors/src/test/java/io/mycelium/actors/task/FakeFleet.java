@@ -1,5 +1,7 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.file.StoredFile;
 import java.util.List;

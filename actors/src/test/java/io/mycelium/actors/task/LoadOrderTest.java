@@ -2,7 +2,8 @@ package io.mycelium.actors.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.task.FleetView.Besides;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.Besides;
 import io.mycelium.api.ComponentId;
 import java.util.List;
 import java.util.Map;

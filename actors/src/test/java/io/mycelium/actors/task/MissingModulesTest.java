@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.capability.MissingModules;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.actors.resident.Residents;
 import io.mycelium.actors.resident.Target;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import java.util.List;

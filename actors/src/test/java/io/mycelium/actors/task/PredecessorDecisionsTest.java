@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.runtime.exec.KilledMarker;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.task.TaskQueue.Demand;
 import io.mycelium.actors.task.TaskQueue.PoolId;
+import io.mycelium.actors.task.body.ItemId;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import java.util.List;

@@ -7,7 +7,9 @@ import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.task.FleetView.Besides;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.Besides;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.util.List;

@@ -21,7 +21,9 @@ import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskReply.Phase;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -49,8 +51,7 @@ class TaskActorTest {
   private final AtomicLong nanos = new AtomicLong();
   private final FakeFleet fleet = new FakeFleet(fleetOf(3));
   private final TestProbe<RunnerCommand> runner = ACTORS.createTestProbe(RunnerCommand.class);
-  private final TestProbe<ClusterSharding.ShardCommand> shard =
-      ACTORS.createTestProbe(ClusterSharding.ShardCommand.class);
+  private final TestProbe<ClusterSharding.ShardCommand> shard = ACTORS.createTestProbe();
   private final List<String> recovering = new CopyOnWriteArrayList<>();
   private final TaskPorts ports =
       new TaskPorts(
@@ -101,8 +102,7 @@ class TaskActorTest {
   }
 
   private Lease placedLease(long attempt) {
-    TaskState.Attempting current = (TaskState.Attempting) task.getState().state();
-    return lease(attempt, current.node(), SEARCH);
+    return lease(attempt, ((TaskState.Attempting) task.getState().state()).node(), SEARCH);
   }
 
   private RunnerCommand.Start start() {

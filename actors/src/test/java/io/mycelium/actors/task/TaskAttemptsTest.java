@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskDecisions.Submission;
 import java.util.List;
 import org.junit.jupiter.api.Test;

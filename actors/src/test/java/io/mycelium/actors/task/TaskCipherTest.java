@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskReply.Content;
 import io.mycelium.actors.task.TaskReply.Description;
+import io.mycelium.actors.task.body.NetworkTask;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;

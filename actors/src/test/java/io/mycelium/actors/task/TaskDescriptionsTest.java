@@ -3,8 +3,9 @@ package io.mycelium.actors.task;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.actors.task.Placement.NotHere;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
+import io.mycelium.actors.placement.Placement.NotHere;
 import io.mycelium.api.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -7,6 +7,8 @@ import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.time.Instant;

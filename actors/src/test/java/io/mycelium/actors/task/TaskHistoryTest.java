@@ -10,6 +10,7 @@ import static io.mycelium.actors.task.Tasks.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskDecisions.Submission;
 import java.time.Duration;
 import java.util.ArrayList;

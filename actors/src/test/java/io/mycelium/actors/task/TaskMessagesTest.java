@@ -11,6 +11,7 @@ import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Lane;
 import java.util.List;

@@ -5,6 +5,9 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.TASK;
 
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.placement.FleetView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,11 +6,15 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.node.NodeKind;
-import io.mycelium.actors.task.FleetView.Besides;
-import io.mycelium.actors.task.FleetView.Capacity;
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
-import io.mycelium.actors.task.FleetView.ReleaseView;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetView.Besides;
+import io.mycelium.actors.placement.FleetView.Capacity;
+import io.mycelium.actors.placement.FleetView.NodeFacts;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
+import io.mycelium.actors.placement.FleetView.ReleaseView;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Scheduling;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -30,23 +34,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Samples for the tests of tasks. */
-final class Tasks {
-  static final TaskId TASK = new TaskId("t-1");
-  static final ComponentId SEARCH = new ComponentId("text-search");
-  static final ComponentId WITHDRAWN = new ComponentId("withdrawn");
-  static final ComponentId UNREAD = new ComponentId("unread");
-  static final ComponentId KEEPER = new ComponentId("keeps-data");
-  static final Version ONE = Version.parse("1.0.0");
+public final class Tasks {
+  public static final TaskId TASK = new TaskId("t-1");
+  public static final ComponentId SEARCH = new ComponentId("text-search");
+  public static final ComponentId WITHDRAWN = new ComponentId("withdrawn");
+  public static final ComponentId UNREAD = new ComponentId("unread");
+  public static final ComponentId KEEPER = new ComponentId("keeps-data");
+  public static final Version ONE = Version.parse("1.0.0");
   static final Cause CAUSE = Cause.of("ada", "submit");
-  static final long GIB = 1L << 30;
+  public static final long GIB = 1L << 30;
 
   private Tasks() {}
 
-  static NodeId node(int number) {
+  public static NodeId node(int number) {
     return new NodeId("%064x".formatted(number));
   }
 
-  static Work work(String operation) {
+  public static Work work(String operation) {
     return new Work(
         operation,
         new byte[] {1, 2, 3},
@@ -55,24 +59,24 @@ final class Tasks {
         Duration.ofMinutes(1));
   }
 
-  static Work demanding(Work.Requirements requirements) {
+  public static Work demanding(Work.Requirements requirements) {
     return new Work(
         "search", new byte[0], requirements, new Work.OnCutOff.Stop(), Duration.ofMinutes(1));
   }
 
-  static NetworkTask search() {
+  public static NetworkTask search() {
     return search(work("search"));
   }
 
-  static NetworkTask search(Work work) {
+  public static NetworkTask search(Work work) {
     return new NetworkTask.RunComponent(SEARCH, VersionRange.parse("^1.0.0"), work);
   }
 
-  static NetworkTask machine() {
+  public static NetworkTask machine() {
     return new NetworkTask.HostVirtualMachine(VersionRange.ANY, VersionRange.ANY, work("start"));
   }
 
-  static NodeFacts facts(NodeId node) {
+  public static NodeFacts facts(NodeId node) {
     return new NodeFacts(
         node,
         1,
@@ -88,17 +92,17 @@ final class Tasks {
     return new ReleaseFacts(component, ONE, rootOf(component), 1_000, GIB / 8);
   }
 
-  static Digest rootOf(ComponentId component) {
+  public static Digest rootOf(ComponentId component) {
     return Digest.of(component.value().getBytes(StandardCharsets.UTF_8));
   }
 
   /** A fleet of these nodes that has released these components in version 1.0.0. */
-  static FleetView fleet(List<NodeFacts> nodes, ComponentId... released) {
+  public static FleetView fleet(List<NodeFacts> nodes, ComponentId... released) {
     return fleet(nodes, Map.of(), released);
   }
 
   /** The same, where some components need others. */
-  static FleetView fleet(
+  public static FleetView fleet(
       List<NodeFacts> nodes, Map<ComponentId, Besides> besides, ComponentId... released) {
     Set<ComponentId> known = Set.of(released);
     return new FleetView(
@@ -147,7 +151,7 @@ final class Tasks {
         });
   }
 
-  static FleetView fleetOf(int nodes) {
+  public static FleetView fleetOf(int nodes) {
     return fleet(
         IntStream.rangeClosed(1, nodes).mapToObj(number -> facts(node(number))).toList(), SEARCH);
   }
@@ -165,7 +169,7 @@ final class Tasks {
   static final TaskFile LOG = new TaskFile("log", 1, Digest.of(new byte[] {2}));
   static final AttemptFiles FILES = new AttemptFiles(List.of(BOOK), LOG);
 
-  static NetworkTask reading(TaskFile... files) {
+  public static NetworkTask reading(TaskFile... files) {
     return search(
         new Work(
             "search",

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.TaskDecisions.Submission;
+import io.mycelium.actors.task.body.NetworkTask;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.mycelium.audit.option;
 
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.Version;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.mycelium.audit.option;
 
 import io.mycelium.actors.capability.Labels;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.Scheduling;
-import io.mycelium.actors.task.Work;
-import io.mycelium.actors.task.Work.OnCutOff;
+import io.mycelium.actors.task.body.Scheduling;
+import io.mycelium.actors.task.body.Work;
+import io.mycelium.actors.task.body.Work.OnCutOff;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.OptionType.AnyPeriod;

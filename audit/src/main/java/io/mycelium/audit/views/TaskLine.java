@@ -1,10 +1,10 @@
 package io.mycelium.audit.views;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.audit.saved.SavedInput;
 import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.persistence.JournalReader;

@@ -8,7 +8,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskWarnings;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.Json;

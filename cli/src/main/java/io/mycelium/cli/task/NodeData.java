@@ -1,8 +1,8 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.Display;

@@ -1,7 +1,7 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.cli.client.SecondsConverter;

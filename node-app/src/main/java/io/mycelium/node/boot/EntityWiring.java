@@ -23,7 +23,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.machine.identity.FleetCertificates;
-import io.mycelium.node.api.actors.FollowedJobs;
+import io.mycelium.node.api.job.FollowedJobs;
 import io.mycelium.node.erasure.StoredTaskKeys;
 import io.mycelium.node.file.ViewsWithFiles;
 import io.mycelium.node.release.JournalStatements;

@@ -2,7 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.file.FileHandover;
 import io.mycelium.actors.agent.peer.BundleHandover;
-import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;

@@ -20,7 +20,7 @@ import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.machine.settings.ProblemTimes;
-import io.mycelium.node.api.actors.EntityChecks;
+import io.mycelium.node.api.problem.EntityChecks;
 import io.mycelium.node.context.ReservedPorts;
 import io.mycelium.node.gateway.KnownRoster;
 import io.mycelium.node.outage.WriteProbe;

@@ -8,7 +8,7 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.node.api.actors.LiveFleetFile;
+import io.mycelium.node.api.live.LiveFleetFile;
 import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.node.wiring.NodeContext;

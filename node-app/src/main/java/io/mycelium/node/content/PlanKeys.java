@@ -3,7 +3,7 @@ package io.mycelium.node.content;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.routes.JobsApi;

@@ -9,7 +9,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.StoredFile;
-import io.mycelium.node.api.actors.RetryFiles;
+import io.mycelium.node.api.job.RetryFiles;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;

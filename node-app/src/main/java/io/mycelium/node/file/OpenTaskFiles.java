@@ -6,7 +6,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;

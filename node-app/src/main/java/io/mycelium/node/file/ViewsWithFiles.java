@@ -1,7 +1,7 @@
 package io.mycelium.node.file;
 
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetViews;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.StoredFile;

@@ -2,10 +2,10 @@ package io.mycelium.node.gateway;
 
 import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.fleet.RoleReply;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.role.RoleNeeds;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.NodeCard;
-import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.mycelium.node.problem;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.task.StepId;
+import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ProblemCode;

@@ -6,7 +6,7 @@ import io.mycelium.audit.replay.Sboms;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
-import io.mycelium.node.api.actors.BundleOrders;
+import io.mycelium.node.api.bundle.BundleOrders;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.mycelium.node.release;
 
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.fleet.PromotionSettings;
+import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.role.RoleNeeds;
 import io.mycelium.actors.role.RoleReporter;
-import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.operator.WardenException;

@@ -5,7 +5,7 @@ import io.mycelium.actors.agent.memory.MemoryReading.SlotMemory;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.node.api.PolicyGate;
-import io.mycelium.node.api.actors.PolicyFacts;
+import io.mycelium.node.api.task.PolicyFacts;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.HashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.PolicyGate;
-import io.mycelium.node.api.actors.PolicyFacts;
+import io.mycelium.node.api.task.PolicyFacts;
 import java.util.Optional;
 
 /** Asks the security policy, if one is set, before any code of a component runs. */

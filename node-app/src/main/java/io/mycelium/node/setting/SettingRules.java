@@ -1,6 +1,6 @@
 package io.mycelium.node.setting;
 
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.distribution.extension.Setting;
 import io.mycelium.fleet.api.NodeNames;

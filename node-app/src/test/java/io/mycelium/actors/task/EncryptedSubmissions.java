@@ -1,6 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import java.util.Optional;
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.Selector;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;

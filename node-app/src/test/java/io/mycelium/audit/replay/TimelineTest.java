@@ -14,7 +14,7 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListQuery;
-import io.mycelium.node.api.actors.Timeline;
+import io.mycelium.node.api.view.Timeline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

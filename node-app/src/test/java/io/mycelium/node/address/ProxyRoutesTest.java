@@ -10,7 +10,7 @@ import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.actors.service.ServiceReply.Status;
 import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.actors.service.ServiceRule;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;

@@ -3,10 +3,10 @@ package io.mycelium.node.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;

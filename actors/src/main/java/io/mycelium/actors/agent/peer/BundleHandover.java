@@ -1,7 +1,7 @@
 package io.mycelium.actors.agent.peer;
 
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.spore.NodeCard;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import java.util.Comparator;

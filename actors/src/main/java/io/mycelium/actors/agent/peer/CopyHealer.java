@@ -2,8 +2,8 @@ package io.mycelium.actors.agent.peer;
 
 import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.PreheatReply;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.spore.NodeCard;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;

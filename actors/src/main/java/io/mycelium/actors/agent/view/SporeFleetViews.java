@@ -1,13 +1,13 @@
 package io.mycelium.actors.agent.view;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.CardCapacity;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeView;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import java.time.Duration;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.PreheatReply;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.spore.CardCodec;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardVersion;
 import io.mycelium.actors.spore.Cards;
 import io.mycelium.actors.spore.NodeCard;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;

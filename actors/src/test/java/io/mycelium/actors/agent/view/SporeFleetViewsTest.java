@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.actors.event.RecordingEntities;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
 import io.mycelium.actors.release.PolicyCache;
@@ -12,8 +14,6 @@ import io.mycelium.actors.spore.Cards;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeBoards;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.SigningKey;

@@ -2,10 +2,10 @@ package io.mycelium.node.api.drain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.service.ServiceName;
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
-import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.fleet.api.ApiException;

@@ -1,6 +1,6 @@
 package io.mycelium.node.api.drain;
 
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ListQuery;

@@ -3,7 +3,7 @@ package io.mycelium.node.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;

@@ -3,7 +3,7 @@ package io.mycelium.node.api.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.task.FleetView.ReleaseFacts;
+import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;

@@ -1,0 +1,142 @@
+package io.mycelium.actors.task.body;
+
+import io.mycelium.actors.capability.Cpus;
+import io.mycelium.actors.capability.Labels;
+import io.mycelium.actors.event.Added;
+import io.mycelium.api.TaskId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored options that say when, where and how often a task runs. {@code TaskOptionTable}
+ * declares them.
+ *
+ * @param retries how often a failed operation is repeated
+ * @param priority higher ones leave a queue first
+ * @param at the earliest start; null for now
+ * @param after the predecessors, which must succeed first; sorted, each once
+ * @param milliCpus the thousandths of processors that an attempt reserves on its node
+ * @param where the {@link Labels} that the node must have
+ * @param batch in the template of a job, how many items share a task; a task that has it is such a
+ *     batch; null for none
+ * @param afterJob the job that must succeed first; null for none
+ * @param reuse true in a request or a job's template whose tasks have a {@link StepId}; else null
+ */
+public record Scheduling(
+    int retries,
+    int priority,
+    @Nullable Instant at,
+    List<TaskId> after,
+    int milliCpus,
+    List<String> where,
+    @Added @Nullable Integer batch,
+    @Added @Nullable String afterJob,
+    @Added @Nullable Boolean reuse) {
+  /** The highest priority; its negative is the lowest. */
+  public static final int MAX_PRIORITY = 100;
+
+  /** The most predecessors. */
+  public static final int MAX_AFTER = 100;
+
+  /** The most items of a batch. */
+  public static final int MAX_BATCH = 500;
+
+  /** No option is set. */
+  public static final Scheduling NONE = new Scheduling(0, 0, null, List.of(), 0, List.of());
+
+  /** Sorts the lists, and refuses those that are too long. */
+  public Scheduling {
+    after = List.copyOf(new TreeSet<>(after));
+    where = Labels.checked(where);
+    if (after.size() > MAX_AFTER) {
+      throw new IllegalArgumentException(
+          "option after names %d tasks, the limit is %d; collect their outputs in several steps"
+              .formatted(after.size(), MAX_AFTER));
+    }
+    if (afterJob != null && after.contains(predecessor(afterJob))) {
+      throw new IllegalArgumentException(
+          "option after names %s, which stands for the job of after-job; leave it out"
+              .formatted(predecessor(afterJob)));
+    }
+    if (reuse != null && (at != null || !after.isEmpty() || afterJob != null || batch != null)) {
+      throw new IllegalArgumentException(
+          "option reuse goes with none of at, after, after-job and batch; leave one out, or write the steps as a pipeline");
+    }
+  }
+
+  /** Options without a job to wait for, and without reuse. */
+  public Scheduling(
+      int retries,
+      int priority,
+      @Nullable Instant at,
+      List<TaskId> after,
+      int milliCpus,
+      List<String> where,
+      @Nullable Integer batch) {
+    this(retries, priority, at, after, milliCpus, where, batch, null, null);
+  }
+
+  /** Options without batches. */
+  public Scheduling(
+      int retries,
+      int priority,
+      @Nullable Instant at,
+      List<TaskId> after,
+      int milliCpus,
+      List<String> where) {
+    this(retries, priority, at, after, milliCpus, where, null);
+  }
+
+  private static TaskId predecessor(String job) {
+    return new TaskId(ItemId.ITEM_PREFIX + job);
+  }
+
+  /** The tasks that must succeed first, and then the job as {@code job.NAME}. */
+  public List<TaskId> predecessors() {
+    return afterJob == null
+        ? after
+        : Stream.concat(after.stream(), Stream.of(predecessor(afterJob))).toList();
+  }
+
+  /** The options of an item's own task. */
+  public Scheduling unbatched() {
+    return new Scheduling(retries, priority, at, after, milliCpus, where, null, afterJob, null);
+  }
+
+  /** The same options for a task that is not repeated after a failure. */
+  public Scheduling withoutRetries() {
+    return new Scheduling(0, priority, at, after, milliCpus, where, batch, afterJob, reuse);
+  }
+
+  /** Whether the task waits for a time or for other tasks. */
+  public boolean defersStart() {
+    return at != null || !predecessors().isEmpty();
+  }
+
+  /** The same options for a task that waits neither for a time nor for other tasks. */
+  public Scheduling immediate() {
+    return new Scheduling(retries, priority, null, List.of(), milliCpus, where, batch, null, reuse);
+  }
+
+  /** The options that are set, as a submission has them. Stored body digests depend on it. */
+  public Map<String, String> options() {
+    Map<String, String> set = new TreeMap<>();
+    set.put("retries", retries == 0 ? "" : Integer.toString(retries));
+    set.put("priority", priority == 0 ? "" : Integer.toString(priority));
+    set.put("at", at == null ? "" : at.toString());
+    set.put("after", after.stream().map(TaskId::value).collect(Collectors.joining(",")));
+    set.put("cpus", milliCpus == 0 ? "" : Cpus.text(milliCpus));
+    set.put("where", String.join(",", where));
+    set.put("batch", batch == null ? "" : batch.toString());
+    set.put("after-job", afterJob == null ? "" : afterJob);
+    set.put("reuse", reuse == null ? "" : reuse.toString());
+    set.values().removeIf(String::isEmpty);
+    return set;
+  }
+}

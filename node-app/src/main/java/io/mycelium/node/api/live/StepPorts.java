@@ -1,0 +1,391 @@
+package io.mycelium.node.api.live;
+
+import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.instance.ListedFiles;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.placement.Processors;
+import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.step.StepLogActor;
+import io.mycelium.actors.step.StepLogCommand;
+import io.mycelium.actors.step.StepsRecorded;
+import io.mycelium.actors.step.StoredTask;
+import io.mycelium.actors.task.SharedWaits;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.actors.task.body.StepId;
+import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.FileNames;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.Steps;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.extension.Step;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.InlineFiles;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.StepsApi;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.job.FollowedJobs;
+import io.mycelium.node.api.job.Launches;
+import io.mycelium.node.api.job.StepAdmission;
+import io.mycelium.node.api.reuse.RunRecords;
+import io.mycelium.node.api.reuse.SharedTasks;
+import io.mycelium.node.api.task.StoredTasks;
+import io.mycelium.node.api.task.WaitingTasks;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+
+/** Serves {@link Steps} to the components on this member, and their routes. */
+public final class StepPorts {
+  private static final int AT_ONCE = 8;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  private final KindPorts ports;
+  private final SharedTasks shared;
+  private final FleetFiles files;
+  private final StepAdmission admission;
+  private final RunRecords records;
+  private final SharedWaits waits = new SharedWaits();
+
+  /** Starts the region of the runs' records. */
+  public StepPorts(KindPorts ports) {
+    Launches launches = ports.jobs().launches();
+    this.ports = ports;
+    this.shared = launches.shared();
+    this.files = launches.admission().files();
+    this.admission = new StepAdmission(ports.context(), launches);
+    this.records = new RunRecords(ports.context().journal(), new WaitingTasks(ports.asking()));
+    ports
+        .regions()
+        .spread(
+            StepLogActor.KEY,
+            new StepLogCommand.Stop(),
+            (id, shard) -> StepLogActor.create(id, ports.clock(), shard));
+  }
+
+  /** The routes that show the steps of runs. */
+  public List<Route> routes() {
+    return List.of(
+        Route.of(StepsApi.LIST_STEPS, request -> records.steps(new TaskId(request.path("task")))),
+        Route.of(
+            StepsApi.LIST_STEP_ITEMS,
+            request ->
+                records.items(
+                    new TaskId(request.path("task")),
+                    request.path("step"),
+                    request.query("state", ""),
+                    request.number("cursor", 0))));
+  }
+
+  /** The port of a component on a node. */
+  public Steps of(ComponentId component, NodeId node) {
+    return new Port(component, node);
+  }
+
+  /** Keeps a component's interrupt away from the node's connections and files. */
+  private <T> T call(Supplier<T> work) {
+    try {
+      return CompletableFuture.supplyAsync(work, ports.context().blocking()).join();
+    } catch (CompletionException e) {
+      String message = String.valueOf(e.getCause() == null ? e : e.getCause().getMessage());
+      throw switch (e.getCause()) {
+        case null -> e;
+        case ApiException refusal when Launches.refused(refusal).hasEnded() ->
+            new IllegalArgumentException(message);
+        case FileStoreException failure
+            when failure.reason() != FileStoreException.Reason.UNAVAILABLE ->
+            new IllegalArgumentException(message);
+        case ApiException _,
+            FileStoreException _,
+            UnavailableException _,
+            JournalUnavailableException _,
+            UncheckedIOException _ ->
+            new UncheckedIOException(message, new IOException(message));
+        case IllegalArgumentException _ -> new IllegalArgumentException(message);
+        default -> new IllegalStateException(message, e.getCause());
+      };
+    }
+  }
+
+  /** The first statuses, as many as fit into an answer, and at least one. */
+  private static List<Steps.Status> bounded(List<Steps.Status> all) {
+    int count = 0;
+    for (long size = 0; count < all.size(); count++) {
+      size += all.get(count).outputs().size() + 2L;
+      if (count > 0 && size > Steps.MAX_PER_CALL) {
+        break;
+      }
+    }
+    return List.copyOf(all.subList(0, count));
+  }
+
+  private static Steps.Status status(Launch launch, String task, boolean own, List<Entry> outputs) {
+    Steps.State state =
+        switch (launch.status()) {
+          case DELAYED -> Steps.State.NEW;
+          case OPEN -> Steps.State.OPEN;
+          case SUCCEEDED -> Steps.State.SUCCEEDED;
+          case FAILED -> Steps.State.FAILED;
+        };
+    return new Steps.Status(state, task, own, launch.reason(), outputs);
+  }
+
+  private final class Port implements Steps {
+    private final ComponentId component;
+    private final NodeId node;
+
+    Port(ComponentId component, NodeId node) {
+      this.component = component;
+      this.node = node;
+    }
+
+    private StepAdmission.Run known(TaskId id) {
+      return new StoredTasks(ports.context().journal())
+          .find(id)
+          .filter(task -> task.first().body().loads().getFirst().component().equals(component))
+          .map(task -> new StepAdmission.Run(id, task))
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "%s does not run the task %s".formatted(component, id)));
+    }
+
+    private <T> T within(TaskId id, Function<StepAdmission.Run, T> work) {
+      return call(
+          () -> {
+            StepAdmission.Run run = known(id);
+            if (!(run.task().state() instanceof TaskState.Running running)
+                || !running.node().equals(node)) {
+              throw new IllegalStateException("task %s has no attempt on this node".formatted(id));
+            }
+            return work.apply(run);
+          });
+    }
+
+    @Override
+    public List<Entry> inputs(TaskId run) {
+      return within(
+          run, is -> ListedFiles.entries(is.task().state().order().body().work().files()));
+    }
+
+    @Override
+    public byte[] read(TaskId run, Entry list) {
+      return within(
+          run,
+          _ ->
+              FileLists.encode(
+                  FileLists.expand(
+                      List.of(list.named("./list-1")),
+                      is -> files.read(TaskFile.of(is).content()))));
+    }
+
+    @Override
+    public Entry write(TaskId run, byte[] list) {
+      return within(
+          run,
+          _ -> {
+            FileNames.check(FileLists.decode(list).stream().map(Entry::name).toList());
+            files.write(List.of(list));
+            return TaskFile.of("", InlineFiles.identify(list)).entry();
+          });
+    }
+
+    @Override
+    public Resolved resolve(TaskId run, Step step) {
+      return within(
+          run,
+          is -> {
+            StepAdmission.Admitted admitted = admission.admit(is, asRecorded(is, step), false);
+            Recipe recipe = admitted.asker().recipe();
+            long places = Processors.places(recipe.task(admitted.work()), ports.regions().view());
+            return new Resolved(
+                recipe.version().toString(),
+                recipe.content().hex(),
+                recipe.settings().hex(),
+                admitted.whyNotReused(),
+                Math.clamp(
+                    Processors.ITEMS_EACH * places, JobPlan.MIN_WIDTH, JobsApi.MAX_PARALLEL));
+          });
+    }
+
+    private Step asRecorded(StepAdmission.Run run, Step step) {
+      String versions =
+          records.read(
+              run.id(),
+              steps ->
+                  steps.steps().stream()
+                      .filter(
+                          is ->
+                              steps.request().equals(run.trace()) && is.name().equals(step.name()))
+                      .map(is -> is.release().substring(is.release().indexOf('@') + 1))
+                      .findFirst()
+                      .orElse(step.versions()));
+      return new Step(
+          step.name(),
+          step.component(),
+          versions,
+          step.operation(),
+          step.arguments(),
+          step.options(),
+          step.reuse());
+    }
+
+    @Override
+    public List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun) {
+      return within(
+          run,
+          is -> {
+            StepAdmission.Admitted admitted = admission.admit(is, step, !dryRun);
+            boolean submits =
+                !dryRun && is.task().state() instanceof TaskState.Running now && !now.cancelling();
+            return bounded(
+                items.stream()
+                    .gather(
+                        Gatherers.mapConcurrent(
+                            AT_ONCE, item -> start(run, step, admitted, item, submits)))
+                    .toList());
+          });
+    }
+
+    private Status start(
+        TaskId run, Step step, StepAdmission.Admitted admitted, Item item, boolean submits) {
+      Work work = admitted.work().withFiles(ListedFiles.files(item.files()));
+      Digest key = admitted.key(step, item.name(), work, run);
+      SharedTasks.Found found;
+      try {
+        found =
+            submits
+                ? shared.obtain(admitted.asker(), key, work, run)
+                : shared.allowed(admitted.asker(), key, work);
+      } catch (ApiException e) {
+        return status(Launches.refused(e), "", false, List.of());
+      }
+      StoredTask task = found.events();
+      List<Entry> outputs = List.of();
+      if (task != null && task.hasSucceeded()) {
+        byte[] result = task.isErasable() ? shared.describe(found.task()).result() : task.result();
+        if (result == null) {
+          return status(Launch.delayed("the earlier task is erased"), "", false, outputs);
+        }
+        outputs =
+            new ArrayList<>(
+                ListedFiles.entries(FollowedJobs.passedOn(task.outputs(), result, files)));
+        if (step.options().containsKey(StepAdmission.STDOUT)
+            && StoredTask.printed(task.outputs(), result).isEmpty()) {
+          files.write(List.of(result));
+          outputs.add(StoredTask.asFile(result).entry().named("./stdout"));
+        }
+      }
+      return status(found.launch(), found.task().value(), found.isOwn(), outputs);
+    }
+
+    private List<TaskFile> outputs(TaskReply.Description task) {
+      return task.result() == null
+          ? List.of()
+          : FollowedJobs.passedOn(task.outputs(), task.result(), files);
+    }
+
+    @Override
+    public List<Status> await(TaskId run, List<String> tasks, Duration atMost) {
+      List<CompletableFuture<TaskReply>> ends =
+          tasks.stream()
+              .map(TaskId::new)
+              .filter(StepId::isOne)
+              .map(task -> waits.endOf(task, ports.context().entities()))
+              .toList();
+      CompletableFuture.anyOf(ends.toArray(CompletableFuture[]::new))
+          .handle((_, _) -> true)
+          .completeOnTimeout(
+              false, Math.min(atMost.toMillis(), MAX_WAIT.toMillis()), TimeUnit.MILLISECONDS)
+          .join();
+      List<TaskReply.Description> ended =
+          ends.stream()
+              .filter(end -> end.state() == Future.State.SUCCESS)
+              .map(CompletableFuture::resultNow)
+              .filter(reply -> reply instanceof TaskReply.Description task && task.hasEnded())
+              .map(TaskReply.Description.class::cast)
+              .toList();
+      return ended.isEmpty() ? List.of() : within(run, is -> statuses(is, ended));
+    }
+
+    /** The run knows which of these tasks are its own. */
+    private List<Status> statuses(StepAdmission.Run run, List<TaskReply.Description> ended) {
+      ended.stream()
+          .map(task -> task.body().loads().getFirst().component())
+          .distinct()
+          .forEach(used -> admission.require(run, used));
+      return bounded(
+          ended.stream()
+              .gather(
+                  Gatherers.mapConcurrent(
+                      AT_ONCE,
+                      task ->
+                          status(
+                              task.content() == null || task.result() != null
+                                  ? Launch.of(task)
+                                  : Launch.failed("see its task"),
+                              task.task().value(),
+                              false,
+                              ListedFiles.entries(outputs(task)))))
+              .toList());
+    }
+
+    @Override
+    public void record(TaskId run, long attempt, List<Progress> steps) {
+      var _ =
+          within(
+              run,
+              is -> {
+                if (attempt != is.task().state().attempt()) {
+                  throw new IllegalStateException(
+                      "attempt %d of %s is over".formatted(attempt, run));
+                }
+                StepsRecorded event =
+                    new StepsRecorded(
+                        attempt, is.trace(), steps.stream().map(StepsRecorded.Step::of).toList());
+                Cause cause = new Cause("component:" + component, "record-steps", run, is.trace());
+                return ports
+                    .asking()
+                    .<StepLogCommand, StepLogActor.Stored>untilAnswered(
+                        StepLogActor.KEY,
+                        run.value(),
+                        replyTo -> new StepLogCommand.Append(event, cause, replyTo));
+              });
+    }
+
+    @Override
+    public void cancel(TaskId id, List<String> tasks) {
+      var _ =
+          call(
+              () -> {
+                StepAdmission.Run run = known(id);
+                if (run.task().state() instanceof TaskState.Ended
+                    || (run.task().state() instanceof TaskState.Running now && now.cancelling())) {
+                  tasks.forEach(
+                      task -> shared.cancel(new TaskId(task), run.principal(), run.trace()));
+                }
+                return run;
+              });
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.mycelium.node.api.task;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.step.StoredTask;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.body.StepId;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.node.api.entity.EntityClient;
+import io.mycelium.persistence.JournalReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/** Reads tasks from the journal, without starting their entities. Calls block. */
+public record StoredTasks(JournalReader journal) {
+  /** The task; empty if it is absent or archived. */
+  public Optional<StoredTask> find(TaskId task) {
+    List<Envelope> events = new ArrayList<>();
+    return EntityClient.reading(
+        () -> {
+          journal.forEach(entityOf(task), 1, row -> events.add(row.envelope()));
+          return StoredTask.of(events);
+        });
+  }
+
+  public boolean isArchived(TaskId task) {
+    return EntityClient.reading(() -> journal.stub(entityOf(task))).isPresent();
+  }
+
+  private static String entityOf(TaskId task) {
+    return PersistenceId.of(TaskActor.KEY.name(), task.value()).id();
+  }
+
+  /** The latest task with a key, or else the id of the first. */
+  public TaskId latest(Digest key) {
+    for (int number = 1; ; number++) {
+      TaskId next = StepId.of(key, number + 1);
+      if (find(next).isEmpty() && !isArchived(next)) {
+        return StepId.of(key, number);
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.mycelium.node.api.task;
+
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.version.ComponentVersionRegistry;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.node.api.PolicyGate;
+import io.mycelium.node.api.ResidentOrder;
+import io.mycelium.node.api.entity.EntityClient;
+import io.mycelium.node.api.entity.KnownLog;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Asks the security policy, if one is set, before a task is submitted, retried or made resident.
+ */
+public record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient asking) {
+
+  public Optional<Outcome> refusal(TaskId task, NetworkTask body, Principal who) {
+    return ask(task.value(), () -> Optional.of(body), who);
+  }
+
+  public Optional<Outcome> refusalOfRetry(TaskId task, Principal who) {
+    return ask(
+        task.value(),
+        () ->
+            asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new)
+                    instanceof TaskReply.Description known
+                ? Optional.of(known.body())
+                : Optional.empty(),
+        who);
+  }
+
+  public Optional<Outcome> refusal(ResidentOrder order, Principal who) {
+    return ask(
+        "resident." + order.name(), () -> Optional.of(TaskBodies.ofResident(order.task())), who);
+  }
+
+  private Optional<Outcome> ask(String id, Supplier<Optional<NetworkTask>> task, Principal who) {
+    try {
+      return gate.version() == 0
+          ? Optional.empty()
+          : task.get()
+              .map(this::withKnownReleases)
+              .flatMap(body -> gate.denial(facts.ofTask(id, body, who.name(), who.role().name())))
+              .map(why -> new Outcome.Refused(Outcome.Reason.FORBIDDEN, why));
+    } catch (UnavailableException e) {
+      return Optional.of(
+          new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** Catches up with the release log if needed: another node may just have published a release. */
+  private NetworkTask withKnownReleases(NetworkTask body) {
+    if (body.loads().stream().anyMatch(need -> facts.releases(need).findAny().isEmpty())) {
+      var _ = KnownLog.await(facts.registry(), asking);
+    }
+    return body instanceof NetworkTask.RunComponent(var component, var range, var work)
+        ? new NetworkTask.RunComponent(
+            component,
+            ComponentVersionRegistry.of(facts.registry().log()).rangeForTask(component, range),
+            work)
+        : body;
+  }
+}

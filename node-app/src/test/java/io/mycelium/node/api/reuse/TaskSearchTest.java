@@ -1,0 +1,139 @@
+package io.mycelium.node.api.reuse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.step.Recipe;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.StepId;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.audit.proof.H2Log;
+import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.BundleWriter;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.release.AppendResult;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.NamePattern;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.TrustView;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.node.api.task.TaskBodies;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TaskSearchTest {
+  private static final ComponentId COUNT = new ComponentId("count");
+  private static final Version VERSION = Version.parse("1.0.0");
+  private static final Digest KEY = Envelope.GENESIS;
+  private static final NetworkTask BODY =
+      TaskBodies.of(TaskTemplate.of("count", "main").submission("books"));
+  private static final SharedTasks.Asker JOB =
+      new SharedTasks.Asker(
+          new Principal("ada", Role.OPERATOR),
+          "job.books",
+          new Recipe(COUNT, VERSION, KEY, KEY, List.of(), false),
+          new TreeMap<>(),
+          false);
+
+  @Test
+  void ownSuccess_whoseOutputsAreBack_countsOnlyOnceItsRepetitionHasEnded(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      TaskSearch search =
+          new TaskSearch(
+              new NoEntities(), h2.store().reader(), published(bundles), _ -> Optional.empty());
+      TaskId first = start(log, 1);
+      write(log, first, new TaskEvent.Succeeded(1, new byte[0]));
+      TaskId second = start(log, 2);
+
+      assertThat(search.find(JOB, KEY, BODY.work()).task()).isEqualTo(second);
+      write(log, second, new TaskEvent.Cancelled(1, "no"));
+      assertThat(search.find(JOB, KEY, BODY.work()).task()).isEqualTo(first);
+    }
+  }
+
+  private static TaskId start(SignedLog log, int number) {
+    TaskId task = StepId.of(KEY, number);
+    NodeId node = new NodeId("a".repeat(64));
+    write(
+        log,
+        task,
+        new TaskEvent.Submitted(
+            task, BODY, KEY, new Cause(JOB.who().name(), StepId.COMMAND, null, JOB.trace())),
+        new TaskEvent.Placed(1, node, 1, List.of()),
+        new TaskEvent.Running(1, List.of(new Lease(task, 1, node, COUNT, VERSION, 1, 1, 1))));
+    return task;
+  }
+
+  private static void write(SignedLog log, TaskId task, TaskEvent... events) {
+    log.write("Task|" + task, TaskActor.EVENTS, List.of(events));
+  }
+
+  private static ComponentRegistry published(Path folder) throws IOException {
+    SigningKey key = SigningKey.generate(new SecureRandom());
+    Path bundle = folder.resolve("count.bundle");
+    BundleWriter.write(
+        Declaration.of(COUNT, VERSION, "count.Count", "count"),
+        Map.of("a.jar", Files.writeString(folder.resolve("a.jar"), "count")),
+        key,
+        bundle);
+    SigningKey root = SigningKey.generate(new SecureRandom());
+    ReleaseLog log = ReleaseLog.rootedIn(root.publicKeys());
+    try (BundleReader reader = BundleReader.open(bundle)) {
+      TrustView trust = TrustView.of(NamePattern.ALL, key.publicKeys());
+      for (ReleaseStatement statement :
+          List.of(
+              new ReleaseStatement.Delegate(NamePattern.ALL, key.publicKeys()),
+              ReleaseStatement.Publish.of(
+                  ComponentSignatureVerifier.verify(reader.envelope(), trust)))) {
+        SigningKey signer = statement instanceof ReleaseStatement.Delegate ? root : key;
+        SignedStatement signed = SignedStatement.sign(statement, log.firstKey().id(), signer);
+        log = ((AppendResult.Appended) log.append(signed)).log();
+      }
+    }
+    return new ComponentRegistry(log);
+  }
+
+  private static final class NoEntities implements Entities {
+    @Override
+    public <M> void tell(EntityTypeKey<M> key, String id, M message) {
+      throw new AssertionError("a search starts no entity: " + id);
+    }
+
+    @Override
+    public <M, R> CompletionStage<R> ask(
+        EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
+      throw new AssertionError("a search starts no entity: " + id);
+    }
+  }
+}
