@@ -6,6 +6,10 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.task.body.BodyDigest;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Backoff;
@@ -133,7 +137,7 @@ final class TaskDecisions {
   static Placement placement(TaskState.Waiting waiting, FleetView view) {
     TaskState.Order order = waiting.order();
     TaskState.NodeStart stopped = waiting.losses().stopped();
-    FleetView live = stopped == null ? view : view.without(stopped);
+    FleetView live = stopped == null ? view : view.without(stopped.node(), stopped.incarnation());
     return Steering.firstEligible(order, order.preferred(), live)
         .map(Placement.class::cast)
         .orElseGet(() -> Placement.of(order.task(), order.body(), live, waiting.losses().on()));
@@ -233,7 +237,7 @@ final class TaskDecisions {
   /** Removes the attempt's ended incarnation from the view, which may still have its card. */
   private static FleetView withoutItsNode(TaskState state, FleetView view) {
     return state instanceof TaskState.Attempting current
-        ? view.without(new TaskState.NodeStart(current.node(), current.incarnation()))
+        ? view.without(current.node(), current.incarnation())
         : view;
   }
 

@@ -1,5 +1,7 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
 import io.mycelium.api.NodeId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ final class TaskMoves {
       return List.of();
     }
     TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true, true);
-    FleetView others = view.without(new TaskState.NodeStart(from, current.incarnation()));
+    FleetView others = view.without(from, current.incarnation());
     if (!(state.after(moved) instanceof TaskState.Waiting waiting)
         || !(TaskDecisions.placement(waiting, others.with(FleetView.Load.NONE))
             instanceof Placement.Here next)

@@ -5,6 +5,10 @@ import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.body.ItemId;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Scheduling;
+import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -76,7 +80,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     Lane lane() {
       String id = StepId.isOne(task) ? StepId.PREFIX : task.value();
       return new Lane(
-          cause.principal(), TaskQueue.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
+          cause.principal(), ItemId.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
     }
 
     private Order retried(Cause by) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.task.TaskQueue.Demand;
 import io.mycelium.actors.task.TaskQueue.PoolId;
+import io.mycelium.actors.task.body.ItemId;
+import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import java.util.List;
@@ -49,8 +51,8 @@ final class QueueCountsTest {
 
   @Test
   void items_getAQuarterOfTheInput_butTheFirstMayBeLarger() {
-    TaskId first = new TaskId(TaskQueue.ITEM_PREFIX + "a.1");
-    TaskId second = new TaskId(TaskQueue.ITEM_PREFIX + "a.2");
+    TaskId first = new TaskId(ItemId.ITEM_PREFIX + "a.1");
+    TaskId second = new TaskId(ItemId.ITEM_PREFIX + "a.2");
     assertThat(queue.refusal(first, Lane.NONE, 300, false)).isEmpty();
 
     waits(first, 60, "priority=0");
