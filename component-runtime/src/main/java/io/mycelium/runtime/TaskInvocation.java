@@ -47,6 +47,11 @@ public record TaskInvocation(
     /** The node's disk has no room for what the attempt writes; its failure follows. */
     default void outOfRoom() {}
 
+    /** Empty if the attempt must end with this JVM. */
+    default Optional<Adoptable> adoptable() {
+      return Optional.empty();
+    }
+
     /** Whether the attempt is an item of a batch, so that {@link #next} may name another. */
     default boolean isBatched() {
       return false;

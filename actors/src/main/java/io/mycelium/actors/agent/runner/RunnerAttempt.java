@@ -32,6 +32,8 @@ final class RunnerAttempt {
   private boolean queued;
   private boolean givenBack;
   private @Nullable Health health;
+  private @Nullable String token;
+  private boolean tokenSent;
   private Duration stopping = Duration.ZERO;
   private Duration ended = Duration.ZERO;
   private @Nullable RunnerReport outcome;
@@ -117,6 +119,16 @@ final class RunnerAttempt {
     report();
   }
 
+  void declared(String adoptableBy) {
+    token = adoptableBy;
+    progressChanged = true;
+  }
+
+  /** Whether the attempt has a token that no report has named, so that nobody can adopt it. */
+  boolean hasUnsentToken() {
+    return token != null && !tokenSent;
+  }
+
   void status(String json) {
     status = json;
     progressChanged = true;
@@ -138,6 +150,8 @@ final class RunnerAttempt {
 
   /** Records the outcome, after sending the pending progress and log lines. */
   void end(RunnerReport how) {
+    // A task that has not heard the token yet need not store it.
+    token = null;
     report();
     outcome =
         givenBack ? new RunnerReport.Cancelled(how.task(), how.attempt(), how.files(), true) : how;
@@ -160,6 +174,7 @@ final class RunnerAttempt {
   private RunnerReport progress() {
     LeaseHolder holder = lease.holder();
     long bytes = running.awaitedBytes();
+    tokenSent = token != null;
     return new RunnerReport.Progress(
         holder.task(),
         holder.attempt(),
@@ -168,6 +183,7 @@ final class RunnerAttempt {
         status,
         queued || bytes > 0,
         health,
-        bytes);
+        bytes,
+        token);
   }
 }

@@ -1,15 +1,19 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,26 @@ public interface SlotTasks {
   Running run(Call call, Listener listener);
 
   /**
+   * The token of an attempt that an earlier incarnation has left, until it is resumed or dropped.
+   */
+  default Optional<String> found(LeaseHolder attempt) {
+    return Optional.empty();
+  }
+
+  /**
+   * Kills a {@linkplain #found found} attempt, or drops the stored outcome of one that has ended.
+   */
+  default void forget(LeaseHolder attempt) {}
+
+  /**
+   * Allows an attempt's program to outlive this incarnation.
+   *
+   * @param milliCpus the processors that it has reserved
+   * @param continuation how long it runs on when the node is cut off
+   */
+  record Adoption(AdoptionTerms terms, int milliCpus, Duration continuation) {}
+
+  /**
    * One attempt to run.
    *
    * @param files its input files
@@ -34,6 +58,7 @@ public interface SlotTasks {
    * @param standing whether a service or resident owns its task
    * @param lane whose turn it takes if it has to wait on the node
    * @param batch whether its input is a batch of a job's items
+   * @param adoption null if it ends with this incarnation
    */
   record Call(
       LeaseHolder holder,
@@ -45,7 +70,25 @@ public interface SlotTasks {
       boolean erasable,
       boolean standing,
       Lane lane,
-      boolean batch) {
+      boolean batch,
+      @Nullable Adoption adoption) {
+
+    /** An attempt that ends with this incarnation. */
+    public Call(
+        LeaseHolder holder,
+        String operation,
+        byte[] input,
+        List<TaskFile> files,
+        @Nullable Path folder,
+        int priority,
+        boolean erasable,
+        boolean standing,
+        Lane lane,
+        boolean batch) {
+      this(
+          holder, operation, input, files, folder, priority, erasable, standing, lane, batch, null);
+    }
+
     /** An attempt of an unknown submitter. */
     public Call(
         LeaseHolder holder,
@@ -67,7 +110,31 @@ public interface SlotTasks {
     /** This call with its private folder. */
     public Call in(Path root) {
       return new Call(
-          holder, operation, input, files, root, priority, erasable, standing, lane, batch);
+          holder, operation, input, files, root, priority, erasable, standing, lane, batch,
+          adoption);
+    }
+
+    /** Whether it resumes a {@linkplain SlotTasks#found found} attempt, and must start nothing. */
+    public boolean resumes() {
+      return adoption != null && adoption.terms().resume() != null;
+    }
+
+    static Call of(RunnerCommand.Start start) {
+      AdoptionTerms terms = start.adoption();
+      return new Call(
+          start.lease().holder(),
+          start.operation(),
+          start.input(),
+          start.files(),
+          null,
+          start.priority(),
+          start.erasable(),
+          start.standing(),
+          start.lane(),
+          start.batch(),
+          terms == null
+              ? null
+              : new Adoption(terms, start.milliCpus(), Duration.ofMillis(start.continueMs())));
     }
   }
 
@@ -106,6 +173,17 @@ public interface SlotTasks {
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}
+
+    /** See {@link TaskInvocation.Listener#adoptable}. */
+    default Optional<Adoptable> adoptable() {
+      return Optional.empty();
+    }
+
+    /** See {@link Adoptable#declared}. */
+    default void declared(String token) {}
+
+    /** See {@link Adoptable#lost}. */
+    default void lost() {}
 
     /** See {@link TaskInvocation.Listener#isBatched}. */
     default boolean isBatched() {

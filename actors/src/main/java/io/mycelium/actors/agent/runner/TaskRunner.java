@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -103,6 +104,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     record Checked(Health health) implements Say {}
 
     record Line(String text) implements Say {}
+
+    record Declared(String token) implements Say {}
 
     record End(RunnerReport report) implements Say {}
   }
@@ -224,6 +227,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       start.replyTo().tell(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
       return;
     }
+    String resumed = start.adoption() == null ? null : start.adoption().resume();
+    if (resumed != null && !slot.found(holder).equals(Optional.of(resumed))) {
+      start.replyTo().tell(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
+      return;
+    }
     live.keySet().stream()
         .filter(other -> other.task().equals(holder.task()) && other.attempt() < holder.attempt())
         .toList()
@@ -231,7 +239,12 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     RunnerAttempt attempt = new RunnerAttempt(start);
     live.put(holder, attempt);
     begun(holder);
-    if (start.milliCpus() == 0) {
+    if (resumed != null) {
+      // The node has reserved its processors since it found the attempt.
+      attempt.declared(resumed);
+      run(start);
+      attempt.report();
+    } else if (start.milliCpus() == 0) {
       runOrDefer(start, attempt);
     } else {
       ActorRef<Message> self = getContext().getSelf();
@@ -275,20 +288,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     Objects.requireNonNull(live.get(holder)).queued(false);
     continuing.add(start.lease(), Duration.ofMillis(start.continueMs()));
     Objects.requireNonNull(live.get(holder))
-        .runs(
-            slot.run(
-                new SlotTasks.Call(
-                    holder,
-                    start.operation(),
-                    start.input(),
-                    start.files(),
-                    null,
-                    start.priority(),
-                    start.erasable(),
-                    start.standing(),
-                    start.lane(),
-                    start.batch()),
-                new Relay(getContext().getSelf(), holder)));
+        .runs(slot.run(SlotTasks.Call.of(start), new Relay(getContext().getSelf(), holder)));
   }
 
   private void begun(LeaseHolder holder) {
@@ -324,7 +324,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private void cancel(LeaseHolder holder) {
     RunnerAttempt attempt = live.get(holder);
-    if (attempt != null) {
+    if (attempt == null) {
+      slot.forget(holder);
+    } else {
       continuing.remove(attempt.lease());
       attempt.cancel();
       if (deferred.containsKey(holder) || claiming.contains(holder)) {
@@ -335,6 +337,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private void onWatch(LeaseHolder holder, ActorRef<RunnerReport> replyTo) {
     RunnerAttempt attempt = find(holder);
+    if (attempt == null && slot.found(holder).isPresent()) {
+      // Its offer is on the way, and NotRunning would end the task's wait for it.
+      return;
+    }
     if (attempt == null) {
       if (newest.getOrDefault(holder.task(), 0L) <= holder.attempt()) {
         // The task gives this attempt up, so a late Start must not run it.
@@ -358,6 +364,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
       case Say.Status(String json) -> attempt.status(json);
       case Say.Checked(Health health) -> attempt.health(health);
+      case Say.Declared(String token) -> attempt.declared(token);
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed
@@ -369,6 +376,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
         }
         continuing.remove(attempt.lease());
         cpus.release(attempt);
+        if (attempt.hasUnsentToken()) {
+          slot.forget(holder);
+        }
         attempt.end(report);
         live.remove(holder);
         ended.put(holder, attempt);
@@ -395,6 +405,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     private final LeaseHolder holder;
     private @Nullable AttemptFiles files;
     private volatile boolean outOfRoom;
+    private volatile boolean lost;
     private volatile FailureCode code = FailureCode.OPERATION_FAILED;
 
     Relay(ActorRef<Message> runner, LeaseHolder holder) {
@@ -410,6 +421,16 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     @Override
     public void outOfRoom() {
       outOfRoom = true;
+    }
+
+    @Override
+    public void declared(String token) {
+      say(new Say.Declared(token));
+    }
+
+    @Override
+    public void lost() {
+      lost = true;
     }
 
     @Override
@@ -444,6 +465,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
     @Override
     public void failed(String reason) {
+      if (lost) {
+        say(new Say.End(new RunnerReport.NotRunning(holder.task(), holder.attempt())));
+        return;
+      }
       String core = FailureCode.markOf(reason).isPresent() ? null : code.text();
       say(
           new Say.End(

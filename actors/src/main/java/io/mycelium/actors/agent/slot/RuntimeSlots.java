@@ -21,6 +21,7 @@ import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
@@ -366,6 +367,11 @@ public final class RuntimeSlots implements Slots {
             @Override
             public void outOfRoom() {
               listener.outOfRoom();
+            }
+
+            @Override
+            public Optional<Adoptable> adoptable() {
+              return listener.adoptable();
             }
 
             @Override

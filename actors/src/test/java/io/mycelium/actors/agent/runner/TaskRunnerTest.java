@@ -3,7 +3,9 @@ package io.mycelium.actors.agent.runner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -375,6 +378,54 @@ class TaskRunnerTest {
     assertThat(slot.started).hasValue(1);
   }
 
+  @Test
+  void foundAttempt_isNotDenied_andResumesOnlyByItsToken_withoutANewClaim() {
+    slot.found.put(new LeaseHolder(TASK, 1), "right");
+    runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
+    runner.tell(resume("wrong"));
+    holder.expectMessage(new RunnerReport.NotRunning(TASK, 1));
+    assertThat(slot.started).hasValue(0);
+
+    runner.tell(resume("right"));
+    RunnerReport.Progress first = holder.expectMessageClass(RunnerReport.Progress.class);
+    assertThat(first.token()).isEqualTo("right");
+    assertThat(first.queued()).isFalse();
+
+    slot.listener(1).lost();
+    slot.listener(1).failed("it is gone");
+    holder.expectMessage(new RunnerReport.NotRunning(TASK, 1));
+    failures.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  void foundAttempt_thatIsCancelled_isNeverStarted() {
+    slot.found.put(new LeaseHolder(TASK, 1), "right");
+    runner.tell(new RunnerCommand.Cancel(TASK, 1));
+    runner.tell(resume("right"));
+
+    holder.expectMessage(new RunnerReport.NotRunning(TASK, 1));
+    assertThat(slot.started).hasValue(0);
+  }
+
+  private RunnerCommand resume(String token) {
+    return new RunnerCommand.Start(
+        lease(1, GENERATION, INCARNATION),
+        List.of(),
+        "op",
+        new byte[0],
+        holder.ref(),
+        0,
+        List.of(),
+        1_000,
+        0,
+        0,
+        false,
+        false,
+        Lane.NONE,
+        false,
+        new AdoptionTerms(null, token));
+  }
+
   private void startReserving(long attempt) {
     Lease lease = lease(attempt, GENERATION, INCARNATION);
     runner.tell(
@@ -426,6 +477,17 @@ class TaskRunnerTest {
     final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
     final Map<Long, CompletableFuture<Boolean>> cancelled = new ConcurrentHashMap<>();
     final AtomicInteger started = new AtomicInteger();
+    final Map<LeaseHolder, String> found = new ConcurrentHashMap<>();
+
+    @Override
+    public Optional<String> found(LeaseHolder attempt) {
+      return Optional.ofNullable(found.get(attempt));
+    }
+
+    @Override
+    public void forget(LeaseHolder attempt) {
+      found.remove(attempt);
+    }
 
     @Override
     public Running run(Call call, Listener listener) {
