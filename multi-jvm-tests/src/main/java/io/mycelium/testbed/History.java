@@ -92,7 +92,8 @@ public final class History {
         task.attempt = attempt;
         task.open = true;
       }
-      case "task.running", "task.rebound" -> {
+      case "task.adoptable", "task.paused" -> requireCurrent(event, task);
+      case "task.running", "task.rebound", "task.adopted" -> {
         requireCurrent(event, task);
         for (JsonNode lease : event.fields().path("leases")) {
           if (!granted.contains(key(lease))) {

@@ -42,6 +42,7 @@ import io.mycelium.actors.schedule.SchedulePorts;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.task.AdoptionPorts;
 import io.mycelium.actors.task.AwaitedJobs;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
@@ -60,6 +61,7 @@ import io.mycelium.node.gateway.WorkerAgent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -139,7 +141,12 @@ final class EntityTypes {
                 WorkerAgent.withRunner(
                     granted, process.gateway.placeholder(), process.gateway.board),
             TaskKeys.NONE,
-            AwaitedJobs.NONE);
+            AwaitedJobs.NONE,
+            new AdoptionPorts(
+                () -> true,
+                Optional::empty,
+                () -> Duration.ofNanos(process.nanos()),
+                process.world.turnover::hasDeparted));
     add(
         TaskActor.KEY,
         new TaskCommand.Stop(),

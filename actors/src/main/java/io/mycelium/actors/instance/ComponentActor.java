@@ -253,7 +253,8 @@ public final class ComponentActor
       return keepEarly(draft.state(), acquire);
     }
     LeaseRequest request =
-        new LeaseRequest(acquire.range(), asked, acquire.incarnation(), acquire.suspicion());
+        new LeaseRequest(
+            acquire.range(), asked, acquire.incarnation(), acquire.suspicion(), acquire.adopted());
     if (ports.releases().awaits(id.component(), wake)
         && LeaseDecisions.heldAlready(draft, request).isEmpty()) {
       early.keep(acquire, "waiting for the update rules");

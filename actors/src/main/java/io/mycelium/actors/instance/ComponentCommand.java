@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.Version;
@@ -21,6 +22,8 @@ public sealed interface ComponentCommand extends WireMessage
    * @param incarnation the incarnation of the node that the task was placed on
    * @param suspicion why the attempt is suspected of crashing its node, in which case it gets a
    *     slot in the process tier if possible; empty if it is not
+   * @param adopted the version of a paused attempt, which gets that one whatever the update rules
+   *     choose, and also on a drained node; null for any other attempt
    */
   record Acquire(
       VersionRange range,
@@ -28,11 +31,23 @@ public sealed interface ComponentCommand extends WireMessage
       long incarnation,
       String suspicion,
       Cause cause,
-      ActorRef<LeaseReply> replyTo)
+      ActorRef<LeaseReply> replyTo,
+      @Added @Nullable Version adopted)
       implements Request {
     /** A node of an earlier build sends no suspicion. */
     public Acquire {
       suspicion = Objects.requireNonNullElse(suspicion, "");
+    }
+
+    /** The request of an attempt that is not paused. */
+    public Acquire(
+        VersionRange range,
+        LeaseHolder holder,
+        long incarnation,
+        String suspicion,
+        Cause cause,
+        ActorRef<LeaseReply> replyTo) {
+      this(range, holder, incarnation, suspicion, cause, replyTo, null);
     }
   }
 

@@ -62,8 +62,25 @@ final class LeaseDecisions {
     LoadDecisions.withdraw(draft, id.component(), releases);
     supersede(draft, request.holder());
     return heldAlready(draft, request)
+        .or(
+            () ->
+                Optional.ofNullable(request.adopted())
+                    .map(version -> adopted(draft, request, version, nowEpochMs)))
         .or(() -> refusedByDrain(draft.state(), request.holder()))
         .orElseGet(() -> chosen(draft, request, nowEpochMs));
+  }
+
+  private LeaseVerdict adopted(
+      PendingEvents draft, LeaseRequest request, Version version, long nowEpochMs) {
+    Release release = releases.exactly(id.component(), version).orElse(null);
+    if (release == null) {
+      return new LeaseVerdict.Refuse(
+          "%s %s is not known here yet: try again".formatted(id.component(), version), true);
+    }
+    return release.yanked()
+        ? new LeaseVerdict.Refuse(
+            "%s %s is %s".formatted(id.component(), version, release.withdrawal()), false)
+        : taken(draft, request, new Releases.Choice.Take(release, "adopted", true), nowEpochMs);
   }
 
   private LeaseVerdict chosen(PendingEvents draft, LeaseRequest request, long nowEpochMs) {

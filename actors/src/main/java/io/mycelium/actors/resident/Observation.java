@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param health null if the attempt has reported none
  * @param since when the attempt was first seen in this phase and health, by the monotonic clock
  * @param ran for an attempt that is no longer healthy, how long it was seen so
+ * @param paused whether the attempt waits for its adoption
  */
 public record Observation(
     Phase phase,
@@ -18,7 +19,8 @@ public record Observation(
     String detail,
     @Nullable Health health,
     Duration since,
-    Duration ran) {
+    Duration ran,
+    boolean paused) {
   /** The longest detail, in characters; the task has all of it. */
   static final int MAX_DETAIL_LENGTH = 300;
 
@@ -30,7 +32,12 @@ public record Observation(
       Phase phase, long attempt, String text, @Nullable Health health, Duration now) {
     String line = text.lines().findFirst().orElse("");
     String detail = line.substring(0, Math.min(line.length(), MAX_DETAIL_LENGTH));
-    return new Observation(phase, attempt, detail, health, now, Duration.ZERO);
+    return new Observation(phase, attempt, detail, health, now, Duration.ZERO, false);
+  }
+
+  /** The same answer of an attempt that waits for its adoption. */
+  public Observation asPaused() {
+    return new Observation(phase, attempt, detail, null, since, ran, true);
   }
 
   /** The observation after a further answer. An end is final. */
@@ -38,7 +45,7 @@ public record Observation(
     if (hasEnded()) {
       return this;
     }
-    boolean same = phase == next.phase && attempt == next.attempt;
+    boolean same = phase == next.phase && attempt == next.attempt && paused == next.paused;
     // A task that has just recovered has not heard from its node yet.
     Health known = same && next.health == null ? health : next.health;
     Observation changed =
@@ -48,20 +55,21 @@ public record Observation(
             next.detail,
             known,
             next.since,
-            isHealthy() ? next.since.minus(since) : ran);
+            isHealthy() ? next.since.minus(since) : ran,
+            next.paused);
     return same && changed.isHealthy() == isHealthy()
-        ? new Observation(phase, attempt, next.detail, known, since, ran)
+        ? new Observation(phase, attempt, next.detail, known, since, ran, paused)
         : changed;
   }
 
-  /** Whether an attempt runs, healthy or not. */
+  /** Whether an attempt runs or is paused, healthy or not. */
   public boolean isRunning() {
     return phase == Phase.RUNNING;
   }
 
   /** Whether an attempt runs, and passes its health check if it has one. */
   public boolean isHealthy() {
-    return isRunning() && (health == null || health.healthy());
+    return isRunning() && !paused && (health == null || health.healthy());
   }
 
   /** Whether the task has been healthy for {@link #STEADY_AFTER}. */

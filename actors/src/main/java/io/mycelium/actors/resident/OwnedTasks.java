@@ -133,7 +133,8 @@ public final class OwnedTasks {
                 .map(Placement.NotHere::reason)
                 .findFirst()
                 .orElse(is.detail());
-        observe(task, Observation.of(is.phase(), is.attempt(), detail, is.health(), now));
+        Observation seen = Observation.of(is.phase(), is.attempt(), detail, is.health(), now);
+        observe(task, is.awaitsAdoption() ? seen.asPaused() : seen);
       }
       // Either the submission, or the cancellation of a task that has ended.
       case TaskReply.Refused is ->

@@ -95,7 +95,10 @@ final class ResidentDecisions {
         run.stage() == Stage.ENDED || situation.of(run).filter(is -> !is.isHealthy()).isPresent();
     return switch (situation.targets().get(node)) {
       // Only a task that is down: a node that has just joined has not heard all cards yet.
-      case null -> Optional.of("the node has left the fleet").filter(_ -> isDown);
+      case null ->
+          isDown && !situation.awaitsReturn(node, run)
+              ? Optional.of("the node has left the fleet")
+              : Optional.empty();
       case Target.Unselected() ->
           Optional.of("the rule, on %s, no longer selects the node".formatted(rule.selector()));
       case Target.Skipped(String reason) -> Optional.of(reason);
@@ -132,7 +135,10 @@ final class ResidentDecisions {
   private void updateBatch() {
     long left =
         rule.batchSize()
-            - state.runs().values().stream().filter(run -> !situation.isSteady(run)).count();
+            - state.runs().entrySet().stream()
+                .filter(run -> !situation.isSteady(run.getValue()))
+                .filter(run -> !situation.awaitsReturn(run.getKey(), run.getValue()))
+                .count();
     if (left < Math.min(rule.batchSize(), MAX_EVENTS)) {
       return;
     }

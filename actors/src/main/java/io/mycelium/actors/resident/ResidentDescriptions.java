@@ -73,6 +73,9 @@ final class ResidentDescriptions {
     if (run.stage() == Stage.STOPPING) {
       status = update.isPresent() ? Status.UPDATING : Status.STOPPING;
       reason = "waits for its task to end";
+    } else if (situation.awaitsReturn(node, run)) {
+      status = Status.WAITING;
+      reason = "its task is paused until the node returns";
     } else if (run.failures() > 0 && !situation.isSteady(run)) {
       status = Status.FAILING;
       reason =

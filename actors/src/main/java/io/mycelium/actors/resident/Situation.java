@@ -31,6 +31,11 @@ record Situation(
     return run.stage() == Stage.STARTED && of(run).filter(Observation::isHealthy).isPresent();
   }
 
+  /** Whether the task is paused on a node that has not returned. */
+  boolean awaitsReturn(NodeId node, Run run) {
+    return !targets.containsKey(node) && of(run).filter(Observation::paused).isPresent();
+  }
+
   boolean isSteady(Run run) {
     return isRunning(run) && of(run).filter(seen -> seen.isSteady(now)).isPresent();
   }

@@ -24,7 +24,7 @@ public record Replica(
 
   /** The stages of a replica, in their order. */
   public enum Stage {
-    /** Submitted, or about to be. */
+    /** Submitted or about to be, or not healthy again after a pause. */
     STARTING,
     /** An endpoint. */
     HEALTHY,
@@ -36,6 +36,10 @@ public record Replica(
 
   /** A replica that has stopped or is stopping, and whether that is its own fault. */
   public record Stopped(Replica replica, boolean failed) {}
+
+  boolean wasHealthy() {
+    return attempt > 0;
+  }
 
   Replica healthy(long nowAttempt, int nowPort, long nowSerial) {
     return new Replica(

@@ -22,7 +22,10 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
   Optional<ServiceEvent> next(Replica replica) {
     Optional<Observation> seen = situation.of(replica);
     return switch (replica.stage()) {
-      case STARTING -> unwanted(replica).or(() -> seen.flatMap(is -> starting(replica, is)));
+      case STARTING ->
+          replica.wasHealthy() && !state.removing()
+              ? seen.flatMap(answer -> paused(replica, answer))
+              : unwanted(replica).or(() -> seen.flatMap(answer -> starting(replica, answer)));
       case HEALTHY -> seen.flatMap(is -> healthy(replica, is));
       case DRAINING -> draining(replica);
       case STOPPING ->
@@ -55,7 +58,7 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
     if (!seen.hasLasted(ROOM_LIMIT, situation.times().now())) {
       return Optional.empty();
     }
-    if (seen.isRunning() && health == null) {
+    if (seen.isRunning() && !seen.paused() && health == null) {
       return fail(
           replica, "the operation has no port in this version; declare a health check for it");
     }
@@ -85,7 +88,30 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
     if (!seen.isRunning() || seen.attempt() != replica.attempt()) {
       return lost(replica, "its attempt was lost");
     }
+    if (seen.paused()) {
+      return state.revisions().isProven(replica.revision())
+          ? Optional.of(new ServiceEvent.Paused(replica.task()))
+          : lost(replica, "its node was lost");
+    }
     return seen.isHealthy() ? Optional.empty() : fail(replica, seen.problem());
+  }
+
+  /** A paused replica stays until others serve in its place, since no node may have room. */
+  private Optional<ServiceEvent> paused(Replica replica, Observation seen) {
+    if (!seen.isRunning() || seen.attempt() != replica.attempt()) {
+      return healthy(replica, seen);
+    }
+    if (state.in(Replica.Stage.HEALTHY).stream().filter(situation::isReachable).count()
+        >= state.wanted()) {
+      return stop(replica, "it was replaced while its attempt was paused");
+    }
+    if (seen.health() != null && seen.isHealthy()) {
+      return Optional.of(
+          new ServiceEvent.Healthy(replica.task(), seen.attempt(), seen.health().port()));
+    }
+    return !seen.paused() && seen.hasLasted(LOAD_LIMIT, situation.times().now())
+        ? fail(replica, "it is not healthy after its pause: " + seen.problem())
+        : Optional.empty();
   }
 
   private Optional<ServiceEvent> draining(Replica replica) {
@@ -93,7 +119,7 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
         is -> is.serial() >= replica.serial() && !is.inUse().contains(replica.task()))) {
       return stop(replica, "its connections have ended");
     }
-    if (situation.of(replica).filter(seen -> !seen.isRunning()).isPresent()) {
+    if (situation.of(replica).filter(seen -> !seen.isRunning() || seen.paused()).isPresent()) {
       return stop(replica, "its attempt has ended");
     }
     return situation.times().drainingFor(replica).compareTo(rule.drainTimeout()) >= 0

@@ -42,6 +42,10 @@ public sealed interface ServiceEvent {
   @EventType(name = "service.replica-healthy")
   record Healthy(TaskId task, long attempt, int port) implements OfReplica {}
 
+  /** A healthy replica leaves the endpoints until its paused attempt is adopted. */
+  @EventType(name = "service.replica-paused")
+  record Paused(TaskId task) implements OfReplica {}
+
   /** A healthy replica leaves the endpoints. */
   @EventType(name = "service.replica-draining")
   record Draining(TaskId task, String reason) implements OfReplica {}

@@ -80,6 +80,8 @@ public record ServiceState(
           with(replica(task).healthy(attempt, port, serial))
               .with(revisions.healthy(replica(task).revision(), present()))
               .proving();
+      case ServiceEvent.Paused(var task) ->
+          with(replica(task).at(Stage.STARTING, serial, "its attempt is paused"));
       case ServiceEvent.Draining(var task, var reason) ->
           with(replica(task).at(Stage.DRAINING, serial, reason)).proving();
       case ServiceEvent.Stopping(var task, var reason) ->

@@ -55,7 +55,7 @@ public final class ReuseDecisions {
   public static boolean waitsOtherwise(StoredTask task, Work work) {
     Work its = task.first().body().work();
     return task.state() instanceof TaskState.Open
-        && !(task.state() instanceof TaskState.Running)
+        && !(task.state() instanceof TaskState.Running || task.state() instanceof TaskState.Paused)
         && !(its.requirements().equals(work.requirements())
             && its.options().where().equals(work.options().where())
             && its.options().milliCpus() == work.options().milliCpus());

@@ -45,6 +45,8 @@ public record StoredTask(
         startedMs = changedMs;
       } else if (event instanceof TaskEvent.Rebound rebound) {
         leases.addAll(rebound.leases());
+      } else if (event instanceof TaskEvent.Adopted adopted) {
+        leases.addAll(adopted.leases());
       }
     }
     return first != null && state instanceof TaskState.Known known

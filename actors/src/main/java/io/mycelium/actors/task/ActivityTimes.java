@@ -82,6 +82,12 @@ final class ActivityTimes {
     if (state instanceof TaskState.Waiting waiting) {
       return ofWaiting(waiting, view, now);
     }
+    if (state instanceof TaskState.Paused paused) {
+      Instant until = paused.pause().until();
+      return now.isBefore(until)
+          ? activity(state, Kind.PASSIVE, entered, List.of())
+          : activity(state, Kind.NO_NODE, until, List.of());
+    }
     if (memory.isQueued()) {
       return fitsNowhere(state.order(), memory.awaitedBytes(), own, view)
           ? activity(state, Kind.NO_ROOM, entered, List.of())

@@ -72,9 +72,7 @@ final class AttemptProgress {
     if (running.cancelling() && longerThan(settings.cancelGrace(), nowNanos)) {
       return TaskDecisions.notStopped(running, settings.cancelGrace());
     }
-    if (!running.cancelling()
-        && !queued
-        && longerThan(running.order().body().work().timeLimit(), nowNanos)) {
+    if (!running.cancelling() && !queued && longerThan(running.timeLeft(), nowNanos)) {
       return TaskDecisions.outOfTime(running);
     }
     return lost.overdue(settings.prepareLimit(), nowNanos)
@@ -95,8 +93,13 @@ final class AttemptProgress {
 
   /** Records the loss of a replaceable lease; false if the loss is already known. */
   boolean lost(Lease lease, String why, long nowNanos) {
-    grants.values().removeIf(granted -> granted.lease().equals(lease));
+    forget(lease);
     return lost.add(lease, why, nowNanos);
+  }
+
+  /** Drops the grant of a lease that has ended. */
+  void forget(Lease lease) {
+    grants.values().removeIf(granted -> granted.lease().equals(lease));
   }
 
   /** The lost leases that can be acquired again. */

@@ -62,8 +62,12 @@ final class CutOffDecisions {
 
   /** How long the task must wait before its next attempt; zero if the last one has ended. */
   static Duration hold(TaskState.Waiting waiting) {
-    return waiting.losses().held()
-        ? continuation(waiting.order().body()).plus(MARGIN)
-        : Duration.ZERO;
+    return waiting.losses().held() ? hold(waiting.order().body()) : Duration.ZERO;
+  }
+
+  /** How long an attempt may run after the loss of its node. */
+  static Duration hold(NetworkTask body) {
+    Duration time = continuation(body);
+    return time.isZero() ? time : time.plus(MARGIN);
   }
 }

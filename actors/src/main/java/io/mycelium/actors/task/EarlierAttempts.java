@@ -43,6 +43,10 @@ final class EarlierAttempts {
   void applied(Envelope event, TaskState after) {
     Lease before = running;
     running = after instanceof TaskState.Running now ? now.leases().getFirst() : null;
+    if (running != null && before == null) {
+      // An adopted attempt runs again.
+      stopped.remove(running.attempt());
+    }
     if (running != null || event.sequenceNr() == 1) {
       givenUp = null;
       waitsSinceNanos = null;

@@ -62,6 +62,12 @@ final class LeaseClient {
    * components are loaded already.
    */
   void acquire(TaskState.Attempting current, AttemptProgress memory, Cause cause) {
+    acquire(current, current.incarnation(), memory, cause);
+  }
+
+  /** The same under an incarnation, which for a paused attempt is a later one than its own. */
+  void acquire(
+      TaskState.Attempting current, long incarnation, AttemptProgress memory, Cause cause) {
     List<NetworkTask.Need> missing =
         LoadOrder.of(current, fleet).stream()
             .filter(need -> !memory.isGranted(need) || isUnrecorded(current, need, memory))
@@ -71,14 +77,14 @@ final class LeaseClient {
       boolean isNamed = current.names(need.component());
       boolean isLoaded = isNamed && current instanceof TaskState.Running;
       if (isLoaded || !waits) {
-        acquire(current, need, isNamed ? CutOffDecisions.whyInProcess(current) : "", cause);
+        acquire(current, incarnation, need, cause);
         waits |= !isLoaded;
       }
     }
   }
 
   private void acquire(
-      TaskState.Attempting current, NetworkTask.Need need, String suspicion, Cause cause) {
+      TaskState.Attempting current, long incarnation, NetworkTask.Need need, Cause cause) {
     LeaseHolder holder = new LeaseHolder(task, current.attempt());
     unanswered.add(new LeaseReply.Asked(need.component(), holder));
     entities.tell(
@@ -87,10 +93,13 @@ final class LeaseClient {
         new ComponentCommand.Acquire(
             need.range(),
             holder,
-            current.incarnation(),
-            suspicion,
+            incarnation,
+            current.names(need.component()) ? CutOffDecisions.whyInProcess(current) : "",
             cause.withCommand("acquire"),
-            answers));
+            answers,
+            current instanceof TaskState.Paused paused
+                ? AdoptionDecisions.versionFor(paused, need)
+                : null));
   }
 
   /** Whether the write that should have followed the grant has failed; a new grant repeats it. */
@@ -141,7 +150,9 @@ final class LeaseClient {
             .thenApply(stopped -> stopped.contains(current.incarnation()))
             .thenAccept(
                 orderly ->
-                    self.tell(new TaskCommand.NodeEnded(current.attempt(), reason, orderly)));
+                    self.tell(
+                        new TaskCommand.NodeEnded(
+                            current.attempt(), current.incarnation(), reason, orderly)));
   }
 
   /** Gives back all leases of an attempt that has ended. */

@@ -91,6 +91,9 @@ record LeaseReplies(
   private Decision<TaskEvent, TaskState> granted(
       TaskState.Attempting current, LeaseReply.Granted granted) {
     Lease lease = granted.lease();
+    if (AdoptionDecisions.isSuperseded(current, lease.incarnation())) {
+      return Decision.none();
+    }
     boolean isNeeded = current.needs().stream().anyMatch(need -> need.isMetBy(lease));
     if (!isNeeded || !lease.node().equals(current.node())) {
       context.getLog().warn("{}: {} is not for attempt {}", task, lease, current.attempt());
@@ -137,6 +140,9 @@ record LeaseReplies(
 
   Decision<TaskEvent, TaskState> leaseLost(TaskState state, TaskCommand.LeaseLost lost) {
     Lease lease = lost.lease();
+    if (AdoptionDecisions.isSuperseded(state, lease.incarnation())) {
+      return Decision.none();
+    }
     if (!Rebinding.isHeld(state, lease)) {
       String text = "lease lost: " + lost.reason();
       return lost.withNode()

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class RunnerClient {
   private final TaskId task;
   private final TaskContent content;
+  private final TaskPorts ports;
   private final ActorRef<RunnerReport> reports;
 
   /** The attempt that this entity has started and has had no report of; 0 for none. */
@@ -23,7 +24,8 @@ final class RunnerClient {
    * @param reports receives the runners' reports
    * @param content decrypts the stored input
    */
-  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, TaskContent content) {
+  RunnerClient(TaskId task, ActorRef<RunnerReport> reports, TaskContent content, TaskPorts ports) {
+    this.ports = ports;
     this.content = content;
     this.task = task;
     this.reports = reports;
@@ -57,7 +59,15 @@ final class RunnerClient {
             content.isErasable(),
             TaskCauses.isOfOwner(running.order().cause()),
             running.order().lane(),
-            work.options().batch() != null));
+            work.options().batch() != null,
+            ports.adoptionRules().terms(running)));
+  }
+
+  /** Repeats the order that resumes an adopted attempt, which a recovery may have left unsent. */
+  void resumeAgain(TaskState.Running running, AttemptProgress memory) {
+    if (running.program() != null && running.program().adopted()) {
+      startOrStop(running, memory);
+    }
   }
 
   /** The runner has reported on the current attempt. */
@@ -93,12 +103,24 @@ final class RunnerClient {
     runner.tell(new RunnerCommand.Watch(task, running.attempt(), reports, giveBack));
   }
 
-  /** Stops an attempt that ended without having run to its end. */
+  /** Asks whether the returned node lacks the attempt's program; otherwise there is no answer. */
+  void watch(TaskState.Paused paused, AttemptProgress grants) {
+    ActorRef<RunnerCommand> runner = grants.runner(paused.order().body());
+    if (runner != null) {
+      runner.tell(new RunnerCommand.Watch(task, paused.attempt(), reports));
+    }
+  }
+
+  /** Stops an attempt that has not run to its end, and lets the node delete an adoptable one. */
   void close(TaskState.Attempting old, TaskState after, AttemptProgress memory) {
     boolean done =
         after instanceof TaskState.Ended ended && ended.outcome() == TaskState.Outcome.SUCCEEDED;
     ActorRef<RunnerCommand> runner = memory.runner(old.order().body());
-    if (!done && old instanceof TaskState.Running && runner != null) {
+    boolean isLeft =
+        old instanceof TaskState.Running running
+            ? !done || running.program() != null
+            : old instanceof TaskState.Paused;
+    if (isLeft && runner != null) {
       runner.tell(new RunnerCommand.Cancel(task, old.attempt()));
     }
   }

@@ -6,6 +6,7 @@ import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
@@ -25,6 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event-sourced entity of one task: it places the task, leases its components, starts each
@@ -66,6 +68,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private Cause origin;
   private AttemptProgress memory;
 
+  /** Null unless the attempt is paused. */
+  private @Nullable AdoptionSteps adoption;
+
   private TaskActor(
       TaskId task,
       TaskPorts ports,
@@ -84,7 +89,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     ActorRef<RunnerReport> reports =
         context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new);
     this.content = new TaskContent(task, ports.keys(), context);
-    this.runner = new RunnerClient(task, reports, content);
+    this.runner = new RunnerClient(task, reports, content, ports);
     this.earlier = new EarlierAttempts(lease -> leases.stop(lease, reports), ports.nanos());
     this.alarms = new TaskAlarms(context, timers, ports);
     ActorRef<TaskCommand> self = context.getSelf();
@@ -135,6 +140,18 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (content.holdsBack(state, isArchived(), command)) {
       return Decision.stash();
     }
+    if (state instanceof TaskState.Paused paused && adoption != null) {
+      Optional<List<TaskEvent>> events = adoption.decide(paused, command);
+      memory = adoption.grants();
+      if (events.isPresent()) {
+        reportActivity(state);
+        return carry(state, events.get());
+      }
+    }
+    return dispatch(state, command);
+  }
+
+  private Decision<TaskEvent, TaskState> dispatch(TaskState state, TaskCommand command) {
     return switch (command) {
       case TaskCommand.Submit order ->
           admit(state, content.submit(state, order, queue.view()), order.replyTo());
@@ -151,9 +168,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               ? admit(state, content.retry(known, cause, queue.view()), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
       case TaskCommand.NodeEnded ended ->
-          carry(state, TaskDecisions.nodeEnded(state, ended, queue.view()));
+          carry(state, ports.adoptionRules().nodeEnded(state, ended, queue.view()));
       case TaskCommand.Move(var from, _, var replyTo) ->
-          carry(state, TaskMoves.move(state, from, queue.view()))
+          carry(state, mayRunCutOff(state) ? List.of() : TaskMoves.move(state, from, queue.view()))
               .thenReply(replyTo::tell, this::described);
       case TaskCommand.Steer steer ->
           carry(state, Steering.steer(state, steer, queue.view()))
@@ -180,8 +197,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           earlier.ranOn(state, report.attempt(), node)
               ? fromRunner(state, report)
               : Decision.none();
-      case TaskCommand.Offer offer ->
-          Decision.reply(offer.replyTo()::tell, new TaskReply.Unknown(task));
+      case TaskCommand.Offer offer -> offered(state, offer);
       case TaskCommand.TryPlace() -> tryPlace(state);
       case TaskCommand.Tick() -> tick(state);
       case TaskCommand.Idle() -> {
@@ -203,6 +219,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   @Override
   protected void recovered(TaskState state) {
+    if (adoption != null) {
+      // A write has failed, and may have stored an adoption or a later pause.
+      adoption = null;
+      memory = new AttemptProgress(0, ports.nanos().getAsLong());
+    }
     queue.track(state);
     steps.reset(state);
     content.recovered();
@@ -256,6 +277,47 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
             .thenReply(command.replyTo()::tell, after -> TaskDescriptions.notOpen(task, after));
   }
 
+  private boolean mayRunCutOff(TaskState state) {
+    return state instanceof TaskState.Paused paused && adoption != null && adoption.mayRun(paused);
+  }
+
+  private Decision<TaskEvent, TaskState> offered(TaskState state, TaskCommand.Offer command) {
+    AttemptOffer offer = command.offer();
+    if (!AdoptionDecisions.wants(state, command.node(), offer)
+        || ports.adoption().removed().test(command.node())) {
+      return Decision.reply(command.replyTo()::tell, new TaskReply.Unknown(task));
+    }
+    List<TaskEvent> events = List.of();
+    if (state instanceof TaskState.Running running) {
+      if (offer.incarnation() > running.incarnation()) {
+        events = ports.adoptionRules().paused(running, false);
+      } else if (offer.incarnation() == running.incarnation()) {
+        events = declared(running, offer.token(), offer.restarting());
+        runner.resumeAgain(running, memory);
+      }
+    }
+    return carry(state, events)
+        .thenRun(
+            after -> {
+              if (after instanceof TaskState.Paused paused && adoption != null) {
+                adoption.offered(paused, offer);
+                context.getSelf().tell(new TaskCommand.Tick());
+              }
+            })
+        .thenReply(command.replyTo()::tell, this::accepted);
+  }
+
+  private List<TaskEvent> declared(TaskState.Running running, String token, boolean restarting) {
+    List<TaskEvent> events = ports.adoptionRules().declared(running, token, restarting);
+    if (events.isEmpty()
+        || running.program() != null
+        || ports.adoption().allowed().getAsBoolean()) {
+      return events;
+    }
+    alarms.gateClosed();
+    return List.of();
+  }
+
   private LeaseReplies replies() {
     return new LeaseReplies(
         task, ports, context, leases, runner, earlier, alarms, queue, memory, origin, this::carry);
@@ -271,16 +333,22 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (report.attempt() != memory.attempt()) {
       return Decision.persistAll(content.encrypted(report, earlier.stale(state, report)));
     }
+    if (state instanceof TaskState.Paused paused && adoption != null) {
+      return carry(state, content.encrypted(report, adoption.reported(paused, report)));
+    }
     runner.reported();
     switch (report) {
       case RunnerReport.Progress progress -> {
         boolean healthChanged = !Objects.equals(memory.health(), progress.health());
         if (memory.progress(progress, ports.nanos().getAsLong())
             && state instanceof TaskState.Running running) {
-          alarms.limit(running.order().body().work().timeLimit());
+          alarms.limit(running.timeLeft());
         }
         if (healthChanged) {
           awaiting.inform(() -> described(state));
+        }
+        if (progress.token() != null && state instanceof TaskState.Running running) {
+          return Decision.persistAll(declared(running, progress.token(), false));
         }
       }
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);
@@ -389,15 +457,30 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       runner.startOrStop(running, memory);
     }
     drive(after);
+    if (after instanceof TaskState.Open
+        && (before instanceof TaskState.Paused || after instanceof TaskState.Paused)) {
+      awaiting.inform(() -> described(after));
+    }
   }
 
   /** Sends the requests and sets the timers that the state needs; safe to repeat. */
   private void drive(TaskState state) {
+    if (!(state instanceof TaskState.Paused)) {
+      adoption = null;
+    }
     switch (state) {
       case TaskState.Absent ignored -> alarms.absent();
       case TaskState.Waiting waiting -> {
         origin = waiting.order().cause();
         alarms.waiting(TaskDecisions.pause(waiting));
+      }
+      case TaskState.Paused paused -> {
+        origin = paused.order().cause();
+        if (adoption == null) {
+          adoption = new AdoptionSteps(paused, ports, leases, runner, queue);
+        }
+        memory = adoption.grants();
+        alarms.paused();
       }
       case TaskState.Attempting current -> {
         origin = current.order().cause();
@@ -407,7 +490,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         leases.acquire(current, memory, origin);
         alarms.attempting();
         if (current instanceof TaskState.Running running) {
-          alarms.limit(running.order().body().work().timeLimit());
+          alarms.limit(running.timeLeft());
         }
       }
       case TaskState.Ended ended -> {

@@ -129,7 +129,8 @@ public sealed interface TaskCommand extends WireMessage {
   record FromRunner(RunnerReport report) implements Private {}
 
   /** The node of an attempt has ended; its {@code NodeActor} has said whether on purpose. */
-  record NodeEnded(long attempt, String reason, boolean orderly) implements Private {}
+  record NodeEnded(long attempt, long incarnation, String reason, boolean orderly)
+      implements Private {}
 
   /** The store of keys has answered, or has failed to; the key is null if there is none. */
   record KeyRead(boolean answered, byte @Nullable [] key) implements Private {}

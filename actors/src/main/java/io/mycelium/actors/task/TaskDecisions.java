@@ -155,8 +155,7 @@ final class TaskDecisions {
     return lost(state, attempt, reason, false);
   }
 
-  private static List<TaskEvent> lost(
-      TaskState state, long attempt, String reason, boolean orderly) {
+  static List<TaskEvent> lost(TaskState state, long attempt, String reason, boolean orderly) {
     if (!(state instanceof TaskState.Attempting current) || current.attempt() != attempt) {
       return List.of();
     }
@@ -195,7 +194,7 @@ final class TaskDecisions {
     return andPlaced(state, lost(state, attempt, reason), view);
   }
 
-  private static List<TaskEvent> andPlaced(TaskState state, List<TaskEvent> lost, FleetView view) {
+  static List<TaskEvent> andPlaced(TaskState state, List<TaskEvent> lost, FleetView view) {
     return lost.isEmpty()
         ? lost
         : Stream.concat(lost.stream(), place(fold(state, lost), view).stream()).toList();
@@ -235,7 +234,7 @@ final class TaskDecisions {
   }
 
   /** Removes the attempt's ended incarnation from the view, which may still have its card. */
-  private static FleetView withoutItsNode(TaskState state, FleetView view) {
+  static FleetView withoutItsNode(TaskState state, FleetView view) {
     return state instanceof TaskState.Attempting current
         ? view.without(current.node(), current.incarnation())
         : view;
@@ -409,6 +408,11 @@ final class TaskDecisions {
         yield List.of(cancelled(waiting.attempt(), principal + note));
       }
       case TaskState.Placed placed -> List.of(cancelled(placed.attempt(), principal));
+      case TaskState.Paused paused ->
+          List.of(
+              cancelled(
+                  paused.attempt(),
+                  principal + CutOffDecisions.stillRunning(paused.order().body(), true)));
       case TaskState.Running running when !running.cancelling() ->
           List.of(new TaskEvent.CancelRequested(running.attempt(), principal));
       case TaskState.Running ignored -> List.of();

@@ -7,7 +7,9 @@ import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -37,7 +39,9 @@ final class TaskDescriptions {
                   phase(state, memory),
                   current.attempt(),
                   current.node(),
-                  memory.detail(),
+                  current instanceof TaskState.Paused paused
+                      ? paused(paused, memory, now)
+                      : memory.detail(),
                   memory.fraction(),
                   List.of(),
                   memory.log(),
@@ -79,6 +83,7 @@ final class TaskDescriptions {
       case TaskState.Absent ignored -> Phase.SUBMITTED;
       case TaskState.Waiting ignored -> Phase.SUBMITTED;
       case TaskState.Placed ignored -> memory.answered() ? Phase.PREPARING : Phase.PLACED;
+      case TaskState.Paused _ -> Phase.RUNNING;
       case TaskState.Running running -> running.cancelling() ? Phase.CANCELLING : Phase.RUNNING;
       case TaskState.Ended ended ->
           switch (ended.outcome()) {
@@ -87,6 +92,26 @@ final class TaskDescriptions {
             case CANCELLED -> Phase.CANCELLED;
           };
     };
+  }
+
+  private static String paused(TaskState.Paused paused, AttemptProgress memory, Instant now) {
+    TaskEvent.Paused pause = paused.pause();
+    Duration continues = CutOffDecisions.continuation(paused.order().body());
+    String until =
+        "the fleet waits for the node until " + pause.until().truncatedTo(ChronoUnit.SECONDS);
+    if (!memory.detail().isEmpty()) {
+      return "paused: its node is back; " + memory.detail();
+    }
+    if (continues.isPositive()) {
+      return "%s, and the attempt may continue for %s before it is paused (on-cut-off); %s, or longer"
+          .formatted(pause.reason(), continues, until);
+    }
+    if (!now.isBefore(pause.until())) {
+      return "paused: %s; the fleet waits for the node while no other can take the task"
+          .formatted(pause.reason());
+    }
+    return "paused: %s; %s; 'mycelium node drain %s --move' ends the wait"
+        .formatted(pause.reason(), until, paused.node().shortForm());
   }
 
   private static Description waiting(TaskState.Waiting waiting, QueueClient queue, Instant now) {

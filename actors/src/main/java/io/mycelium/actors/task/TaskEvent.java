@@ -13,6 +13,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -171,6 +172,43 @@ public sealed interface TaskEvent {
   /** The lost attempt may continue on its node; the next one waits until that time is over. */
   @EventType(name = "task.held", version = 1)
   record Held(long attempt) implements TaskEvent {}
+
+  /**
+   * The node keeps the attempt's program beyond the end of its incarnation.
+   *
+   * @param token the node's random name of the attempt
+   * @param restarting whether the node has announced a planned restart
+   */
+  @EventType(name = "task.adoptable")
+  record Adoptable(long attempt, String token, boolean restarting, Instant at)
+      implements TaskEvent {}
+
+  /**
+   * The incarnation of an adoptable attempt has ended, and the task waits for the next one. A
+   * repetition extends the wait.
+   *
+   * @param ran how long the attempt has run, as far as the fleet can tell
+   * @param until from when another node may take the task
+   * @param counts whether a loss at the end of the wait counts towards the task's limit
+   */
+  @EventType(name = "task.paused")
+  record Paused(
+      long attempt, String reason, Duration ran, Instant at, Instant until, boolean counts)
+      implements TaskEvent {}
+
+  /**
+   * The paused attempt goes on under the leases of a later incarnation of its node.
+   *
+   * @param ran how long its program has run, as the node has measured
+   */
+  @EventType(name = "task.adopted")
+  record Adopted(long attempt, List<Lease> leases, Duration ran, Instant at) implements TaskEvent {
+
+    /** Copies the list. */
+    public Adopted {
+      leases = List.copyOf(leases);
+    }
+  }
 
   /** The running attempt has named the nodes that hold its state, for the next attempt. */
   @EventType(name = "task.preferred", version = 1)

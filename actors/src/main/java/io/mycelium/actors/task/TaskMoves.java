@@ -14,7 +14,8 @@ final class TaskMoves {
 
   /**
    * Ends the attempt on a node, which does not count as a loss. Nothing happens unless another node
-   * could run the task, and so the request may be repeated until the drain is known here.
+   * could run the task, and so the request may be repeated until the drain is known here. The wait
+   * for a paused attempt ends in any case.
    */
   static List<TaskEvent> move(TaskState state, NodeId from, FleetView view) {
     if (!(state instanceof TaskState.Attempting current)
@@ -22,11 +23,15 @@ final class TaskMoves {
         || (current instanceof TaskState.Running running && running.cancelling())) {
       return List.of();
     }
+    TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true, true);
+    if (state instanceof TaskState.Paused) {
+      return List.of(moved);
+    }
     // An unreachable node can't be told to stop, so its attempt must wait for the node's removal.
     if (view.nodes().stream().anyMatch(node -> node.node().equals(from) && !node.reachable())) {
       return List.of();
     }
-    TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true, true);
+
     FleetView others = view.without(from, current.incarnation());
     if (!(state.after(moved) instanceof TaskState.Waiting waiting)
         || !(TaskDecisions.placement(waiting, others.with(FleetView.Load.NONE))

@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.api.NodeId;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the {@link TaskReply.Past} of a task, so that a description needs no journal read. */
@@ -9,6 +10,8 @@ final class TaskPast {
   private TaskReply.@Nullable Past past;
   private long waitingSinceMs;
   private boolean ready;
+  private int adoptions;
+  private @Nullable Instant waitsUntil;
   private ActivityTimes times = new ActivityTimes();
 
   /** Takes the next event and the state after it. Each recovery starts with the first again. */
@@ -17,6 +20,12 @@ final class TaskPast {
       times = new ActivityTimes();
     }
     times.applied(after, event.time().wall());
+    if (after instanceof TaskState.Waiting) {
+      adoptions = 0;
+    } else if (waitsUntil != null && after instanceof TaskState.Running) {
+      adoptions++;
+    }
+    waitsUntil = after instanceof TaskState.Paused paused ? paused.pause().until() : null;
     if (!ready || event.sequenceNr() == 1) {
       waitingSinceMs = event.time().wallMs();
     }
@@ -38,7 +47,14 @@ final class TaskPast {
 
   /** The facts; null for a task that is absent or archived. */
   TaskReply.@Nullable Past facts() {
-    return past;
+    return past == null || (adoptions == 0 && waitsUntil == null)
+        ? past
+        : new TaskReply.Past(
+            past.submittedMs(),
+            past.lastNode(),
+            past.principal(),
+            past.version(),
+            new TaskReply.Pauses(adoptions, waitsUntil));
   }
 
   /** When a waiting task began to wait, or its last predecessor succeeded. */

@@ -22,6 +22,7 @@ import java.util.function.UnaryOperator;
  * @param runners gives a grant on a worker the runner through which this member reaches it
  * @param keys the keys of erasable tasks
  * @param jobs the ends of the jobs that tasks wait for
+ * @param adoption decides how long a paused attempt is awaited
  */
 public record TaskPorts(
     Entities entities,
@@ -34,8 +35,9 @@ public record TaskPorts(
     TaskObserver observer,
     UnaryOperator<LeaseReply.Granted> runners,
     TaskKeys keys,
-    AwaitedJobs jobs) {
-  /** Ports without workers, keys and jobs, of a task that nobody observes. */
+    AwaitedJobs jobs,
+    AdoptionPorts adoption) {
+  /** Ports without workers, keys, jobs and adoption, of a task that nobody observes. */
   public TaskPorts(
       Entities entities,
       FleetViews fleet,
@@ -55,6 +57,13 @@ public record TaskPorts(
         TaskObserver.NONE,
         UnaryOperator.identity(),
         TaskKeys.NONE,
-        AwaitedJobs.NONE);
+        AwaitedJobs.NONE,
+        AdoptionPorts.NONE);
+  }
+
+  /** The rules of adoption at this moment. */
+  AdoptionDecisions adoptionRules() {
+    return new AdoptionDecisions(
+        adoption.lostAfter().get(), clock.instant(), adoption.uptime().get());
   }
 }

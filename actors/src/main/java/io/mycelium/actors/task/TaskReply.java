@@ -11,6 +11,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.health.Health;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +173,11 @@ public sealed interface TaskReply extends WireMessage {
       return phase == Phase.SUCCEEDED || phase == Phase.FAILED || phase == Phase.CANCELLED;
     }
 
+    /** Whether the attempt waits for its adoption; its phase is then still {@code RUNNING}. */
+    public boolean awaitsAdoption() {
+      return past != null && past.pauses() != null && past.pauses().waitsUntil() != null;
+    }
+
     /** A copy with a status, a past, and the state's files and release. */
     public Description with(TaskState.Known state, String status, @Nullable Past past) {
       return with(state, status, past, null);
@@ -232,12 +238,32 @@ public sealed interface TaskReply extends WireMessage {
    *
    * @param submittedMs the time of its submission
    * @param lastNode the node of its current or final attempt; null if it waits, or ended waiting
+   * @param pauses null if that attempt was never paused
    */
   record Past(
       long submittedMs,
       @Nullable NodeId lastNode,
       @Added @Nullable String principal,
-      @Added @Nullable Version version) {}
+      @Added @Nullable Version version,
+      @Added @Nullable Pauses pauses) {
+
+    /** The past of a task that was never paused. */
+    public Past(
+        long submittedMs,
+        @Nullable NodeId lastNode,
+        @Nullable String principal,
+        @Nullable Version version) {
+      this(submittedMs, lastNode, principal, version, null);
+    }
+  }
+
+  /**
+   * The pauses of an attempt.
+   *
+   * @param adoptions how many have ended with its adoption
+   * @param waitsUntil the deadline of the current one; null if the attempt is not paused
+   */
+  record Pauses(int adoptions, @Nullable Instant waitsUntil) {}
 
   /** The state of an erasable task's input and result. */
   enum Content {

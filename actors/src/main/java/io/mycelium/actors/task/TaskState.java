@@ -15,8 +15,10 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.Lane;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -288,7 +290,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     public TaskState after(TaskEvent event) {
       return switch (event) {
         case TaskEvent.Running(long number, List<Lease> leases) when number == attempt ->
-            new Running(order, attempt, node, incarnation, besides, leases, false, losses);
+            new Running(order, attempt, node, incarnation, besides, leases, false, losses, null);
         case TaskEvent.LogKept log ->
             new Placed(order.with(log), attempt, node, incarnation, besides, losses);
         case TaskEvent.AttemptLost lost when lost.attempt() == attempt ->
@@ -304,6 +306,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * The operation runs, or is about to be started.
    *
    * @param cancelling whether a cancellation was requested
+   * @param program null unless the node has declared the attempt adoptable
    */
   record Running(
       Order order,
@@ -313,12 +316,28 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       List<NetworkTask.Need> besides,
       List<Lease> leases,
       boolean cancelling,
-      Losses losses)
+      Losses losses,
+      @Nullable KeptProgram program)
       implements Attempting {
     /** Copies the lists. */
     public Running {
       besides = List.copyOf(besides);
       leases = List.copyOf(leases);
+    }
+
+    /** The time limit, less the time that the attempt ran before its last adoption. */
+    Duration timeLeft() {
+      Duration limit = order.body().work().timeLimit();
+      return program == null ? limit : limit.minus(program.ranBefore());
+    }
+
+    private Running with(Order next) {
+      return new Running(
+          next, attempt, node, incarnation, besides, leases, cancelling, losses, program);
+    }
+
+    private Running with(long under, List<Lease> held, KeptProgram kept) {
+      return new Running(order, attempt, node, under, besides, held, cancelling, losses, kept);
     }
 
     @Override
@@ -329,26 +348,74 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
         case TaskEvent.AttemptFailed failed when failed.attempt() == attempt ->
             new Waiting(order.failing(failed, node), attempt, losses.afterFailure(node));
         case TaskEvent.Rebound(long number, var needed, var held) when number == attempt ->
-            new Running(order, attempt, node, incarnation, needed, held, cancelling, losses);
+            new Running(
+                order, attempt, node, incarnation, needed, held, cancelling, losses, program);
         case TaskEvent.Preferred(long number, List<NodeId> nodes) when number == attempt ->
-            new Running(
-                order.preferring(nodes),
-                attempt,
-                node,
-                incarnation,
-                besides,
-                leases,
-                cancelling,
-                losses);
+            with(order.preferring(nodes));
+        case TaskEvent.Adoptable declared when declared.attempt() == attempt ->
+            with(incarnation, leases, KeptProgram.after(program, declared));
+        case TaskEvent.Paused pause when pause.attempt() == attempt && program != null ->
+            new Paused(this, pause);
         case TaskEvent.CancelRequested(long number, String principal) when number == attempt ->
-            new Running(order, attempt, node, incarnation, besides, leases, true, losses);
-        case TaskEvent.LogKept log ->
-            new Running(
-                order.with(log), attempt, node, incarnation, besides, leases, cancelling, losses);
+            new Running(order, attempt, node, incarnation, besides, leases, true, losses, program);
+        case TaskEvent.LogKept log -> with(order.with(log));
         case TaskEvent.Succeeded end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.Failed end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.Cancelled end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.StaleRefused ignored -> this;
+        default -> refuse(event);
+      };
+    }
+  }
+
+  /**
+   * The attempt's incarnation has ended, and the next one may offer its program.
+   *
+   * @param last the attempt as it last ran; its leases have ended
+   */
+  record Paused(Running last, TaskEvent.Paused pause) implements Attempting {
+
+    @Override
+    public Order order() {
+      return last.order();
+    }
+
+    @Override
+    public long attempt() {
+      return last.attempt();
+    }
+
+    @Override
+    public Losses losses() {
+      return last.losses();
+    }
+
+    @Override
+    public NodeId node() {
+      return last.node();
+    }
+
+    @Override
+    public long incarnation() {
+      return last.incarnation();
+    }
+
+    @Override
+    public List<NetworkTask.Need> besides() {
+      return last.besides();
+    }
+
+    @Override
+    public TaskState after(TaskEvent event) {
+      return switch (event) {
+        case TaskEvent.Adopted adopted when adopted.attempt() == attempt() ->
+            last.with(
+                adopted.leases().getFirst().incarnation(),
+                adopted.leases(),
+                Objects.requireNonNull(last.program()).after(adopted));
+        case TaskEvent.Paused _, TaskEvent.AttemptLost _, TaskEvent.Outcome _ -> last.after(event);
+        case TaskEvent.LogKept log -> new Paused(last.with(order().with(log)), pause);
+        case TaskEvent.StaleRefused _ -> this;
         default -> refuse(event);
       };
     }

@@ -7,6 +7,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** An instance of a drained node: who holds a lease keeps it, nobody else gets one. */
@@ -37,13 +38,18 @@ class DrainedTest {
   }
 
   private LeaseVerdict acquire(String task) {
+    return acquire(task, null);
+  }
+
+  private LeaseVerdict acquire(String task, @Nullable Version adopted) {
     return leasing.acquire(
         draft,
         new LeaseRequest(
             VersionRange.ANY,
             new LeaseReply.Asked(Histories.ID.component(), new LeaseHolder(new TaskId(task), 1)),
             1,
-            ""),
+            "",
+            adopted),
         0);
   }
 
@@ -67,6 +73,18 @@ class DrainedTest {
 
     drained.set(false);
     assertThat(acquire("after")).isInstanceOf(LeaseVerdict.Grant.class);
+  }
+
+  @Test
+  void lease_ofAPausedAttempt_isGrantedOnItsOwnVersion_unlessThatIsWithdrawn() {
+    drained.set(true);
+    releases.publish(Histories.ID.component(), Version.parse("2.0.0"));
+
+    assertThat(((LeaseVerdict.Grant) acquire("paused", ONE)).lease().version()).isEqualTo(ONE);
+
+    releases.revoke(ONE);
+    assertThat(acquire("other", ONE))
+        .isEqualTo(new LeaseVerdict.Refuse(Histories.ID.component() + " 1.0.0 is revoked", false));
   }
 
   @Test

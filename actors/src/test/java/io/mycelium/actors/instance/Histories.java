@@ -94,7 +94,8 @@ final class Histories {
             RANGES.get(random.nextInt(RANGES.size())),
             new LeaseReply.Asked(ID.component(), new LeaseHolder(task, attempt)),
             incarnation,
-            random.nextInt(4) == 0 ? "ended a node" : "");
+            random.nextInt(4) == 0 ? "ended a node" : "",
+            null);
     boolean old = incarnation < state.incarnation() || attempt < attempts.getOrDefault(task, 1L);
     commit(
         draft -> {

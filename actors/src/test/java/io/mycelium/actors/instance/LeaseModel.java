@@ -59,7 +59,8 @@ final class LeaseModel {
 
   LeaseVerdict acquire(LeaseHolder holder, VersionRange range, long incarnation, String suspicion) {
     LeaseReply.Asked asked = new LeaseReply.Asked(Histories.ID.component(), holder);
-    return rules.acquire(draft, new LeaseRequest(range, asked, incarnation, suspicion), nowMs);
+    return rules.acquire(
+        draft, new LeaseRequest(range, asked, incarnation, suspicion, null), nowMs);
   }
 
   LeaseVerdict acquire(String task, VersionRange range) {

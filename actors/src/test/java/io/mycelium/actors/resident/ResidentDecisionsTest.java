@@ -100,6 +100,19 @@ final class ResidentDecisionsTest {
   }
 
   @Test
+  void pausedTask_onALostNode_isKept_andHoldsUpNoUpdate() {
+    runningEverywhere();
+    seen.computeIfPresent(
+        Objects.requireNonNull(state.runs().get(node(3))).task(), (_, last) -> last.asPaused());
+    members = List.of(member(1), member(2));
+
+    assertThat(round(60)).isEmpty();
+    assertThat(status()).isEqualTo("RUNNING node 3: its task is paused until the node returns");
+    newest = TWO;
+    assertThat(round(1)).containsExactly("stop 1");
+  }
+
+  @Test
   void update_inBatches_waitsUntilEachIsHealthy() {
     runningEverywhere();
     ResidentRule rule = rule("all", "serve");

@@ -99,6 +99,7 @@ final class ServiceActorTest {
             new ServiceEvent.RestartRequested("a"),
             new ServiceEvent.RestartFailed("boom"),
             new ServiceEvent.RemovalRequested(),
+            new ServiceEvent.Paused(FIRST),
             new ServiceEvent.Draining(FIRST, "removed"),
             new ServiceEvent.Stopping(FIRST, "drained"),
             new ServiceEvent.Removed());

@@ -33,6 +33,32 @@ final class ServiceDecisionsTest {
   }
 
   @Test
+  void pausedReplica_isReplacedAtOnce_ifAnotherNodeHasRoom() {
+    Replica first = web.set("serve", "1").pass(10).endpoints().getFirst();
+    web.paused.add(first.task());
+    web.nodes.remove(first.node());
+
+    assertThat(web.pass(2).endpoints())
+        .singleElement()
+        .extracting(Replica::node)
+        .isNotEqualTo(first.node());
+    assertThat(web.pass(2).state.replicas()).hasSize(1);
+  }
+
+  @Test
+  void pausedReplica_thatNoneReplaces_isNoEndpointUntilItsAdoption() {
+    ServiceModel alone = new ServiceModel("north");
+    Replica first = alone.set("serve", "1").pass(10).endpoints().getFirst();
+    alone.paused.add(first.task());
+    assertThat(alone.mark(1, "unreachable").pass(300).endpoints()).isEmpty();
+
+    alone.mark(1, "up").pass(3).paused.clear();
+
+    assertThat(alone.pass(1).endpoints()).extracting(Replica::task).containsExactly(first.task());
+    assertThat(alone.state.counters().started()).isEqualTo(1);
+  }
+
+  @Test
   void update_keepsTheOldReplica_untilTheNewIsSteadyAndConnectionsHadTheirTime() {
     web.inUse = List.of(web.set("serve", "1").pass(10).endpoints().getFirst().task());
     web.newest = TWO;

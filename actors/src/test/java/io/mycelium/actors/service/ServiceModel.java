@@ -43,6 +43,7 @@ final class ServiceModel {
   boolean isYanked;
   final Set<Version> withdrawn = new HashSet<>();
   Function<Replica, Phase> starts = _ -> Phase.RUNNING;
+  final Set<TaskId> paused = new HashSet<>();
   int connections;
   List<TaskId> inUse = List.of();
   ServiceState state = ServiceState.EMPTY;
@@ -149,7 +150,11 @@ final class ServiceModel {
 
   void answer(Replica replica, Phase phase) {
     Health health = phase == Phase.RUNNING ? new Health(4000, true, "") : null;
-    seen.merge(replica.task(), Observation.of(phase, 1, "boom", health, now), Observation::then);
+    Observation answer = Observation.of(phase, 1, "boom", health, now);
+    seen.merge(
+        replica.task(),
+        paused.contains(replica.task()) ? answer.asPaused() : answer,
+        Observation::then);
   }
 
   void apply(ServiceEvent event) {

@@ -45,7 +45,7 @@ class CutOffDecisionsTest {
   }
 
   private static TaskState nodeEnded(TaskState state, boolean orderly) {
-    var ended = new TaskCommand.NodeEnded(1, "lost", orderly);
+    var ended = new TaskCommand.NodeEnded(1, 1, "lost", orderly);
     return fold(state, TaskDecisions.nodeEnded(state, ended, FLEET));
   }
 

@@ -119,7 +119,7 @@ class EndedTaskTest {
   @Test
   void description_ofATaskThatEndedBetweenAttempts_namesNoNode() {
     var _ = submit();
-    task.runCommand(new TaskCommand.NodeEnded(1, "lost", false));
+    task.runCommand(new TaskCommand.NodeEnded(1, 1, "lost", false));
 
     task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(Tasks.CAUSE, to));
 

@@ -61,7 +61,8 @@ final class ErasableTaskTest {
                   TaskObserver.NONE,
                   UnaryOperator.identity(),
                   keys,
-                  AwaitedJobs.NONE),
+                  AwaitedJobs.NONE,
+                  AdoptionPorts.NONE),
               ACTORS.createTestProbe(ClusterSharding.ShardCommand.class).ref()));
 
   private static final class MemoryKeys implements TaskKeys {

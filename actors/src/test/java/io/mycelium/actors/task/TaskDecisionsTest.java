@@ -145,7 +145,7 @@ class TaskDecisionsTest {
           after(
               state,
               TaskDecisions.nodeEnded(
-                  state, new TaskCommand.NodeEnded(lost, "lost", false), FLEET));
+                  state, new TaskCommand.NodeEnded(lost, 1, "lost", false), FLEET));
 
       assertThat(((TaskState.Waiting) state).losses().counted())
           .isEqualTo(lost > TaskDecisions.MAX_UNSTARTED ? 1 : 0);

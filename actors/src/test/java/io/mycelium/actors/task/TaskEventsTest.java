@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,16 @@ class TaskEventsTest {
             new TaskEvent.Retried(2, CAUSE.withTask(TASK)),
             new TaskEvent.IsolationRaised(2, "ran on a node when that ended"),
             new TaskEvent.Held(2),
+            new TaskEvent.Adoptable(2, "a1", false, Instant.EPOCH),
+            new TaskEvent.Paused(
+                2,
+                "its node was lost",
+                Duration.ofMinutes(1),
+                Instant.EPOCH,
+                Instant.ofEpochSecond(60),
+                true),
+            new TaskEvent.Adopted(
+                2, List.of(lease(2, node(3), SEARCH)), Duration.ofMinutes(1), Instant.EPOCH),
             new TaskEvent.AttemptFailed(2, "boom", 1, Duration.ofSeconds(1)),
             new TaskEvent.PredecessorSucceeded(TASK, List.of(Tasks.BOOK)),
             new TaskEvent.LogKept(2, Tasks.LOG),

@@ -8,12 +8,16 @@ import static io.mycelium.actors.task.Tasks.node;
 
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.instance.AdoptionTerms;
+import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Lane;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -41,7 +45,7 @@ class TaskMessagesTest {
         List.of(
             new TaskCommand.Submit(
                 Tasks.search(
-                    Tasks.with("at=2027-01-01T03:00:00Z after=a where=disk=ssd")
+                    Tasks.with("at=2027-01-01T03:00:00Z after=a lost-after=PT1M where=disk=ssd")
                         .work()
                         .withFiles(List.of(Tasks.BOOK))),
                 CAUSE,
@@ -57,7 +61,9 @@ class TaskMessagesTest {
             new TaskCommand.Withdraw(Tasks.search(), CAUSE, replyTo),
             new TaskCommand.Move(node(1), CAUSE, replyTo),
             new TaskCommand.Steer(SEARCH, 1, List.of(node(1)), true, replyTo),
-            new TaskCommand.NodeEnded(1, "lost", true),
+            new TaskCommand.NodeEnded(1, 1, "lost", true),
+            new TaskCommand.Offer(
+                node(1), new AttemptOffer(TASK, 1, "a1", 2, Duration.ofMinutes(1), false), replyTo),
             new TaskCommand.Wake(),
             new TaskCommand.LeaseLost(lease(1, node(1), SEARCH), "lost"),
             new TaskCommand.LeaseOutdated(lease(1, node(1), SEARCH)),
@@ -95,7 +101,8 @@ class TaskMessagesTest {
                 List.of(Tasks.BOOK),
                 List.of(new TaskEvent.LogKept(1, Tasks.LOG)),
                 Version.parse("1.0.0"),
-                new TaskReply.Past(1_000, node(1), "olga", null))));
+                new TaskReply.Past(
+                    1_000, node(1), "olga", null, new TaskReply.Pauses(1, Instant.EPOCH)))));
   }
 
   @Test
@@ -119,7 +126,8 @@ class TaskMessagesTest {
                 true,
                 true,
                 new Lane("ada", "job.books"),
-                true),
+                true,
+                new AdoptionTerms(Duration.ofMinutes(1), "a1")),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));
@@ -127,7 +135,7 @@ class TaskMessagesTest {
         ACTORS.system(),
         RunnerReport.class,
         List.of(
-            new RunnerReport.Progress(TASK, 1, 0.5, "half"),
+            new RunnerReport.Progress(TASK, 1, 0.5, "half", "", false, null, 0, "a1"),
             new RunnerReport.LogLines(TASK, 1, List.of("line")),
             new RunnerReport.Succeeded(TASK, 1, new byte[] {1}, Tasks.FILES),
             new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES, false, "trapped"),

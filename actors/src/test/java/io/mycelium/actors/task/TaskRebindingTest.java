@@ -231,7 +231,7 @@ class TaskRebindingTest {
     assertThat(instances.messagesTo(NodeActor.KEY, NODE.value()))
         .as("the node's entity is asked whether the end was orderly")
         .hasSize((int) lease.attempt());
-    return tell(new TaskCommand.NodeEnded(lease.attempt(), reason, false));
+    return tell(new TaskCommand.NodeEnded(lease.attempt(), 1, reason, false));
   }
 
   @Test

@@ -197,6 +197,10 @@ public final class Tasks {
                     items.apply("at").map(Instant::parse).findFirst().orElse(null),
                     items.apply("after").map(TaskId::new).toList(),
                     Cpus.parse("cpus", set.getOrDefault("cpus", "0")),
-                    items.apply("where").toList())));
+                    items.apply("where").toList(),
+                    null,
+                    null,
+                    null,
+                    items.apply("lost-after").map(Duration::parse).findFirst().orElse(null))));
   }
 }

@@ -186,7 +186,7 @@ public interface OptionType<T> {
   record PeriodWithin(Duration min, Duration max) implements Period {
     @Override
     public Duration parse(String option, String text) {
-      Duration value = Period.super.parse(option, text);
+      Duration value = text.equals("0") ? Duration.ZERO : Period.super.parse(option, text);
       if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
         throw new IllegalArgumentException(
             "%s is %s; give a time from %s".formatted(option, text, limit()));
@@ -196,7 +196,8 @@ public interface OptionType<T> {
 
     @Override
     public String limit() {
-      return "%d s to %d days".formatted(min.toSeconds(), max.toDays());
+      return "%d s to %d %s"
+          .formatted(min.toSeconds(), max.toDays(), max.toDays() == 1 ? "day" : "days");
     }
   }
 

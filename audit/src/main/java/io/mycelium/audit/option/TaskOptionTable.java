@@ -2,6 +2,7 @@ package io.mycelium.audit.option;
 
 import io.mycelium.actors.capability.Labels;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.LostAfter;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.actors.task.body.Work.OnCutOff;
@@ -157,6 +158,18 @@ public final class TaskOptionTable {
               "Takes the result of an earlier task with equal release, operation, arguments, settings and input files.",
               "true");
 
+  static final TaskOption<Duration> LOST_AFTER =
+      option(
+              "lost-after",
+              "0.4.0",
+              new PeriodWithin(Duration.ZERO, LostAfter.MAX),
+              work -> work.options().lostAfter())
+          .withFlag("--lost-after", "DURATION")
+          .withHelp(
+              "How long the fleet waits for a paused program whose node is lost; with 0s the program ends with its node.",
+              "30min")
+          .withFact();
+
   private record Facts(Map<String, Object> fields) implements ApiRecord {}
 
   private TaskOptionTable() {}
@@ -184,7 +197,8 @@ public final class TaskOptionTable {
         WHERE.read(options).orElse(List.of()),
         BATCH.read(options).filter(items -> items > 1).orElse(null),
         AFTER_JOB.read(options).orElse(null),
-        REUSE.read(options).filter(on -> on).orElse(null));
+        REUSE.read(options).filter(on -> on).orElse(null),
+        LOST_AFTER.read(options).orElse(null));
   }
 
   /** The work with these options; refuses wrong values, and ignores unknown names. */

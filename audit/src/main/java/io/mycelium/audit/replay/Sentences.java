@@ -20,6 +20,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +93,21 @@ final class Sentences {
                   e.besides().isEmpty() ? "" : ", where it also needs " + needs(e.besides()));
       case TaskEvent.Running e ->
           "Attempt %d began to run with %s.".formatted(e.attempt(), leased(e.leases()));
+      case TaskEvent.Adoptable e when e.restarting() ->
+          "The node of attempt %d announced a planned restart.".formatted(e.attempt());
+      case TaskEvent.Adoptable e ->
+          "The node of attempt %d declared that its program can be paused and adopted."
+              .formatted(e.attempt());
+      case TaskEvent.Paused e ->
+          "Attempt %d was paused, because %s; the fleet was to wait for its node until %s."
+              .formatted(e.attempt(), e.reason(), e.until().truncatedTo(ChronoUnit.SECONDS));
+      case TaskEvent.Adopted e ->
+          "Attempt %d was adopted by incarnation %d of its node after it had run for %s, and went on with %s."
+              .formatted(
+                  e.attempt(),
+                  e.leases().getFirst().incarnation(),
+                  Durations.text(e.ran()),
+                  leased(e.leases()));
       case TaskEvent.Rebound e ->
           "Attempt %d went on with %s.".formatted(e.attempt(), leased(e.leases()));
       case TaskEvent.AttemptLost e -> "Attempt %d was lost: %s.".formatted(e.attempt(), e.reason());

@@ -108,6 +108,8 @@ final class ServiceTrail extends Trail {
                   who, e.task(), e.revision().version(), Sentences.node(e.node()), e.reason());
       case ServiceEvent.Healthy e ->
           "Task %s passed its health check, and became an endpoint.".formatted(e.task());
+      case ServiceEvent.Paused e ->
+          "%s took task %s out of the endpoints while it was paused.".formatted(who, e.task());
       case ServiceEvent.Draining e ->
           "%s took task %s out of the endpoints: %s.".formatted(who, e.task(), e.reason());
       case ServiceEvent.Stopping e ->

@@ -66,6 +66,7 @@ public final class RecordedViews {
         switch (state) {
           case TaskState.Waiting _ -> TaskReply.Phase.SUBMITTED;
           case TaskState.Placed _ -> TaskReply.Phase.PLACED;
+          case TaskState.Paused _ -> TaskReply.Phase.RUNNING;
           case TaskState.Running running ->
               running.cancelling() ? TaskReply.Phase.CANCELLING : TaskReply.Phase.RUNNING;
           case TaskState.Ended end -> TaskReply.Phase.valueOf(end.outcome().name());

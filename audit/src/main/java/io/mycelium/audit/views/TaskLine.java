@@ -175,6 +175,8 @@ public record TaskLine(
       case TaskEvent.AttemptFailed failed ->
           new TaskLine(submission, "submitted", failed.attempt(), "", failed.reason(), timeMs);
       case TaskEvent.Running _ -> at("running", "", timeMs);
+      case TaskEvent.Paused pause -> at("running", "paused: " + pause.reason(), changedMs);
+      case TaskEvent.Adopted _ -> at("running", "", changedMs);
       case TaskEvent.CancelRequested _ -> at("cancelling", "", timeMs);
       case TaskEvent.Succeeded _ -> at("succeeded", "", timeMs);
       case TaskEvent.Failed failed ->
@@ -191,6 +193,7 @@ public record TaskLine(
           TaskEvent.Rebound _,
           TaskEvent.IsolationRaised _,
           TaskEvent.Held _,
+          TaskEvent.Adoptable _,
           TaskEvent.PredecessorSucceeded _,
           TaskEvent.LogKept _,
           TaskEvent.Preferred _,

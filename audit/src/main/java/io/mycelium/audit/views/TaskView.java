@@ -110,6 +110,13 @@ public final class TaskView {
     } else if (TaskFailure.of(task.code(), task.detail()).is(FailureCode.ARCHIVED)) {
       shown = shown.with(new TaskStatusFacts.Archived(true));
     }
+    TaskReply.Pauses pauses = past == null ? null : past.pauses();
+    if (pauses != null) {
+      shown =
+          shown.with(
+              new TaskStatusFacts.Pauses(
+                  task.awaitsAdoption(), pauses.waitsUntil(), pauses.adoptions()));
+    }
     if (task.content() != null) {
       shown =
           shown.with(new TaskStatusFacts.Content(task.content().name().toLowerCase(Locale.ROOT)));

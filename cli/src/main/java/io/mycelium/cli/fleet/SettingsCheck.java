@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.actors.task.LostAfter;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.OperatorWords;
@@ -42,6 +43,7 @@ final class SettingsCheck {
         var _ = MemorySettings.from(config);
         var _ = ComponentSettings.from(config);
         var _ = QueueLimits.from(config);
+        var _ = LostAfter.from(config);
         var _ = TlsListener.from(config, SSLContext.getDefault());
       }
       nodes.forEach(config -> JournalSettings.from(config.getConfig("mycelium.journal")));

@@ -110,6 +110,13 @@ public sealed interface TaskStatusFacts extends ApiRecord {
           String content)
       implements TaskStatusFacts {}
 
+  /** The pauses of the last attempt, if it had any. */
+  record Pauses(
+      @Field("Whether it waits for its node; the state is then running") boolean paused,
+      @Field("From when another node may take the paused task") @Nullable Instant waitsUntil,
+      @Field("How often it went on after a pause") int adoptions)
+      implements TaskStatusFacts {}
+
   /** Marks an archived task, whose result and files only the audit shows. */
   record Archived(boolean archived) implements TaskStatusFacts {}
 

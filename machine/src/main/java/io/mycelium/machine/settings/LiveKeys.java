@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.actors.task.LostAfter;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.fleet.operator.Spelling;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ public final class LiveKeys {
           "problems.ignore",
           "programs.max-running",
           "tasks.erasable",
+          "tasks.lost-after",
           "tasks.max-waiting",
           "tasks.max-waiting-input");
 
@@ -73,6 +75,7 @@ public final class LiveKeys {
       var _ = NodeSettings.from(changed);
       var _ = ComponentSettings.from(changed);
       var _ = QueueLimits.from(changed);
+      var _ = LostAfter.from(changed);
       var _ = ProblemSettings.from(changed);
       var _ = ProblemTimes.from(changed);
       var _ = RetentionSettings.from(changed);

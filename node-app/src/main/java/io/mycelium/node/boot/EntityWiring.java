@@ -13,6 +13,8 @@ import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.RolloutWaker;
+import io.mycelium.actors.task.AdoptionPorts;
+import io.mycelium.actors.task.LostAfter;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskObserver;
@@ -102,6 +104,7 @@ final class EntityWiring {
             tasks,
             StoredTaskKeys.of(context),
             new FollowedJobs(context, files),
+            adoption(),
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             context.folders().settledClock(),
@@ -110,6 +113,15 @@ final class EntityWiring {
             context.workers(),
             presentWorkers,
             failureCodes));
+  }
+
+  private AdoptionPorts adoption() {
+    long startedNanos = System.nanoTime();
+    return new AdoptionPorts(
+        failureCodes,
+        context.live().reading(LostAfter::from),
+        () -> Duration.ofNanos(System.nanoTime() - startedNanos),
+        context.self().expulsion().revoked()::has);
   }
 
   private TaskQueue taskQueue(Supplier<SporeFleetViews.Reach> reach) {

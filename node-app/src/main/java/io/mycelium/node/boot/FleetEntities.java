@@ -34,6 +34,7 @@ import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.task.AdoptionPorts;
 import io.mycelium.actors.task.AwaitedJobs;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -109,6 +110,7 @@ final class FleetEntities implements Regions {
    * @param observer follows these tasks
    * @param taskKeys the keys of erasable tasks
    * @param jobs the ends of the jobs that tasks wait for
+   * @param adoption decides how long tasks wait for paused attempts
    * @param instances the current settings of instances
    * @param clock stamps events
    * @param settledClock the clock for irreversible decisions
@@ -131,6 +133,7 @@ final class FleetEntities implements Regions {
       TaskObserver observer,
       TaskKeys taskKeys,
       AwaitedJobs jobs,
+      AdoptionPorts adoption,
       Supplier<ComponentSettings> instances,
       InstantSource clock,
       InstantSource settledClock,
@@ -238,7 +241,8 @@ final class FleetEntities implements Regions {
             ports.observer(),
             this::withRunner,
             ports.taskKeys(),
-            ports.jobs());
+            ports.jobs(),
+            ports.adoption());
     spread(
         TaskActor.KEY,
         new TaskCommand.Stop(),

@@ -100,6 +100,7 @@ public final class TaskMetrics implements TaskObserver {
     return switch (state) {
       case TaskState.Waiting _ -> WAITING;
       case TaskState.Placed _ -> "placed";
+      case TaskState.Paused _ -> "running";
       case TaskState.Running running -> running.cancelling() ? "cancelling" : "running";
     };
   }

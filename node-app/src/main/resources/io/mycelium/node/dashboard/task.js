@@ -69,9 +69,10 @@ export function taskView(id) {
   const log = !erased && section('Log', logs(id, attempts));
   const logFirst = route.query.show === 'log';
   return [
-    header([id, badge(task.state)], [`Operation ${task.operation} of `, commas(loads.map(componentLink))],
+    header([id, badge(task.paused ? 'paused' : task.state)], [`Operation ${task.operation} of `, commas(loads.map(componentLink))],
       whyLink('tasks', id), taskActions(task)),
     waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
+    task.paused && notice('warn', capital(named(task.reason))),
     erased && notice('warn', 'This task was erased. Its input, result, files and logs are gone.'),
     hasEnded(task) && message && notice(task.state === 'failed' ? 'bad' : 'plain', el('pre.reason', named(message, String))),
     task.warnings?.map((warning) => notice('warn', `Warning: ${warning}`)),
@@ -81,7 +82,8 @@ export function taskView(id) {
       ['CPUs', task.cpus], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
       ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
       ['After job', task['after-job'] && jobLink(task['after-job'])],
-      ['Progress', task.state === 'running' && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
+      ['Adoptions', task.adoptions > 0 && task.adoptions], ['Lost after', task['lost-after']],
+      ['Progress', task.state === 'running' && !task.paused && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
     stepsOf(task),
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
     'result' in task && section('Result', textBlock(result(task), 'result')),

@@ -4,6 +4,7 @@ import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.capability.Labels;
 import io.mycelium.actors.event.Added;
 import io.mycelium.api.TaskId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     batch; null for none
  * @param afterJob the job that must succeed first; null for none
  * @param reuse true in a request or a job's template whose tasks have a {@link StepId}; else null
+ * @param lostAfter how long the fleet waits for a paused attempt; null for the fleet's setting
  */
 public record Scheduling(
     int retries,
@@ -37,7 +39,8 @@ public record Scheduling(
     List<String> where,
     @Added @Nullable Integer batch,
     @Added @Nullable String afterJob,
-    @Added @Nullable Boolean reuse) {
+    @Added @Nullable Boolean reuse,
+    @Added @Nullable Duration lostAfter) {
   /** The highest priority; its negative is the lowest. */
   public static final int MAX_PRIORITY = 100;
 
@@ -68,6 +71,20 @@ public record Scheduling(
       throw new IllegalArgumentException(
           "option reuse goes with none of at, after, after-job and batch; leave one out, or write the steps as a pipeline");
     }
+  }
+
+  /** Options that leave the wait for a paused attempt to the fleet. */
+  public Scheduling(
+      int retries,
+      int priority,
+      @Nullable Instant at,
+      List<TaskId> after,
+      int milliCpus,
+      List<String> where,
+      @Nullable Integer batch,
+      @Nullable String afterJob,
+      @Nullable Boolean reuse) {
+    this(retries, priority, at, after, milliCpus, where, batch, afterJob, reuse, null);
   }
 
   /** Options without a job to wait for, and without reuse. */
@@ -106,12 +123,14 @@ public record Scheduling(
 
   /** The options of an item's own task. */
   public Scheduling unbatched() {
-    return new Scheduling(retries, priority, at, after, milliCpus, where, null, afterJob, null);
+    return new Scheduling(
+        retries, priority, at, after, milliCpus, where, null, afterJob, null, lostAfter);
   }
 
   /** The same options for a task that is not repeated after a failure. */
   public Scheduling withoutRetries() {
-    return new Scheduling(0, priority, at, after, milliCpus, where, batch, afterJob, reuse);
+    return new Scheduling(
+        0, priority, at, after, milliCpus, where, batch, afterJob, reuse, lostAfter);
   }
 
   /** Whether the task waits for a time or for other tasks. */
@@ -121,7 +140,8 @@ public record Scheduling(
 
   /** The same options for a task that waits neither for a time nor for other tasks. */
   public Scheduling immediate() {
-    return new Scheduling(retries, priority, null, List.of(), milliCpus, where, batch, null, reuse);
+    return new Scheduling(
+        retries, priority, null, List.of(), milliCpus, where, batch, null, reuse, lostAfter);
   }
 
   /** The options that are set, as a submission has them. Stored body digests depend on it. */
@@ -136,6 +156,7 @@ public record Scheduling(
     set.put("batch", batch == null ? "" : batch.toString());
     set.put("after-job", afterJob == null ? "" : afterJob);
     set.put("reuse", reuse == null ? "" : reuse.toString());
+    set.put("lost-after", lostAfter == null ? "" : lostAfter.toString());
     set.values().removeIf(String::isEmpty);
     return set;
   }

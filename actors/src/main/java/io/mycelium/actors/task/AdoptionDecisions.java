@@ -1,0 +1,191 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.event.StoredWait;
+import io.mycelium.actors.instance.AdoptionTerms;
+import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules by which an attempt outlives its node's incarnation, as pure functions of one moment.
+ *
+ * <p>INVARIANT: a paused program resumes only after {@link TaskEvent.Adopted}, and that follows
+ * only from {@link TaskState.Paused}. So the length of a wait decides how much work is repeated,
+ * and never whether two attempts run at once. The exception is the hold of {@code on-cut-off}.
+ *
+ * @param setting the fleet's {@code lost-after}
+ * @param uptime as in {@link AdoptionPorts}
+ */
+record AdoptionDecisions(Optional<Duration> setting, Instant now, Duration uptime) {
+
+  /** How long after its deadline a wait goes on while no other node could take the task. */
+  static final Duration MAX_OVERTIME = Duration.ofHours(1);
+
+  private static final String MEMBERS_RESTARTED = "the fleet's members were restarted";
+
+  /** The terms of an attempt's start; null if the attempt must end with its incarnation. */
+  @Nullable AdoptionTerms terms(TaskState.Running running) {
+    KeptProgram program = running.program();
+    Duration lostAfter = LostAfter.of(running.order(), setting);
+    if (program != null && program.adopted()) {
+      return new AdoptionTerms(lostAfter, program.token());
+    }
+    Work work = running.order().body().work();
+    return Duration.ZERO.equals(lostAfter)
+            || work.options().batch() != null
+            || work.onCutOff() instanceof Work.OnCutOff.Offline
+        ? null
+        : new AdoptionTerms(lostAfter, null);
+  }
+
+  /** The attempt's own incarnation declares it adoptable, or announces its restart. */
+  List<TaskEvent> declared(TaskState.Running running, String token, boolean restarting) {
+    KeptProgram known = running.program();
+    boolean isNews =
+        known == null || (restarting && !known.restarting() && known.token().equals(token));
+    return isNews && terms(running) != null
+        ? List.of(new TaskEvent.Adoptable(running.attempt(), token, restarting, now))
+        : List.of();
+  }
+
+  /** Whether the node must keep what it offers, because the task may still want it. */
+  static boolean wants(TaskState state, NodeId node, AttemptOffer offer) {
+    TaskState last = state instanceof TaskState.Paused paused ? paused.last() : state;
+    if (!(last instanceof TaskState.Running running)
+        || !TaskDecisions.runsOn(running, offer.attempt(), node)) {
+      return false;
+    }
+    KeptProgram program = running.program();
+    return program == null
+        ? offer.incarnation() == running.incarnation()
+        : program.token().equals(offer.token());
+  }
+
+  /** Pauses or ends the attempt of an incarnation that has ended. */
+  List<TaskEvent> nodeEnded(TaskState state, TaskCommand.NodeEnded ended, FleetView view) {
+    if (isSuperseded(state, ended.incarnation())) {
+      return List.of();
+    }
+    List<TaskEvent> pause =
+        state instanceof TaskState.Running running && running.attempt() == ended.attempt()
+            ? paused(running, ended.orderly())
+            : List.of();
+    return pause.isEmpty() ? TaskDecisions.nodeEnded(state, ended, view) : pause;
+  }
+
+  /**
+   * The attempt's incarnation has ended; empty if the attempt is lost with it.
+   *
+   * @param stopped whether the node was stopped on purpose, which ends its programs unless it has
+   *     announced a restart
+   */
+  List<TaskEvent> paused(TaskState.Running running, boolean stopped) {
+    KeptProgram program = running.program();
+    Duration lostAfter = LostAfter.of(running.order(), setting);
+    if (program == null
+        || running.cancelling()
+        || Duration.ZERO.equals(lostAfter)
+        || (stopped && !program.restarting())) {
+      return List.of();
+    }
+    boolean counts = !program.restarting() && !hasJustStartedAfter(program.since());
+    String excuse = program.restarting() ? "its node was restarted on purpose" : MEMBERS_RESTARTED;
+    Duration ran = program.ranUntil(now);
+    Duration wait =
+        Collections.max(
+            List.of(
+                new AdoptionTerms(lostAfter, null).waitAfter(ran),
+                counts ? Duration.ZERO : AdoptionTerms.RESTART_WAIT,
+                CutOffDecisions.hold(running.order().body())));
+    return List.of(
+        new TaskEvent.Paused(
+            running.attempt(),
+            counts ? "its node was lost" : excuse,
+            ran,
+            now,
+            now.plus(wait),
+            counts));
+  }
+
+  /** A member that has just started can't tell whether the fleet had any member before. */
+  private boolean hasJustStartedAfter(Instant time) {
+    return uptime.compareTo(AdoptionTerms.RESTART_WAIT) < 0 && now.minus(uptime).isAfter(time);
+  }
+
+  /**
+   * Extends or ends the wait for a node that has not returned.
+   *
+   * @param mayRun whether the time of {@code on-cut-off} may not be over yet
+   */
+  List<TaskEvent> waited(TaskState.Paused paused, boolean mayRun, FleetView view) {
+    TaskEvent.Paused pause = paused.pause();
+    if (hasJustStartedAfter(pause.at())) {
+      Instant least = now.plus(AdoptionTerms.RESTART_WAIT);
+      Instant until =
+          lasts(pause, Duration.ZERO) && pause.until().isAfter(least) ? pause.until() : least;
+      return List.of(
+          new TaskEvent.Paused(pause.attempt(), MEMBERS_RESTARTED, pause.ran(), now, until, false));
+    }
+    if (mayRun
+        || lasts(pause, Duration.ZERO)
+        || (lasts(pause, MAX_OVERTIME) && !fitsElsewhere(paused, view))) {
+      return List.of();
+    }
+    return lost(paused, "the node did not return in time", false, view);
+  }
+
+  private boolean lasts(TaskEvent.Paused pause, Duration longer) {
+    Instant end = pause.until().plus(longer);
+    return end.isAfter(pause.at())
+        && StoredWait.lasts(
+            end.toEpochMilli(), now.toEpochMilli(), Duration.between(pause.at(), end));
+  }
+
+  private static boolean fitsElsewhere(TaskState.Paused paused, FleetView view) {
+    FleetView others = view.without(paused.node(), Long.MAX_VALUE).with(FleetView.Load.NONE);
+    return Placement.of(paused.order().task(), paused.order().body(), others, Set.of())
+        instanceof Placement.Here;
+  }
+
+  /** Ends the wait with the loss of the attempt; {@code mayRun} as in {@link #waited}. */
+  static List<TaskEvent> lost(TaskState.Paused paused, String why, boolean mayRun, FleetView view) {
+    TaskEvent.Paused pause = paused.pause();
+    String reason =
+        "%s, and %s%s"
+            .formatted(pause.reason(), why, pause.counts() ? "" : "; the attempt does not count");
+    List<TaskEvent> lost = TaskDecisions.lost(paused, paused.attempt(), reason, !pause.counts());
+    return TaskDecisions.andPlaced(
+        paused,
+        mayRun ? CutOffDecisions.andHeld(paused.last(), lost) : lost,
+        TaskDecisions.withoutItsNode(paused, view));
+  }
+
+  /** Whether a message about this incarnation is from before the attempt's pause or adoption. */
+  static boolean isSuperseded(TaskState state, long incarnation) {
+    return state instanceof TaskState.Paused
+        || (state instanceof TaskState.Running running
+            && running.program() != null
+            && incarnation < running.incarnation());
+  }
+
+  /** The version that the paused attempt had for a need; null while it was replacing that one. */
+  static @Nullable Version versionFor(TaskState.Paused paused, NetworkTask.Need need) {
+    return paused.last().leases().stream()
+        .filter(need::isMetBy)
+        .map(Lease::version)
+        .findFirst()
+        .orElse(null);
+  }
+}

@@ -1,0 +1,28 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * What a task needs to know to wait for a paused attempt. No call blocks.
+ *
+ * @param allowed whether every node reads the events of an adoption
+ * @param lostAfter the fleet's setting; empty for the default
+ * @param uptime how long this member has hosted entities
+ * @param removed whether a node was removed from the fleet or revoked
+ */
+public record AdoptionPorts(
+    BooleanSupplier allowed,
+    Supplier<Optional<Duration>> lostAfter,
+    Supplier<Duration> uptime,
+    Predicate<NodeId> removed) {
+
+  /** No attempt is adopted. */
+  static final AdoptionPorts NONE =
+      new AdoptionPorts(
+          () -> false, () -> Optional.of(Duration.ZERO), () -> Duration.ZERO, _ -> false);
+}

@@ -1,0 +1,325 @@
+package io.mycelium.actors.task;
+
+import static io.mycelium.actors.task.Tasks.CAUSE;
+import static io.mycelium.actors.task.Tasks.SEARCH;
+import static io.mycelium.actors.task.Tasks.TASK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.RecordingEntities;
+import io.mycelium.actors.instance.AdoptionTerms;
+import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.task.body.NetworkTask;
+import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The first attempt of a task runs a program on one of two nodes, whose incarnation then ends. */
+final class AdoptionTest {
+  private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final NodeId OWN = Tasks.node(1);
+  private static final String TOKEN = "a1";
+
+  private final AtomicLong seconds = new AtomicLong(1_000);
+  private final FakeFleet fleet = new FakeFleet(Tasks.fleetOf(1));
+  private final RecordingEntities instances = new RecordingEntities();
+  private final TestInbox<RunnerCommand> runner = TestInbox.create();
+  private volatile long memberStart;
+  private volatile boolean gateOpen = true;
+  private volatile boolean removed;
+  private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
+      AuditedKit.run(
+          ACTORS,
+          TaskActor.create(
+              TASK,
+              new TaskPorts(
+                  instances,
+                  fleet,
+                  Tasks.queue(10),
+                  () -> Instant.ofEpochSecond(seconds.get()),
+                  () -> TimeUnit.SECONDS.toNanos(seconds.get()),
+                  TaskSettings.DEFAULTS,
+                  _ -> {},
+                  TaskObserver.NONE,
+                  granted -> new LeaseReply.Granted(granted.lease(), runner.getRef()),
+                  TaskKeys.NONE,
+                  AwaitedJobs.NONE,
+                  new AdoptionPorts(
+                      () -> gateOpen,
+                      Optional::empty,
+                      () -> Duration.ofSeconds(seconds.get() - memberStart),
+                      _ -> removed)),
+              ACTORS.createTestProbe(ClusterSharding.ShardCommand.class).ref()));
+
+  @AfterAll
+  static void stop() {
+    ACTORS.shutdownTestKit();
+  }
+
+  private void run(NetworkTask body, long forSeconds) {
+    task.clear();
+    task.<TaskReply>runCommand(to -> new TaskCommand.Submit(body, CAUSE, to));
+    grant(1);
+    report(new RunnerReport.Progress(TASK, 1, 0, "", "", false, null, 0, TOKEN));
+    fleet.set(Tasks.fleet(List.of(Tasks.facts(Tasks.node(2))), SEARCH));
+    seconds.addAndGet(forSeconds);
+  }
+
+  private void pauseAfter(long ranSeconds) {
+    run(Tasks.reading(), ranSeconds);
+    endNode(1, false);
+    runner.getAllReceived();
+  }
+
+  private static Lease lease(long incarnation) {
+    return new Lease(TASK, 1, OWN, SEARCH, Tasks.ONE, incarnation, incarnation, 7);
+  }
+
+  private void grant(long incarnation) {
+    task.runCommand(
+        new TaskCommand.FromInstance(
+            new LeaseReply.Granted(lease(incarnation), ACTORS.system().ignoreRef())));
+  }
+
+  private void report(RunnerReport report) {
+    task.runCommand(new TaskCommand.FromRunner(report));
+  }
+
+  private void endNode(long incarnation, boolean orderly) {
+    task.runCommand(new TaskCommand.NodeEnded(1, incarnation, "lost", orderly));
+    after(0);
+  }
+
+  private boolean keeps(NodeId node, String token, long incarnation, boolean restarting) {
+    AttemptOffer offer =
+        new AttemptOffer(TASK, 1, token, incarnation, Duration.ofMinutes(50), restarting);
+    return task.<TaskReply>runCommand(to -> new TaskCommand.Offer(node, offer, to)).reply()
+        instanceof TaskReply.Accepted;
+  }
+
+  private boolean keeps(long incarnation) {
+    return keeps(OWN, TOKEN, incarnation, false);
+  }
+
+  private TaskState after(long moreSeconds) {
+    seconds.addAndGet(moreSeconds);
+    return task.runCommand(new TaskCommand.Tick()).state().state();
+  }
+
+  private TaskReply.Description described() {
+    return (TaskReply.Description) task.<TaskReply>runCommand(TaskCommand.Describe::new).reply();
+  }
+
+  private List<RunnerCommand.Start> starts() {
+    return runner.getAllReceived().stream()
+        .filter(RunnerCommand.Start.class::isInstance)
+        .map(RunnerCommand.Start.class::cast)
+        .toList();
+  }
+
+  private void assertLostAfter(long waitSeconds, int counted) {
+    if (waitSeconds > 0) {
+      assertThat(after(waitSeconds - 1)).isInstanceOf(TaskState.Paused.class);
+    }
+    TaskState.Placed next = (TaskState.Placed) after(Math.min(1, waitSeconds));
+    assertThat(next.attempt()).isEqualTo(2);
+    assertThat(next.losses().counted()).isEqualTo(counted);
+    assertThat(keeps(2)).isFalse();
+  }
+
+  @Test
+  void offer_isAdoptedOnItsVersion_andMessagesOfTheOldIncarnationChangeNothing() {
+    pauseAfter(60);
+    assertThat(described().awaitsAdoption()).isTrue();
+    assertThat(described().detail()).contains("until 1970-01-01T00:18:40Z", "--move");
+    task.restart();
+
+    assertThat(keeps(2)).isTrue();
+    grant(1);
+    assertThat(starts()).isEmpty();
+    assertThat(instances.messages(ComponentCommand.Acquire.class).getLast())
+        .returns(2L, ComponentCommand.Acquire::incarnation)
+        .returns(Tasks.ONE, ComponentCommand.Acquire::adopted);
+    grant(2);
+    assertThat(starts().getFirst())
+        .returns(lease(2), RunnerCommand.Start::lease)
+        .returns(new AdoptionTerms(null, TOKEN), RunnerCommand.Start::adoption);
+
+    grant(1);
+    task.runCommand(new TaskCommand.LeaseLost(lease(1), "late"));
+    endNode(1, false);
+    report(new RunnerReport.Succeeded(TASK, 1, new byte[0]));
+    assertThat(runner.getAllReceived()).endsWith(new RunnerCommand.Cancel(TASK, 1));
+    assertThat(described().past())
+        .extracting(TaskReply.Past::pauses)
+        .isEqualTo(new TaskReply.Pauses(1, null));
+  }
+
+  @Test
+  void adoption_survivesASecondCrash_andARecoveryBeforeItsOrder() {
+    pauseAfter(60);
+    keeps(2);
+    keeps(3);
+    grant(2);
+    assertThat(starts()).isEmpty();
+    grant(3);
+    task.restart();
+    grant(3);
+    starts();
+
+    keeps(3);
+
+    assertThat(starts()).extracting(RunnerCommand.Start::lease).containsOnly(lease(3));
+  }
+
+  @Test
+  void timeLimit_countsTheTimeUsed_andNoPause() {
+    pauseAfter(900);
+    after(500);
+    keeps(2);
+    grant(2);
+
+    assertThat(after(599)).isInstanceOf(TaskState.Running.class);
+    assertThat(((TaskState.Ended) after(1)).reason()).contains("time limit");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"29, 0", "30, 30", "200, 200", "3000, 600"})
+  void wait_byDefault_followsTheTimeUsed(long ran, long wait) {
+    pauseAfter(ran);
+    task.restart();
+    assertLostAfter(wait, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 900})
+  void wait_followsTheOption(long wait) {
+    run(Tasks.with("lost-after=" + Duration.ofSeconds(wait)), 40);
+    assertThat(starts().getFirst().adoption() == null).isEqualTo(wait == 0);
+    endNode(1, false);
+    assertLostAfter(wait, 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 120", "false, 0"})
+  void orderlyStop_isAwaitedOnlyIfItWasAnnouncedAsARestart(boolean restarting, long wait) {
+    run(Tasks.reading(), 40);
+    keeps(OWN, TOKEN, 1, restarting);
+    endNode(1, true);
+    assertLostAfter(wait, 0);
+  }
+
+  @Test
+  void timeWithoutMembers_givesTwoMinutesEachTime_andIsNoLoss() {
+    run(Tasks.reading(), 5);
+    memberStart = seconds.get();
+    endNode(1, false);
+    memberStart = seconds.get() + 600;
+    seconds.set(memberStart);
+    task.restart();
+    after(0);
+    assertLostAfter(120, 0);
+  }
+
+  @Test
+  void wait_goesOnForAnHour_whileNoOtherNodeCanTakeTheTask() {
+    run(Tasks.reading(), 5);
+    fleet.set(Tasks.fleetOf(0));
+    endNode(1, false);
+
+    assertThat(after(3_599)).isInstanceOf(TaskState.Paused.class);
+    assertThat(after(1)).isInstanceOf(TaskState.Waiting.class);
+  }
+
+  @Test
+  void attempt_behindAClosedGate_isLostAtOnce() {
+    gateOpen = false;
+    pauseAfter(60);
+    assertLostAfter(0, 1);
+  }
+
+  @Test
+  void offer_ofAnotherTokenOrNode_orAfterACancel_isRefused() {
+    pauseAfter(60);
+    assertThat(keeps(OWN, "b2", 2, false)).isFalse();
+    assertThat(keeps(Tasks.node(2), TOKEN, 2, false)).isFalse();
+    assertThat(keeps(2)).isTrue();
+
+    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(CAUSE, to));
+    grant(2);
+
+    assertThat(keeps(2)).isFalse();
+    assertThat(starts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"removed, 1", "returned, 1", "revoked, 1", "moved, 0"})
+  void wait_endsEarly(String how, int counted) {
+    pauseAfter(60);
+    switch (how) {
+      case "removed" -> removed = true;
+      case "returned" -> report(new RunnerReport.NotRunning(TASK, 1));
+      case "revoked" ->
+          task.runCommand(
+              new TaskCommand.FromInstance(
+                  new LeaseReply.Refused(
+                      new LeaseReply.Asked(SEARCH, lease(2).holder()), "revoked", false)));
+      default -> {
+        task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
+        task.runCommand(new TaskCommand.TryPlace());
+      }
+    }
+    assertLostAfter(0, counted);
+  }
+
+  @Test
+  void holdOfOnCutOff_isShortenedByNothing() {
+    run(
+        Tasks.search(
+            new Work(
+                "search",
+                new byte[0],
+                Work.Requirements.NONE,
+                new Work.OnCutOff.Continue(Duration.ofMinutes(5)),
+                Duration.ofHours(1))),
+        5);
+    endNode(1, false);
+    task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
+    removed = true;
+    assertLostAfter(302, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"soon", "-1s", "25h"})
+  void setting_outOfRange_isRefused(String value) {
+    Config config = ConfigFactory.parseMap(Map.of("mycelium.tasks.lost-after", value));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> LostAfter.from(config))
+        .withMessageContainingAll(value, "auto", "24h");
+  }
+}
