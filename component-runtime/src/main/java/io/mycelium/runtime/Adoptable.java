@@ -27,7 +27,10 @@ public interface Adoptable {
   /** Whether an earlier JVM has started the program, which then must not be started again. */
   boolean resumes();
 
-  /** How many lines the attempt's log has got, also from earlier JVMs. */
+  /** The port of a program that {@link #resumes}, which the node has reserved; otherwise 0. */
+int port();
+
+/** How many lines the attempt's log has got, also from earlier JVMs. */
   long loggedLines();
 
   /** A later JVM can adopt the attempt from now on, by this token. */

@@ -132,7 +132,10 @@ public record TaskInvocation(
     this(task, attempt, operation, input, listener, AttemptFolders.NONE);
   }
 
-  /** A copy with a port. */
+  /** Whether an earlier JVM has started its program. */
+public boolean resumes() { return listener.adoptable().filter(Adoptable::resumes).isPresent(); }
+
+/** A copy with a port. */
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,

@@ -160,7 +160,8 @@ public final class StatusCommand extends FleetCommand {
       status.note(
           "this machine has the embedded journal, so it is a single point of failure: while it is down, workers run no tasks; 'mycelium journal migrate --to ADDRESS' allows further members");
     }
-    Optional<WardenState> state =
+    LocalPrograms.waitingIn(fleet.data()).forEach(status::note);
+Optional<WardenState> state =
         WardenState.read(fleet.data())
             .filter(
                 known ->

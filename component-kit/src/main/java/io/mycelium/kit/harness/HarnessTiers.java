@@ -115,7 +115,7 @@ final class HarnessTiers {
     dumps.close();
     // Wait, since processes may write into the folder that is deleted next. Kills have a timeout.
     var _ = programs.end().join();
-    List<Long> left = processes.endLeftovers().join();
+    List<Long> left = processes.endLeftovers(List.of()).join();
     calls.shutdownNow();
     return left;
   }

@@ -1,5 +1,6 @@
 package io.mycelium.runtime.confinement;
 
+import java.util.function.UnaryOperator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -23,12 +24,12 @@ public record LimitedProcess(Process process, Confinement.Held held) {
   private static final long BESIDE_BYTES = 64L << 20;
 
   /**
-   * Waits for a line, then sets the limits. If the machine runs out of memory, the kernel kills a
+   * Sets the limits. If the machine runs out of memory, the kernel kills a
    * program before the node. No resource limit bounds memory, since those count reservations. The
    * command is in the arguments and is never parsed.
    */
   private static final String SCRIPT =
-      "read -r go && { { ulimit -n \"$0\"; echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null;"
+      "{ ulimit -n \"$0\"; echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null;"
           + " exec <\"$1\"; shift;";
 
   /**
@@ -49,21 +50,24 @@ public record LimitedProcess(Process process, Confinement.Held held) {
   public static LimitedProcess start(
       ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold)
       throws IOException {
-    LimitedProcess limited = paused(builder, inherited, hold);
+    LimitedProcess limited = paused(builder, inherited, hold, UnaryOperator.identity());
     limited.begin();
     return limited;
   }
 
-  /** The same, but the command waits for {@link #begin}. */
-  public static LimitedProcess paused(
-      ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold)
+  /**
+ * The same, but the command waits for {@link #begin}.
+ *
+ * @param around gets the shell commands that become the process, and returns those to run
+ */
+public static LimitedProcess paused(ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold, UnaryOperator<String> around)
       throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
                 "/bin/sh",
                 "-c",
-                script(inherited.opened().size()),
+                "read -r go || exit; " + around.apply(script(inherited.opened().size())),
                 Integer.toString(inherited.files()),
                 inherited.input().toAbsolutePath().toString()));
     inherited.opened().forEach(file -> command.add(file.toAbsolutePath().toString()));
@@ -90,7 +94,7 @@ public record LimitedProcess(Process process, Confinement.Held held) {
     for (int i = 0; i < opened; i++) {
       script.append(" exec ").append(FIRST_DESCRIPTOR + i).append("<\"$1\"; shift;");
     }
-    return script.append(" exec \"$@\"; }").toString();
+    return script.append(" exec \"$@\"").toString();
   }
 
   /** Lets a paused process run its command. */

@@ -23,7 +23,7 @@ final class AttemptLimits {
   private static final Pattern OUT_OF_FILES = Pattern.compile("(?i)too many open files");
 
   /** With less free space, an attempt is stopped once it holds more than is left. */
-  private static final long RESERVE_BYTES = 512L << 20;
+  static final long RESERVE_BYTES = 512L << 20;
 
   private static final Duration WALK_EVERY = Duration.ofMillis(500);
 

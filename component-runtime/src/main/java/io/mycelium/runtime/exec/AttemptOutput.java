@@ -1,5 +1,10 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.runtime.supervisor.LineSplitter;
+import io.mycelium.runtime.supervisor.LogSpool;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import java.util.List;
 import io.mycelium.runtime.TaskInvocation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a program's standard error into its log, and its standard output into a file or the log.
  */
 final class AttemptOutput {
-  /** Longer lines are split. */
-  static final int MAX_LINE_LENGTH = 16_384;
+  
 
   /** The size of the largest file that the fleet stores. */
   private static final long MAX_STDOUT_BYTES = 10L << 30;
@@ -34,27 +38,48 @@ final class AttemptOutput {
   private final Consumer<String> log;
   private final AtomicReference<String> lastError = new AtomicReference<>("");
   private final AtomicReference<String> lastPrinted = new AtomicReference<>("");
-  private final CompletableFuture<Void> done;
+  private CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
   private volatile @Nullable AttemptException failure;
 
-  /**
-   * Starts to read.
-   *
-   * @param threads platform threads, because a read of a pipe would block a carrier
-   */
-  AttemptOutput(Process process, TaskInvocation attempt, long maxBytes, Executor threads) {
+  AttemptOutput(TaskInvocation attempt, long maxBytes) {
     this.stdout = new StdoutFile(attempt.folders().root());
     // A logged line may become the reason of a failure, and a check's may show a secret.
     this.logsStdout = attempt.standing() && !attempt.isCheck();
     this.maxBytes = Math.min(maxBytes, MAX_STDOUT_BYTES);
     this.log = attempt.listener()::log;
-    Consumer<InputStream> printed =
-        logsStdout ? from -> readLog(from, lastPrinted) : this::readResult;
-    this.done =
-        CompletableFuture.allOf(
-            read(process.getInputStream(), printed, threads),
-            read(process.getErrorStream(), from -> readLog(from, lastError), threads));
-  }
+    }
+
+/**
+ * Starts to read the pipes.
+ *
+ * @param threads platform threads, because a read of a pipe would block a carrier
+ */
+void read(Process process, Executor threads) {
+Consumer<InputStream> printed = logsStdout ? from -> readLog(from, lastPrinted) : this::readResult;
+done = CompletableFuture.allOf(read(process.getInputStream(), printed, threads), read(process.getErrorStream(), from -> readLog(from, lastError), threads));
+}
+
+/** Opens the files into which a supervisor copies the pipes instead. */
+List<LogSpool> spools(LongSupplier loggedLines) throws IOException {
+Path folder = stdout.attemptFolder();
+return List.of(LogSpool.open(folder, LogSpool.STDOUT, loggedLines, line -> log(line, lastPrinted)), LogSpool.open(folder, LogSpool.STDERR, loggedLines, line -> log(line, lastError)));
+}
+
+/** The limit of the standard output's file; 0 if that output is logged. */
+long maxStdoutBytes() { return logsStdout ? 0 : maxBytes; }
+
+/** The failure of a program whose supervisor could not write all output. */
+AttemptException unstored() {
+return stdout.sizeBytes() >= maxBytes ? tooLarge() : unstored("a write has failed");
+}
+
+static AttemptException unstored(@Nullable String why) {
+return new AttemptException(AttemptLimits.DISK, "the standard output can't be stored (%s): free disk space on the node".formatted(why));
+}
+
+private AttemptException tooLarge() {
+return new AttemptException(AttemptLimits.DISK, "the standard output exceeds %s: write less, or use files in $MYCELIUM_OUTPUTS".formatted(ProgramSettings.mebibytes(maxBytes)));
+}
 
   private static CompletableFuture<Void> read(
       InputStream pipe, Consumer<InputStream> reader, Executor threads) {
@@ -82,51 +107,30 @@ final class AttemptOutput {
       for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
         total += count;
         if (total > maxBytes) {
-          failure =
-              new AttemptException(
-                  AttemptLimits.DISK,
-                  "the standard output exceeds %s: write less, or use files in $MYCELIUM_OUTPUTS"
-                      .formatted(ProgramSettings.mebibytes(maxBytes)));
+          failure = tooLarge();
           return;
         }
         to.write(buffer, 0, count);
       }
     } catch (IOException e) {
-      failure =
-          new AttemptException(
-              AttemptLimits.DISK,
-              "the standard output can't be stored (%s): free disk space on the node"
-                  .formatted(e.getMessage()));
+      failure = unstored(e.getMessage());
     }
   }
 
   private void readLog(InputStream from, AtomicReference<String> last) {
-    StringBuilder line = new StringBuilder();
-    char[] buffer = new char[1024];
-    try (Reader text = new InputStreamReader(from, StandardCharsets.UTF_8)) {
-      for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
-        for (int i = 0; i < count; i++) {
-          char next = buffer[i];
-          int width = Character.isHighSurrogate(next) ? 2 : 1;
-          if (next == '\n' || line.length() + width > MAX_LINE_LENGTH) {
-            flush(line, last);
-          }
-          if (next != '\n') {
-            line.append(next);
-          }
-        }
-      }
-    } catch (IOException e) {
-      line.append("(the rest of the output can't be read: %s)".formatted(e.getMessage()));
-    }
-    if (!line.isEmpty()) {
-      flush(line, last);
-    }
-  }
+    LineSplitter lines = new LineSplitter(line -> log(line, last));
+byte[] buffer = new byte[8 << 10];
+try (from) {
+for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) { lines.add(buffer, count); }
+lines.finish();
+} catch (IOException e) {
+lines.finish();
+log("(the rest of the output can't be read: %s)".formatted(e.getMessage()), last);
+}
+}
 
-  private void flush(StringBuilder line, AtomicReference<String> last) {
-    String text = TerminalLine.shown(line.toString());
-    line.setLength(0);
+private void log(String line, AtomicReference<String> last) {
+String text = TerminalLine.shown(line);
     if (!text.isBlank()) {
       last.set(text);
     }

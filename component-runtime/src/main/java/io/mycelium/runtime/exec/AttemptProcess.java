@@ -1,5 +1,9 @@
 package io.mycelium.runtime.exec;
 
+import java.util.stream.Collectors;
+import io.mycelium.runtime.supervisor.Supervisor;
+import io.mycelium.runtime.supervisor.AttemptRecord;
+import java.util.function.UnaryOperator;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Image;
@@ -47,10 +51,11 @@ final class AttemptProcess {
   private static final AtomicLong NUMBERS = new AtomicLong();
 
   private final ProgramSlot.Parts slot;
-  private final LimitedProcess limited;
+  private final ProgramProcess process;
+private final Confinement.Held held;
   private final ProcessTree tree;
   private final Linger linger;
-  private final String stdout;
+  private final AttemptRecord.Marks marks;
   private Optional<ProcessHandle> init = Optional.empty();
 
   /**
@@ -79,34 +84,38 @@ final class AttemptProcess {
     }
   }
 
-  private AttemptProcess(
-      ProgramSlot.Parts slot,
-      LimitedProcess limited,
-      ProcessTree tree,
-      Linger linger,
-      String stdout) {
-    this.slot = slot;
-    this.limited = limited;
-    this.tree = tree;
-    this.linger = linger;
-    this.stdout = stdout;
-  }
+  private AttemptProcess(ProgramSlot.Parts slot, ProgramProcess process, Confinement.Held held, Linger linger, AttemptRecord.Marks marks) {
+this.slot = slot; this.process = process; this.held = held; this.tree = ProcessTree.of(marks.mark()); this.linger = linger; this.marks = marks; }
+
+/** The program that an earlier JVM has started, as it was found. */
+static AttemptProcess adopt(ProgramSlot.Parts slot, TaskInvocation attempt, Supervision supervision) {
+AttemptRecord.Marks marks = supervision.folder().orElseThrow().record().marks();
+return new AttemptProcess(slot, new SupervisedProcess(supervision, marks, null), slot.node().confinement().find(marks.group()), linger(slot, attempt), marks);
+}
+
+/**
+ * How a process is started.
+ *
+ * @param input the file that is its standard input
+ * @param supervision empty if it ends with this JVM
+ */
+record Launch(Line line, Path input, Optional<Supervision> supervision) {}
 
   /** Starts it paused. The calling thread must live until {@link #end} has returned. */
   static AttemptProcess start(
-      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
-      throws AttemptException, IOException {
+      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Optional<Supervision> supervision) throws AttemptException, IOException {
     Path input =
         attempt.input().length == 0
             ? Path.of("/dev/null")
             : Files.write(attempt.folders().root().resolve("stdin"), attempt.input());
-    return start(slot, attempt, folders, line(slot, attempt, folders), input);
+    return start(slot, attempt, folders, new Launch(line(slot, attempt, folders), input, supervision));
   }
 
-  /** The same with another command, and this file as its standard input. */
+  /** The same with another command and input. */
   static AttemptProcess start(
-      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Line line, Path input)
-      throws AttemptException, IOException {
+      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Launch launch) throws AttemptException, IOException {
+Line line = launch.line();
+Supervision supervision = launch.supervision().orElse(null);
     line.logWarnings(attempt);
     String node = slot.node().owner();
     long number = NUMBERS.incrementAndGet();
@@ -115,7 +124,11 @@ final class AttemptProcess {
     ProcessBuilder builder = new ProcessBuilder().directory(slot.files().toFile());
     Sandbox.Command command = command(slot, attempt, folders, line, builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
-    ProcessLimits limits = slot.node().processes();
+    if (supervision != null) { builder.environment().put(Supervisor.FOLDER, attempt.folders().root().toString()); }
+ProcessLimits limits = slot.node().processes();
+// The margin lets a measurement see the excess, and report it.
+int pids = limits.pids() + limits.pids() / 8 + (supervision == null ? 0 : Supervisor.MAX_PROCESSES);
+String group = node + "-attempt-" + PID + "-" + number;
     long ceilingBytes = LimitedProcess.ceilingBytes(slot.memoryBytes());
     Confinement confinement = slot.node().confinement();
     // A sandbox ends its own processes, and a move into a control group takes milliseconds.
@@ -125,22 +138,14 @@ final class AttemptProcess {
     LimitedProcess limited =
         LimitedProcess.paused(
             builder.command(command.words()),
-            new LimitedProcess.Inherited(limits.files(), input, false, command.opened()),
+            new LimitedProcess.Inherited(limits.files(), launch.input(), false, command.opened()),
             pid -> {
               // The program has not begun, so it has not redirected its standard output.
               stdout.set(Leftover.target(pid, "1"));
-              return used.hold(
-                  node + "-attempt-" + PID + "-" + number,
-                  pid,
-                  // The margin lets a measurement see the excess, and report it.
-                  new Confinement.Limits(ceilingBytes, limits.pids() + limits.pids() / 8));
-            });
-    return new AttemptProcess(
-        slot,
-        limited,
-        ProcessTree.of(mark),
-        linger(slot, attempt),
-        Objects.requireNonNull(stdout.get()));
+              return used.hold(group, pid, new Confinement.Limits(ceilingBytes, pids));
+}, supervision == null ? UnaryOperator.identity() : Supervisor::around);
+AttemptRecord.Marks marks = new AttemptRecord.Marks(mark, group, Objects.requireNonNull(stdout.get()));
+return new AttemptProcess(slot, supervision == null ? new ProgramProcess.Child(slot, limited) : new SupervisedProcess(supervision, marks, limited.process()), limited.held(), linger(slot, attempt), marks);
   }
 
   /** The program's command line for an attempt. */
@@ -225,53 +230,47 @@ final class AttemptProcess {
 
   /**
    * Waits at most this long, and returns the roots of the trees of processes that the attempt still
-   * waits for: the program's, or those that are left after its success.
+   * waits for: the program's, or those that are left after its success. Empty once it waits for none.
    */
-  List<ProcessHandle> awaited(Duration time) throws InterruptedException {
-    if (!process().waitFor(time)) {
-      return List.of(process().toHandle());
-    }
-    if (slot.sandbox() != null || !hasSucceeded() || tree.living(Optional.empty()).isEmpty()) {
-      return List.of();
-    }
+  Optional<List<ProcessHandle>> awaited(Duration time) throws AttemptException, InterruptedException {
+if (!process.awaitExit(time)) { return Optional.of(process.handle().stream().toList()); }
+if (slot.sandbox() != null || !hasSucceeded() || tree.living(Optional.empty()).isEmpty()) { return Optional.empty(); }
     Deadline.pauseUnlessInterrupted(time);
     Map<Long, ProcessHandle> left = tree.living(Optional.empty());
-    return left.values().stream()
-        .filter(each -> each.parent().filter(is -> left.containsKey(is.pid())).isEmpty())
-        .toList();
+    return Optional.of(left.values().stream().filter(each -> each.parent().filter(parent -> left.containsKey(parent.pid())).isEmpty()).toList()).filter(roots -> !roots.isEmpty());
   }
 
   /** Whether the program has succeeded, so that all processes that still run are leftovers. */
-  boolean hasSucceeded() {
+  boolean hasSucceeded() throws AttemptException, InterruptedException {
     if (!linger.forWork()) {
       return false;
     }
     if (slot.sandbox() == null) {
-      return !process().isAlive() && process().exitValue() == 0;
+      return process.handle().isEmpty() && process.status() == 0;
     }
-    init = init.or(() -> ProcessUsage.firstChild(process().toHandle()));
+    init = init.or(() -> process.handle().flatMap(ProcessUsage::firstChild));
     return init.filter(Sandbox::awaitsOthers).isPresent();
   }
 
   /** Reads the current state of the leftover processes. */
   List<Leftover> leftovers(Path outputs) {
     Path seen = slot.sandbox() == null ? outputs : ProgramFolders.SANDBOXED.outputs();
-    return tree.living(init).values().stream()
-        .filter(each -> each.pid() != process().pid() && !Sandbox.awaitsOthers(each))
-        .flatMap(each -> Leftover.read(each.pid(), stdout, seen).stream())
+    // Bubblewrap and a supervisor have the attempt's mark too.
+Set<ProcessHandle> inside = init.stream().flatMap(ProcessHandle::descendants).collect(Collectors.toSet());
+return tree.living(init).values().stream().filter(each -> (slot.sandbox() == null || inside.contains(each)) && !Sandbox.awaitsOthers(each))
+        .flatMap(each -> Leftover.read(each.pid(), marks.stdout(), seen).stream())
         .toList();
   }
 
   /** Gives the other processes their limited time, as a sandbox has done by itself. */
-  void awaitOthers(TaskInvocation attempt, BooleanSupplier isCancelled)
-      throws InterruptedException {
+  void awaitOthers(TaskInvocation attempt, BooleanSupplier isCancelled) throws AttemptException, InterruptedException {
     if (slot.sandbox() != null || attempt.isCheck() || hasSucceeded()) {
       return;
     }
     long steps = linger.limit().dividedBy(LINGER_STEP);
     while (!isCancelled.getAsBoolean() && !tree.living(Optional.empty()).isEmpty()) {
       if (--steps < 0) {
-        if (process().waitFor() == 0) {
+        if (process.status() == 0) {
           attempt.listener().log(KILLED);
         }
         return;
@@ -280,51 +279,48 @@ final class AttemptProcess {
     }
   }
 
-  /** Lets the program run. Its pipes need their readers first, or its exit would close them. */
-  void begin() throws IOException {
-    limited.begin();
-  }
+  
 
   /** One command in this sandbox. Its end leaves the sandbox running unless it has to be killed. */
   AttemptProcess running(SandboxedCommand command) {
     return new AttemptProcess(
-        slot, new LimitedProcess(command, limited.held()), tree, linger, stdout);
+        slot, new ProgramProcess.Child(slot, new LimitedProcess(command, held)), held, linger, marks);
   }
 
-  Process process() {
-    return limited.process();
-  }
+  ProgramProcess process() { return process; }
+
+/** The process of a program without a supervisor. */
+Optional<Process> child() { return process instanceof ProgramProcess.Child child ? Optional.of(child.limited().process()) : Optional.empty(); }
 
   Confinement.Held held() {
-    return limited.held();
+    return held;
   }
 
   /** Sends SIGTERM to the program and its descendants; false if none has started yet. */
   boolean terminate() {
-    ProcessHandle root = process().toHandle();
+    Optional<ProcessHandle> root = process.handle();
     // Bubblewrap and its process 1 are spared: their end would kill the others at once.
     List<ProcessHandle> own =
         slot.sandbox() == null
-            ? List.copyOf(tree.living(Optional.of(root)).values())
+            ? List.copyOf(tree.living(root).values())
             : slot.isProcessOne()
-                ? root.descendants().toList()
-                : root.children().flatMap(ProcessHandle::descendants).toList();
+                ? root.stream().flatMap(ProcessHandle::descendants).toList()
+                : root.stream().flatMap(ProcessHandle::children).flatMap(ProcessHandle::descendants).toList();
     // Parents first, so that a script does not run its next command when a child ends.
     own.stream()
-        .sorted(Comparator.comparing(each -> each.pid() != root.pid()))
+        .sorted(Comparator.comparing(each -> !root.equals(Optional.of(each))))
         .forEach(ProcessHandle::destroy);
     return !own.isEmpty();
   }
 
   /** Kills the remaining processes, and returns the ids of the processes that outlast the limit. */
   List<Long> end() {
-    Confinement.Held held = limited.held();
-    try (Confinement.Held _ = process() instanceof SandboxedCommand ? null : held) {
-      if (slot.sandbox() != null && !process().isAlive()) {
+    try (Confinement.Held _ = child().orElse(null) instanceof SandboxedCommand ? null : held) {
+if (process.end()) {
         return List.of();
       }
       held.kill();
-      return tree.end(Optional.of(process().toHandle()), slot.node().processes().kill()).join();
+      return tree.end(process.handle(), slot.node().processes().kill()).join();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FileTree;
@@ -31,13 +32,19 @@ final class ProgramAttempt implements RunningTask, Runnable {
   /** Measuring a program that ends before this age would cost about as much as running it. */
   private static final Duration UNMEASURED = Duration.ofMillis(100);
 
-  private static final int SIGNALS = 128;
+  /** A process that a signal has ended has this status plus the signal's number. */
+static final int SIGNALS = 128;
   private static final int MAX_SIGNAL = 64;
   private static final int MAX_QUOTED_LENGTH = 300;
 
   private final ProgramSlot.Parts slot;
   private final TaskInvocation invocation;
   private final LongSupplier nanos;
+private final Optional<Supervision> supervision;
+
+/** Whether an earlier JVM has started the program; the node has reserved its room already. */
+private final boolean resumes;
+
   private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
 
   /** When the program is killed; null unless the attempt was cancelled. */
@@ -54,11 +61,13 @@ final class ProgramAttempt implements RunningTask, Runnable {
     this.slot = slot;
     this.invocation = invocation;
     this.nanos = slot.node().nanos();
+this.supervision = Supervision.of(slot, invocation);
+this.resumes = invocation.resumes();
   }
 
   /** Queues the attempt, which runs as soon as the node has room. */
   void enqueue() {
-    if (invocation.isCheck()) {
+    if (invocation.isCheck() || resumes) {
       // A check that waited behind other programs would end a healthy attempt.
       slot.threads().execute(this);
       return;
@@ -92,22 +101,28 @@ final class ProgramAttempt implements RunningTask, Runnable {
       result = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
-      if (!invocation.isCheck()) {
-        slot.queue().release(slot.memoryBytes());
+      if (!invocation.isCheck() && !resumes) { slot.queue().release(slot.memoryBytes());
       }
-      outcome.complete(killAtNanos == null ? result : new TaskOutcome.Cancelled());
-    }
-  }
+      TaskOutcome end = killAtNanos == null ? result : new TaskOutcome.Cancelled();
+supervised().ifPresent(folder -> folder.store(end));
+outcome.complete(end); } }
+
+private Optional<SupervisedFolder> supervised() { return supervision.flatMap(Supervision::folder); }
 
   private TaskOutcome execute() throws AttemptException, IOException, InterruptedException {
     String overQuota = slot.state().overQuota();
-    if (overQuota != null) {
+    if (resumes) {
+SupervisedFolder found = supervision.orElseThrow().find();
+if (found.hasOutcome()) { return found.outcome(); }
+hasSecrets = found.record().hasSecrets();
+} else if (overQuota != null) {
       throw new AttemptException(AttemptLimits.DISK, overQuota);
     }
     ProgramFolders folders =
         ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
     try (AttemptSettings _ = new AttemptSettings(slot.request().facilities(), folders.secrets())) {
-      // Secrets come from the journal, whose outage must not fail a check.
+      if (resumes) { return supervise(AttemptProcess.adopt(slot, invocation, supervision.orElseThrow()), folders); }
+// Secrets come from the journal, whose outage must not fail a check.
       if (!invocation.isCheck()) {
         writeSecrets(folders.secrets());
       }
@@ -116,9 +131,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
               && slot.sandbox() != null
               && invocation.port() == 0
           ? superviseBatch(folders)
-          : supervise(AttemptProcess.start(slot, invocation, folders), folders);
+          : supervise(AttemptProcess.start(slot, invocation, folders, supervision), folders);
     } catch (AttemptException e) {
-      // The output of a stopped program is incomplete, and may be the reason why the disk is full.
+      supervised().ifPresent(SupervisedFolder::dropExitStatus);
+// The output of a stopped program is incomplete, and may be the reason why the disk is full.
       FileTree.delete(folders.outputs());
       Files.createDirectory(folders.outputs());
       throw e;
@@ -155,6 +171,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
         Optional<byte[]> value = secrets.read(name);
         if (value.isPresent()) {
           hasSecrets = true;
+supervision.ifPresent(Supervision::noteSecrets);
           Files.write(folder.resolve(name), value.get());
         }
       }
@@ -174,16 +191,14 @@ final class ProgramAttempt implements RunningTask, Runnable {
                 stdout.path(),
                 folders.overlay()),
             invocation.listener()::outOfRoom);
-    AttemptOutput output = null;
+    AttemptOutput output = new AttemptOutput(invocation, slot.node().programs().maxDiskBytes());
     boolean drained;
     boolean onlyHelpers;
     boolean mayBeIncomplete;
     try {
-      output =
-          new AttemptOutput(
-              child.process(), invocation, slot.node().programs().maxDiskBytes(), slot.threads());
+      
       Path outputs = folders.outputs().toRealPath();
-      child.begin();
+      child.process().begin(output);
       LeftoverWatch leftovers =
           new LeftoverWatch(
               () ->
@@ -197,7 +212,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {
       left = child.end();
-      drained = output != null && output.awaitEnd(slot.node().processes().kill());
+      drained = child.process().drain(output, slot.node().processes().kill());
     }
     output.check();
     measured.checkKernel(child.held());
@@ -206,14 +221,15 @@ final class ProgramAttempt implements RunningTask, Runnable {
           "program-failed",
           "a process of the program could not be ended: let it wait for the processes it starts");
     }
-    if (onlyHelpers) {
+    child.process().requireWholeOutput(output);
+if (onlyHelpers) {
       invocation.listener().log(AttemptProcess.KILLED);
     }
     if (mayBeIncomplete) {
       KilledMarker.addTo(folders.outputs());
     }
     // A sandbox that was killed with its helpers does not have the program's status.
-    int status = onlyHelpers ? 0 : child.process().waitFor();
+    int status = onlyHelpers ? 0 : child.process().status();
     exitStatus = status;
     if (status == 0) {
       return new TaskOutcome.Succeeded(output.result());
@@ -233,7 +249,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     long begun = nanos.getAsLong();
     boolean terminated = false;
     while (true) {
-      List<ProcessHandle> running = child.awaited(checkInterval(nanos.getAsLong() - begun));
+      Optional<List<ProcessHandle>> running = child.awaited(checkInterval(nanos.getAsLong() - begun));
       if (running.isEmpty()) {
         return false;
       }
@@ -251,7 +267,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       }
       output.check();
       if (isMeasured) {
-        measured.check(running);
+        measured.check(running.get());
       }
     }
   }
@@ -307,6 +323,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   /** Cancels the attempt, with a grace period of at most this long. */
   void cancelWithin(Duration limit) {
+if (!outcome.isDone()) { supervision.ifPresent(Supervision::withdraw); }
     long at =
         nanos.getAsLong() + Math.min(limit.toNanos(), slot.node().programs().stopGrace().toNanos());
     synchronized (this) {

@@ -50,7 +50,7 @@ record ProgramFolders(
   }
 
   static Path createPrivate(Path folder) throws IOException {
-    return Files.createDirectory(
+    return Files.createDirectories(
         folder.toAbsolutePath(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }

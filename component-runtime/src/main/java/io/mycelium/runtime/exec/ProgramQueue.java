@@ -64,7 +64,10 @@ final class ProgramQueue {
         : 0;
   }
 
-  /** Removes an attempt; false if it has started. */
+  /** Counts a program that exists already, until {@link #release}. */
+synchronized void reserve(long memoryBytes) { running++; reservedBytes += memoryBytes; }
+
+/** Removes an attempt; false if it has started. */
   synchronized boolean remove(Runnable attempt) {
     line.remove(attempt);
     return waiting.remove(attempt) != null;

@@ -16,6 +16,7 @@ import java.util.List;
  * @param path the {@code PATH} of programs
  * @param visiblePaths the paths that the sandbox shows besides the system's files, read-only
  * @param offers the folders and devices that programs may ask for
+ * @param maxPause how long a program stays paused without a lease, before it is killed
  */
 public record ProgramSettings(
     int maxRunning,
@@ -26,11 +27,13 @@ public record ProgramSettings(
     Mode sandbox,
     String path,
     List<Path> visiblePaths,
-    List<HostOffer> offers) {
+    List<HostOffer> offers, Duration maxPause) {
   /** Must end well before a task stops waiting for a cancelled attempt. */
   private static final Duration MAX_STOP_GRACE = Duration.ofSeconds(25);
 
-  private static final long MIN_BYTES = 1L << 20;
+  private static final Duration DEFAULT_MAX_PAUSE = Duration.ofHours(1);
+private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
+private static final long MIN_BYTES = 1L << 20;
 
   /** Whether bubblewrap is used. */
   public enum Mode {
@@ -66,12 +69,17 @@ public record ProgramSettings(
     if (stopGrace.isNegative() || stopGrace.compareTo(MAX_STOP_GRACE) > 0) {
       throw wrong("stop-grace", stopGrace, "0 to %d s".formatted(MAX_STOP_GRACE.toSeconds()));
     }
-    if (!visiblePaths.stream().allMatch(each -> each.isAbsolute() && each.getNameCount() > 0)) {
+    if (maxPause.isNegative() || maxPause.compareTo(LONGEST_PAUSE) > 0) { throw wrong("max-pause", maxPause, "0 to %d days".formatted(LONGEST_PAUSE.toDays())); }
+if (!visiblePaths.stream().allMatch(each -> each.isAbsolute() && each.getNameCount() > 0)) {
       throw wrong("visible-paths", visiblePaths, "a list of absolute paths other than /");
     }
   }
 
-  /** Settings without offers. */
+  /** Settings with the default pause. */
+public ProgramSettings(int maxRunning, long totalMemoryBytes, long defaultMemoryBytes, long maxDiskBytes, Duration stopGrace, Mode sandbox, String path, List<Path> visiblePaths, List<HostOffer> offers) {
+this(maxRunning, totalMemoryBytes, defaultMemoryBytes, maxDiskBytes, stopGrace, sandbox, path, visiblePaths, offers, DEFAULT_MAX_PAUSE); }
+
+/** Settings without offers. */
   public ProgramSettings(
       int maxRunning,
       long totalMemoryBytes,

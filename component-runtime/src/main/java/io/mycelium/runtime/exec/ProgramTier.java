@@ -1,5 +1,6 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
 import io.mycelium.api.TaskId;
@@ -189,7 +190,20 @@ public final class ProgramTier implements Tier {
         : Math.min(settings.programs().defaultMemoryBytes(), totalBytes);
   }
 
-  /** Changes how many attempts may run at once; none is stopped. */
+  /**
+ * Reserves the memory and the place of a program that an earlier JVM has left.
+ *
+ * @return gives them back and removes its control group; to be run once, after its end
+ */
+public Runnable reserve(SupervisedFolder found) {
+Confinement.Held group = settings.confinement().find(found.record().marks().group());
+if (!found.hasProcesses()) { return group::close; }
+long memoryBytes = found.record().resources().memoryBytes();
+queue.reserve(memoryBytes);
+return () -> { group.close(); queue.release(memoryBytes); };
+}
+
+/** Changes how many attempts may run at once; none is stopped. */
   public void limit(int maxRunning) {
     queue.limit(maxRunning);
   }

@@ -1,5 +1,6 @@
 package io.mycelium.runtime.exec;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.runtime.TaskInvocation;
@@ -66,9 +67,9 @@ final class SharedSandbox implements AutoCloseable {
     AttemptProcess.Line shell =
         new AttemptProcess.Line(
             List.of(), Map.of(), AttemptProcess.line(slot, first, folders).declared(), Set.of());
-    this.sandbox = AttemptProcess.start(slot, first, folders, shell, Path.of("/dev/stdin"));
+    this.sandbox = AttemptProcess.start(slot, first, folders, new AttemptProcess.Launch(shell, Path.of("/dev/stdin"), Optional.empty()));
     this.modes = modes(folders);
-    this.exit = sandbox.process().onExit().thenApply(Process::exitValue);
+    this.exit = sandbox.child().orElseThrow().onExit().thenApply(Process::exitValue);
   }
 
   /** The process of an item, paused. */
@@ -98,7 +99,7 @@ final class SharedSandbox implements AutoCloseable {
     // On another thread, since a sandbox that does not read must not stop its own supervision.
     last =
         new SandboxedCommand(
-            sandbox.process(),
+            sandbox.child().orElseThrow(),
             exit,
             marker,
             () -> slot.threads().execute(() -> send(text.toString())));
@@ -111,7 +112,7 @@ final class SharedSandbox implements AutoCloseable {
 
   private void send(String text) {
     try {
-      OutputStream commands = sandbox.process().getOutputStream();
+      OutputStream commands = sandbox.child().orElseThrow().getOutputStream();
       commands.write(text.getBytes(UTF_8));
       commands.flush();
     } catch (IOException _) {

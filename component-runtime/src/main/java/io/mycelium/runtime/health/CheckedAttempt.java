@@ -54,24 +54,26 @@ public final class CheckedAttempt implements RunningTask {
       TaskInvocation invocation,
       HealthCheck check,
       Consumer<Health> listener) {
-    TaskInvocation attempt = invocation.on(AttemptPorts.take(invocation.task(), invocation.port()));
+    TaskInvocation attempt = invocation.on(invocation.resumes() ? invocation.listener().adoptable().orElseThrow().port() : AttemptPorts.take(invocation.task(), invocation.port()));
     CheckedAttempt checked;
     try {
       checked =
           new CheckedAttempt(new HealthProbe(check, attempt, slot), slot.apply(attempt), listener);
     } catch (RuntimeException e) {
-      AttemptPorts.release(attempt.port());
+      releasePort(attempt);
       throw e;
     }
-    listener.accept(new Health(0, false, "it has not started"));
+    if (!attempt.resumes()) { listener.accept(new Health(0, false, "it has not started")); }
     var _ = checked.running.outcome().thenAccept(checked::ended);
     Thread.ofVirtual().name("health-check").start(checked::watch);
     return checked;
   }
 
-  private void ended(TaskOutcome how) {
+  private static void releasePort(TaskInvocation attempt) { if (!attempt.resumes()) { AttemptPorts.release(attempt.port()); } }
+
+private void ended(TaskOutcome how) {
     stopping.countDown();
-    AttemptPorts.release(probe.attempt().port());
+    releasePort(probe.attempt());
     outcome.complete(Objects.requireNonNullElse(unhealthy, how));
   }
 
@@ -142,7 +144,9 @@ public final class CheckedAttempt implements RunningTask {
 
   private void report(String problem) {
     Health health = new Health(probe.attempt().port(), problem.isEmpty(), problem);
-    if (!health.equals(reported)) {
+    // A resumed attempt may have been healthy, and its owner would replace it for this report.
+boolean isResuming = probe.attempt().resumes() && !health.healthy() && unhealthy == null;
+if (!isResuming && !health.equals(reported)) {
       reported = health;
       listener.accept(health);
     }

@@ -1,5 +1,8 @@
 package io.mycelium.runtime.exec;
 
+import java.util.function.Consumer;
+import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.confinement.LeaseFiles;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.api.ComponentId;
@@ -65,7 +68,11 @@ final class ProgramFixture implements AutoCloseable {
   long memoryBytes = MEMORY_BYTES;
   volatile LongSupplier nanos = System::nanoTime;
 
-  private final NodeId node;
+  /** Null for attempts that end with this JVM. */
+private Adoptable.@Nullable Terms terms;
+volatile boolean lost;
+Consumer<String> alsoLog = _ -> {};
+private final NodeId node;
   final ProgramTier tier;
   private List<Dependency> images = List.of();
   private final AtomicLong numbers = new AtomicLong();
@@ -204,7 +211,38 @@ final class ProgramFixture implements AutoCloseable {
     AttemptFolders folders =
         new AttemptFolders(root.resolve("fleet/attempt-" + numbers.incrementAndGet()));
     Files.writeString(folders.inputs().resolve("a book"), "read");
-    List<String> log = Collections.synchronizedList(new ArrayList<>());
+    return start(slot, input, folders, null); }
+
+/** Lets further attempts outlive this JVM, which gets a long lease. */
+void supervise(Duration continuation, Duration maxPause) throws IOException {
+Adoptable.Pause pause = new Adoptable.Pause(maxPause, maxPause);
+terms = new Adoptable.Terms(Files.createDirectories(root.resolve("fleet/leases")), 0, continuation, pause, pause);
+lease(Duration.ofHours(1));
+}
+
+/** This JVM has just had contact, and its lease lasts this long. */
+void lease(Duration left) throws IOException {
+new LeaseFiles(root.resolve("fleet/leases")).writeForSupervisors(ProcessHandle.current().pid(), left, Duration.ZERO);
+}
+
+/** Adopts the attempt of another JVM, which has logged these lines. */
+Attempt resume(Path folder, List<String> logged) throws IOException {
+numbers.addAndGet(100);
+supervise(Duration.ZERO, SOON);
+return start(script("echo started anew"), "", new AttemptFolders(folder), logged);
+}
+
+private record Supervised(Adoptable.Terms terms, boolean resumes, int port, List<String> log, ProgramFixture node) implements Adoptable {
+@Override public long loggedLines() { return log.size(); }
+
+@Override public void declared(String token) {}
+
+@Override public void lost() { node.lost = true; }
+}
+
+private Attempt start(LoadedSlot slot, String input, AttemptFolders folders, @Nullable List<String> logged) {
+List<String> log = Collections.synchronizedList(new ArrayList<>(logged == null ? List.of() : logged));
+Optional<Adoptable> adoptable = Optional.ofNullable(terms).map(given -> new Supervised(given, logged != null, 0, log, this));
     List<String> progress = new CopyOnWriteArrayList<>();
     TaskInvocation.Listener listener =
         new TaskInvocation.Listener() {
@@ -215,8 +253,9 @@ final class ProgramFixture implements AutoCloseable {
 
           @Override
           public void log(String line) {
-            log.add(line);
-          }
+            log.add(line); alsoLog.accept(line); }
+
+@Override public Optional<Adoptable> adoptable() { return adoptable; }
         };
     byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
     return new Attempt(

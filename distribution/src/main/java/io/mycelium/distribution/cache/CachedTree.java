@@ -1,5 +1,6 @@
 package io.mycelium.distribution.cache;
 
+import io.mycelium.distribution.Digest;
 import java.nio.file.Path;
 
 /**
@@ -7,4 +8,7 @@ import java.nio.file.Path;
  *
  * @param release ends the use, after which the cache may delete the tree; safe to repeat
  */
-public record CachedTree(Path path, Runnable release) {}
+public record CachedTree(Path path, Runnable release) {
+
+/** The bundle that it was unpacked from. */
+public Digest root() { return Trees.rootOf(path); } }

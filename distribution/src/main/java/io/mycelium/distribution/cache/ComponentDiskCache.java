@@ -48,14 +48,19 @@ public final class ComponentDiskCache implements AutoCloseable {
     this(folder, limits, ports, DiskStep.NONE);
   }
 
+/** The same, but keeps these trees, which an earlier process has unpacked since the machine's boot. */
+public ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, Set<Path> keptTrees) { this(folder, limits, ports, DiskStep.NONE, keptTrees); }
+
   /** Opens a cache with a hook that is called before each change to the disk. */
-  ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step) {
+  ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step) { this(folder, limits, ports, step, Set.of()); }
+
+private ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step, Set<Path> keptTrees) {
     this.directory = CacheDirectory.open(folder, step);
     this.limits = limits;
     this.ports = ports;
     Extents extents = ports.extents().apply(directory.path());
     ChunkReuse reuse = new ChunkReuse(directory, extents);
-    this.trees = new Trees(directory.path(), ports.behind());
+    this.trees = new Trees(directory.path(), ports.behind(), keptTrees);
     this.inventory = new Inventory(directory, extents, trees, ports.keeping().releases());
     this.evictor = new Evictor(directory, inventory, ports, counters);
     this.fresh = new FreshlyVerified(ports.nanos());
@@ -70,7 +75,10 @@ public final class ComponentDiskCache implements AutoCloseable {
     }
   }
 
-  /** Starts or resumes the download of a bundle. */
+  /** Begins a use of a tree that was kept from an earlier process; empty if it is gone. */
+public synchronized Optional<CachedTree> keptTree(Path tree) { return trees.use(Trees.rootOf(tree), Trees.keyOf(tree)); }
+
+/** Starts or resumes the download of a bundle. */
   public Partial begin(VerifiedManifest manifest) {
     return begin(ContentLayout.of(manifest.manifest()), manifest.envelope());
   }
@@ -131,10 +139,7 @@ public final class ComponentDiskCache implements AutoCloseable {
     Digest root = layout.root();
     synchronized (this) {
       Optional<CachedTree> known = trees.use(root, key);
-      if (known.isPresent()) {
-        return known.get();
-      }
-      trees.dropUnused(root);
+      if (known.isPresent()) { trees.count(root, key, bytes); return known.get(); } trees.dropUnused(root);
     }
     trees.awaitDeletions();
     Runnable release;

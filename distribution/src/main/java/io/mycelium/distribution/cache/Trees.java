@@ -39,18 +39,27 @@ final class Trees {
   private final AtomicLong leavingBytes = new AtomicLong();
   private volatile CompletableFuture<Void> deletions = CompletableFuture.completedFuture(null);
 
-  Trees(Path bundles, Executor behind) {
+  Trees(Path bundles, Executor behind, Set<Path> kept) {
+kept.stream().map(path -> new Tree(rootOf(path), keyOf(path), 0, ConcurrentHashMap.newKeySet())).forEach(trees::add);
     this.bundles = bundles;
     this.behind = behind;
   }
 
-  /** Drops the trees of an earlier process, since their files were not forced to disk. */
+  static Digest rootOf(Path tree) { return new Digest(tree.getName(tree.getNameCount() - 2).toString().replace(SUFFIX, "")); }
+
+static Digest keyOf(Path tree) { return new Digest(String.valueOf(tree.getFileName())); }
+
+/** Drops the trees of an earlier process unless they are kept: their files were not forced to disk. */
   void dropLeftovers() throws IOException {
     List<Path> left = new ArrayList<>();
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(bundles, "*" + SUFFIX)) {
       folders.forEach(left::add);
     }
-    for (Path folder : left) {
+    for (Tree kept : trees) {
+if (left.remove(folder(kept.root()))) { try (Stream<Path> beside = Files.list(folder(kept.root()))) { beside.forEach(left::add); } }
+left.remove(path(kept.root(), kept.key()));
+}
+for (Path folder : left) {
       discard(folder, 0);
     }
   }
@@ -63,7 +72,12 @@ final class Trees {
     return bundles.resolve(root.hex() + SUFFIX);
   }
 
-  /** Begins a use of a tree; empty if it has to be unpacked. */
+  /** Sets the size of a tree, which is unknown for one that was kept from an earlier process. */
+void count(Digest root, Digest key, long bytes) {
+trees.replaceAll(tree -> tree.root().equals(root) && tree.key().equals(key) ? new Tree(root, key, bytes, tree.users()) : tree);
+}
+
+/** Begins a use of a tree; empty if it has to be unpacked. */
   Optional<CachedTree> use(Digest root, Digest key) {
     return of(root)
         .filter(tree -> tree.key().equals(key) && Files.isDirectory(path(root, key)))

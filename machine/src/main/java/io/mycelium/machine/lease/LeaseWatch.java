@@ -1,5 +1,6 @@
 package io.mycelium.machine.lease;
 
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.NodeLease;
@@ -72,7 +73,7 @@ public final class LeaseWatch {
         delete(files, lease);
       } else if (lease.pid() != pid) {
         if (expired || ProcessHandle.of(lease.pid()).isEmpty()) {
-          endOverdue(files, lease, now);
+          endOverdue(directory, lease, now);
         }
       } else if (expired && !lease.processes().living(Optional.empty()).isEmpty()) {
         LOG.error(
@@ -89,18 +90,24 @@ public final class LeaseWatch {
                 lease -> lease.pid() == pid && !lease.hasExpired(now + FAR_FROM_END.toNanos()));
   }
 
-  private void endOverdue(LeaseFiles files, NodeLease lease, long now) {
+  private void endOverdue(Path directory, NodeLease lease, long now) {
     Integer continuing = lease.continuingAt(now).size();
     if (!continuing.equals(spared.put(lease, continuing))) {
-      var _ = lease.processes().sparing(lease.keptMarks(now)).end(Optional.empty(), KILL_LIMIT);
+      var _ = lease.processes().sparing(withSupervised(directory, lease.keptMarks(now))).end(Optional.empty(), KILL_LIMIT);
       if (continuing > 0) {
         LOG.info("{} attempts of process {} continue for their time", continuing, lease.pid());
       }
     }
-    if (continuing == 0) {
-      delete(files, lease);
-    }
-  }
+    if (continuing == 0) { delete(files(directory), lease); } }
+
+/** A supervisor enforces the lease for its program. */
+private static List<String> withSupervised(Path directory, List<String> marks) {
+return Stream.concat(marks.stream(), SupervisedFolder.marksIn(new NodeFolders(directory).attempts()).stream()).toList();
+}
+
+private static List<SupervisedFolder> supervised(Path directory) { return SupervisedFolder.allIn(new NodeFolders(directory).attempts()); }
+
+private static List<Long> both(List<Long> some, List<Long> more) { return Stream.concat(some.stream(), more.stream()).toList(); }
 
   private void delete(LeaseFiles files, NodeLease lease) {
     try {
@@ -112,13 +119,13 @@ public final class LeaseWatch {
   }
 
   /**
-   * Ends the processes of a node whose JVM has exited, except those of continuing attempts.
+   * Ends the processes of a node whose JVM has exited, except those of continuing attempts, and has its supervised programs paused.
    * Completes with the ids of the processes that still run after the limit.
    */
   public CompletableFuture<List<Long>> endProcesses(
       Path directory, String node, long pid, Duration limit) {
     LeaseFiles files = files(directory);
-    List<String> kept = files.keptMarks(nanos.getAsLong());
+    List<String> kept = withSupervised(directory, files.keptMarks(nanos.getAsLong()));
     // An adopted JVM of version 0.2.0 has marked its processes with the node's id alone.
     ProcessTree ofOldVersion = ProcessTree.of("%s:%d:".formatted(node, pid));
     return ProcessTree.of(files.owner(node) + ":")
@@ -126,10 +133,20 @@ public final class LeaseWatch {
         .end(Optional.empty(), limit)
         .thenCombine(
             ofOldVersion.sparing(kept).end(Optional.empty(), limit),
-            (left, more) -> Stream.concat(left.stream(), more.stream()).toList());
+            LeaseWatch::both)
+.thenCombine(CompletableFuture.supplyAsync(() -> SupervisedFolder.pauseAll(supervised(directory)), Thread::startVirtualThread), LeaseWatch::both);
   }
 
-  /** Ends all processes, including those of continuing attempts, when the warden stops. */
+  /** Kills the supervised programs, and returns their number. Stored results stay. */
+public static int endPrograms(Path directory) {
+List<SupervisedFolder> all = supervised(directory);
+List<SupervisedFolder> living = all.stream().filter(SupervisedFolder::hasProcesses).toList();
+living.forEach(SupervisedFolder::kill);
+all.forEach(SupervisedFolder::deleteSecrets);
+return living.size();
+}
+
+/** Ends all processes, including those of continuing attempts, when the warden stops. */
   public static void endAll(Path directory) {
     LeaseFiles files = files(directory);
     files.read().stream()

@@ -36,7 +36,8 @@ final class NodeShutdown {
               .filter(report -> !report.warning().isEmpty())
               .ifPresent(report -> LOG.warn("{}: {}", name, report.warning()));
         });
-    // A killed node could not end the processes that its components started.
+    plan.names().forEach(name -> LeaseWatch.endPrograms(plan.fleet().node(name)));
+// A killed node could not end the processes that its components started.
     ids.entrySet().stream()
         .map(id -> LeaseWatch.endAll(plan.fleet().node(id.getKey()), id.getValue()))
         .toList()

@@ -1,5 +1,7 @@
 package io.mycelium.node.agent;
 
+import io.mycelium.node.attempt.FoundAttempts;
+import io.mycelium.node.attempt.KeptAttempts;
 import io.mycelium.actors.agent.DynamicComponentManager;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.file.FileNodes;
@@ -92,6 +94,7 @@ public final class AgentAssembly {
    * @param access decides whether this node may have a bundle
    * @param facilities the ports of a new slot that lead to the fleet, in a map that can be changed
    * @param tasks takes logs and standard outputs that are stored after their attempt
+ * @param offers decides on the programs of earlier incarnations
    */
   public record Ports(
       Behavior<BasicSporeClient.Command> card,
@@ -100,7 +103,7 @@ public final class AgentAssembly {
       Function<Manifest, Map<Facility, Object>> facilities,
       PolicyGate policy,
       AttemptStore attempts,
-      LateLogs.Tasks tasks) {}
+      LateLogs.Tasks tasks, KeptAttempts.Tasks offers) {}
 
   /**
    * The timing and retention in which members and workers differ.
@@ -126,6 +129,7 @@ public final class AgentAssembly {
   private final RuntimeWiring runtime;
   private final DirectoryWatch directory;
   private final BundleWiring bundles;
+private final AdoptionWiring adoptions;
   private final ObservationSigner observations;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
   private final Latencies latencies = new Latencies();
@@ -150,13 +154,14 @@ public final class AgentAssembly {
             LogSettings.from(context.config()),
             clock,
             folders.settledClock());
-    AttemptStore.recover(folders.attempts(), logs);
+    FoundAttempts found = FoundAttempts.in(folders.attempts(), logs);
     this.runtime = new RuntimeWiring(context);
     this.directory =
         new DirectoryWatch(
             () -> WriteProbe.of(folders.root()),
             new SystemResources(folders.cache(), runtime::memory));
-    this.bundles = new BundleWiring(context, sources.transport(), sources.copies());
+    this.bundles = new BundleWiring(context, sources.transport(), sources.copies(), found.images());
+this.adoptions = new AdoptionWiring(context, found, logs, runtime, bundles);
     this.observations =
         new ObservationSigner(
             new ObservationSigner.Self(
@@ -233,7 +238,7 @@ public final class AgentAssembly {
             runtime.slots(bundles.disk(), facilities::of),
             ports.attempts(),
             logs,
-            wanted -> context.manifest(wanted).filter(is -> is.manifest().runsSteps()).isPresent());
+            wanted -> context.manifest(wanted).filter(is -> is.manifest().runsSteps()).isPresent(), adoptions.start(ports.offers()));
     PolicyFacts facts = PolicyFacts.of(context);
     DeniedSlots denied = new DeniedSlots(ports.policy(), facts, context.node());
     context.repeatBlocking(

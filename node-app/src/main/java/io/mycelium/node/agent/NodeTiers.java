@@ -1,5 +1,6 @@
 package io.mycelium.node.agent;
 
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.actors.agent.slot.Tiers;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.machine.settings.NodeSettings;
@@ -67,7 +68,7 @@ final class NodeTiers {
     Logger log = LoggerFactory.getLogger(NodeTiers.class);
     log.info("processes of components: {}", tier.describe());
     var _ =
-        tier.endLeftovers()
+        tier.endLeftovers(SupervisedFolder.marksIn(context.folders().attempts()))
             .thenAccept(
                 left -> {
                   if (!left.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.agent;
 
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.actors.agent.LastEnd;
 import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
@@ -186,7 +187,10 @@ final class RuntimeWiring implements AutoCloseable {
     return programs;
   }
 
-  /** Kills all programs; completes when they are gone, or their time is over. */
+  /** See {@link ProgramTier#reserve}. */
+Runnable reserve(SupervisedFolder found) { return programTier.reserve(found); }
+
+/** Kills all programs; completes when they are gone, or their time is over. */
   CompletableFuture<Void> endPrograms() {
     return CompletableFuture.allOf(programs.end(), programTier.end());
   }

@@ -1,5 +1,6 @@
 package io.mycelium.node.attempt;
 
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
@@ -49,6 +50,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private volatile SlotTasks.Running running = () -> {};
   private volatile @Nullable BatchAttempt batch;
   private volatile boolean isRun;
+private volatile @Nullable AdoptableAttempt adoptable;
   private boolean cancelled;
   private boolean ended;
 
@@ -71,7 +73,12 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     this.folder = store.folderOf(call.holder());
   }
 
-  /** Starts the attempt of a run, whose steps get and store its files. Returns at once. */
+  /** Lets its program outlive this JVM; to be called before its start. */
+void allow(AdoptableAttempt adoption) { adoptable = adoption; }
+
+@Override public Optional<Adoptable> adoptable() { return Optional.ofNullable(adoptable); }
+
+/** Starts the attempt of a run, whose steps get and store its files. Returns at once. */
   void startRun(SlotTasks slot) {
     isRun = true;
     run(slot);
@@ -79,12 +86,12 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
   void start(SlotTasks slot, boolean link) {
-    if (call.batch()) {
+    if (isCancelled()) { cancelled(); } else if (call.batch()) {
       BatchAttempt items = new BatchAttempt(call.in(folder), this, store, log, link);
       batch = items;
       running = items;
       THREADS.newThread(() -> items.run(slot)).start();
-    } else if (call.files().isEmpty()) {
+    } else if (call.files().isEmpty() || call.resumes()) {
       run(slot);
     } else {
       THREADS.newThread(() -> stageAndRun(slot, link)).start();
@@ -217,7 +224,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   private void end(TaskOutcome how) {
     outcome = how;
-    if (log.isEmpty() && !new AttemptFolders(folder).exist()) {
+    if (!call.resumes() && log.isEmpty() && !new AttemptFolders(folder).exist()) {
       var _ = log.close();
       report(how, List.of(), null);
     } else {
@@ -226,6 +233,8 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   }
 
   private void storeAndReport(TaskOutcome how) {
+AdoptableAttempt adoption = adoptable;
+if (adoption != null) { adoption.endProcesses(); }
     StdoutFile stdout = new StdoutFile(folder);
     // The log stays open while it may still have to take the standard output.
     CompletableFuture<Void> logged = CompletableFuture.completedFuture(null);
@@ -252,9 +261,10 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     if (kept == null && !(result instanceof TaskOutcome.Succeeded)) {
       logged = logSoon(stdout, isOutput);
     }
-    report(result, outputs, (kept == null ? keepLogSoon(logged) : kept).join().orElse(null));
-    logged.join();
-    AttemptStore.delete(folder);
+    TaskFile keptLog = (kept == null ? keepLogSoon(logged) : kept).join().orElse(null);
+boolean waitsForTask = adoption != null && adoption.keep(folder, logged);
+report(result, outputs, keptLog);
+if (!waitsForTask) { logged.join(); AttemptStore.delete(folder); }
   }
 
   private CompletableFuture<Void> logSoon(StdoutFile stdout, boolean isOutput) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.memory.MemoryReading;
@@ -152,7 +153,7 @@ final class NodeFeatures implements AutoCloseable {
                 this::facilities,
                 security.policy(),
                 files.attempts(),
-                new LateLogs.OfEntities(context.entities())),
+                new LateLogs.OfEntities(context.entities()), new EntityOffers(context.node(), context.entities())),
             UPKEEP);
     dataPlane.start(started.bundles());
     files.start();

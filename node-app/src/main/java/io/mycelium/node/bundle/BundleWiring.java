@@ -1,5 +1,8 @@
 package io.mycelium.node.bundle;
 
+import java.nio.file.Path;
+import java.util.Set;
+import io.mycelium.distribution.cache.CachedTree;
 import io.mycelium.actors.agent.fetch.PeerFirstBundles;
 import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.fetch.Wanted;
@@ -56,7 +59,7 @@ public final class BundleWiring implements AutoCloseable {
   private final ZoneBudgets zones;
 
   /** Opens the cache and the sources, without connecting to any. */
-  public BundleWiring(NodeContext context, Transport transport, Copies copies) {
+  public BundleWiring(NodeContext context, Transport transport, Copies copies, Set<Path> keptTrees) {
     InstantSource clock = InstantSource.system();
     this.context = context;
     this.transport = transport;
@@ -64,8 +67,7 @@ public final class BundleWiring implements AutoCloseable {
         new NodeCache(
             context.folders().cache(),
             context.settings().cache(),
-            context.registry()::releases,
-            copies);
+            context.registry()::releases, copies, keptTrees);
     this.opinions = new Reputation(context.node(), clock, new SecureRandom());
     this.reputation =
         new PeerReputation(
@@ -184,7 +186,14 @@ public final class BundleWiring implements AutoCloseable {
                 .map(FleetView.ReleaseFacts::contentBytes));
   }
 
-  /** The bundles on disk. */
+  /** Keeps one of the kept trees and its bundle on disk, until the result is run. */
+public Runnable keep(Path tree) {
+Optional<CachedTree> kept = disk().keptTree(tree);
+kept.ifPresent(used -> cache.uses().begin(used.root()));
+return () -> kept.ifPresent(used -> { used.release().run(); cache.uses().end(used.root()); });
+}
+
+/** The bundles on disk. */
   public ComponentDiskCache disk() {
     return cache.disk();
   }

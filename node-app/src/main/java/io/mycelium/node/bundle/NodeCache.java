@@ -1,5 +1,6 @@
 package io.mycelium.node.bundle;
 
+import java.util.Set;
 import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheLimits;
@@ -46,12 +47,13 @@ final class NodeCache implements AutoCloseable {
    *
    * @param releases the releases that have a given content
    * @param copies the other holders of a bundle
+ * @param keptTrees the images in which programs of an earlier JVM still run
    */
   NodeCache(
       Path folder,
       CacheSettings settings,
       Function<Digest, List<ContentRelease>> releases,
-      Copies copies) {
+      Copies copies, Set<Path> keptTrees) {
     this.settings = settings;
     scrubbing.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     CacheLimits limits = CacheLimits.defaults();
@@ -71,7 +73,7 @@ final class NodeCache implements AutoCloseable {
                     releases,
                     uses::holds,
                     copies,
-                    eviction -> evicted.accept(eviction))));
+                    eviction -> evicted.accept(eviction))), keptTrees);
     this.usage = new DiskUsageTracker(disk);
   }
 

@@ -1,5 +1,7 @@
 package io.mycelium.node.gateway;
 
+import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
@@ -246,7 +248,8 @@ public final class WorkerRequests implements AutoCloseable {
                           to -> new ResidentCommand.RecordOffline(worker, run, to)))
               .map(_ -> true)
               .or(() -> Optional.of(false));
-      case LateLog late ->
+      case AttemptOffer offer -> Optional.of(new EntityOffers(worker, ports.entities()).offer(offer.from(session.incarnation())).toCompletableFuture().join());
+case LateLog late ->
           Optional.of(keep(new LeaseHolder(new TaskId(id), late.attempt()), late.log()));
       case Object other -> throw forbidden(other);
     };

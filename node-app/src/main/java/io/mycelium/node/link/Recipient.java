@@ -1,5 +1,6 @@
 package io.mycelium.node.link;
 
+import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.fleet.RoleReply;
@@ -53,7 +54,9 @@ public enum Recipient {
   /** The resident of the task that the run names. */
   RESIDENT(OfflineRun.class, Boolean.class),
   /** The API of a worker; the only recipient on that side. */
-  RELAY(RelayEndpoint.Request.class, RelayEndpoint.Answer.class);
+  RELAY(RelayEndpoint.Request.class, RelayEndpoint.Answer.class),
+/** The task that the offer names, which answers whether it wants the attempt. */
+OFFER(AttemptOffer.class, Boolean.class);
 
   /** One of the replies of a {@link PeerEndpoint}. */
   public record PeerReply(

@@ -1,5 +1,8 @@
 package io.mycelium.node.worker;
 
+import io.mycelium.actors.instance.AttemptOffer;
+import java.util.concurrent.CompletionStage;
+import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.ComponentId;
@@ -97,7 +100,12 @@ public record LinkFacilities(LinkCalls calls, StandingOrders standing)
     var _ = log(attempt, log);
   }
 
-  private LateLogs.Need log(LeaseHolder attempt, @Nullable TaskFile log) {
+  /** Offers an attempt to its task, and completes with whether that wants it. */
+CompletionStage<Boolean> offer(AttemptOffer offer) {
+return calls.ask(Recipient.OFFER, "", offer, EntityOffers.ANSWER_LIMIT).thenApply(Boolean.class::cast);
+}
+
+private LateLogs.Need log(LeaseHolder attempt, @Nullable TaskFile log) {
     return (LateLogs.Need)
         calls.call(
             Recipient.LOG,

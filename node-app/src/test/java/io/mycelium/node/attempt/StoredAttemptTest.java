@@ -1,5 +1,6 @@
 package io.mycelium.node.attempt;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -305,7 +306,7 @@ class StoredAttemptTest {
     startAndPrint("half\n").log("error");
 
     logs = logs();
-    AttemptStore.recover(root.resolve("attempts"), logs);
+    AttemptStore.recover(root.resolve("attempts"), logs, Set.of());
 
     assertThat(logged(-1)).containsExactly("error", "(stdout) half");
     assertThat(folder).doesNotExist();
@@ -317,7 +318,7 @@ class StoredAttemptTest {
     startAndPrint("personal data\n");
     assertThat(erase()).isEmpty();
 
-    AttemptStore.recover(root.resolve("attempts"), logs());
+    AttemptStore.recover(root.resolve("attempts"), logs(), Set.of());
 
     assertThat(root.resolve("logs")).doesNotExist();
   }

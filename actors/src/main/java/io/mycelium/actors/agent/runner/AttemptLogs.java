@@ -30,7 +30,10 @@ public interface AttemptLogs {
      */
     void attach(Path stdout);
 
-    /** Whether no line was appended; then {@link #close} does not block. */
+    /** How many lines it has got. */
+long lines();
+
+/** Whether no line was appended; then {@link #close} does not block. */
     boolean isEmpty();
 
     /**

@@ -85,9 +85,9 @@ public final class SlotTable {
     slots.forEach(action);
   }
 
-  /** Whether a slot uses this bundle, or is about to. */
+  /** Whether a slot or a paused program uses this bundle, or is about to. */
   public boolean uses(Digest root) {
-    return slots.values().stream().anyMatch(slot -> slot.wanted.root().equals(root));
+    return uses.holds(root);
   }
 
   /** Reports the component's running slots that want to be asked before they are replaced. */

@@ -1,5 +1,6 @@
 package io.mycelium.runtime.process.host;
 
+import java.util.ArrayList;
 import io.mycelium.runtime.BoundedLog;
 import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.LoadException;
@@ -66,10 +67,11 @@ public final class ProcessTier implements Tier {
 
   /**
    * Kills the slot processes that survived an earlier process of this node, except those of
-   * continuing attempts. Completes with the ids of any that are left.
+   * continuing attempts and those with the given marks. Completes with the ids of any that are left.
    */
-  public CompletableFuture<List<Long>> endLeftovers() {
-    List<String> kept = new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong());
+  public CompletableFuture<List<Long>> endLeftovers(List<String> spared) {
+List<String> kept = new ArrayList<>(spared);
+kept.addAll(new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong()));
     if (kept.isEmpty()) {
       settings.confinement().endLeftovers(settings.owner() + "-");
     }

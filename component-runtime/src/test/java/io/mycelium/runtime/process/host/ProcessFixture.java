@@ -202,7 +202,7 @@ public final class ProcessFixture {
 
   void close() throws Exception {
     await(programs.end());
-    await(tier.endLeftovers());
+    await(tier.endLeftovers(List.of()));
     calls.shutdownNow();
   }
 

@@ -1,0 +1,129 @@
+package io.mycelium.runtime.exec;
+
+import java.nio.file.Files;
+import java.util.concurrent.Executor;
+import io.mycelium.runtime.Adoptable;
+import java.io.IOException;
+import io.mycelium.runtime.supervisor.Supervisor;
+import io.mycelium.runtime.supervisor.AttemptRecord;
+import java.util.Map;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.confinement.LeaseFiles;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import java.util.UUID;
+import io.mycelium.runtime.confinement.Uptime;
+/** Keeps the folder of one attempt in a state from which a later JVM can adopt it. */
+final class Supervision {
+  private static final int ULIMIT_BLOCK_BYTES = 512;
+
+  private final ProgramSlot.Parts slot;
+  private final TaskInvocation attempt;
+  private final Adoptable node;
+  private volatile @Nullable SupervisedFolder folder;
+  private volatile boolean withdrawn;
+  private boolean hasSecrets;
+
+  private Supervision(ProgramSlot.Parts slot, TaskInvocation attempt, Adoptable node) {
+    this.slot = slot;
+    this.attempt = attempt;
+    this.node = node;
+  }
+
+  /** Empty for an attempt that ends with this JVM. Only a sandbox shows all processes of a program. */
+  static Optional<Supervision> of(ProgramSlot.Parts slot, TaskInvocation attempt) {
+    return attempt.listener().adoptable()
+        .filter(node -> node.resumes() || (slot.sandbox() != null && Supervisor.IS_AVAILABLE
+            && new LeaseFiles(node.terms().leases()).servesSupervisors(ProcessHandle.current().pid())))
+        .map(node -> new Supervision(slot, attempt, node));
+  }
+
+  Executor threads() { return slot.threads(); }
+
+Adoptable node() { return node; }
+
+  /** Empty until the attempt is declared or found. */
+  Optional<SupervisedFolder> folder() { return Optional.ofNullable(folder); }
+
+  void noteSecrets() { hasSecrets = true; }
+
+  /** Writes the folder of a program that this JVM has started, and tells the node its token. */
+  void declare(Supervisor supervisor, AttemptRecord.Marks marks, long maxStdoutBytes) throws IOException {
+    AttemptRecord record = new AttemptRecord(attempt.task(), attempt.attempt(), UUID.randomUUID().toString(),
+        slot.request().component(), slot.request().version(), hasSecrets, supervisor, marks,
+        new AttemptRecord.Resources(slot.memoryBytes(), node.terms().milliCpus(), attempt.port(), slot.files(), (Long) Files.getAttribute(slot.files(), "unix:ino"),
+            slot.images().stream().map(ImageTree::path).toList(), Sandbox.JAVA_HOME));
+    SupervisedFolder created = new SupervisedFolder(attempt.folders().root(), record);
+    created.create(watcherVariables(maxStdoutBytes));
+    use(created);
+    node.declared(record.token());
+  }
+
+  private Map<String, Object> watcherVariables(long maxStdoutBytes) {
+    Adoptable.Terms terms = node.terms();
+    Adoptable.Pause pause = mayHoldLocks() ? terms.lockingPause() : terms.pause();
+    return Map.ofEntries(
+        Map.entry("LEASES", terms.leases().toAbsolutePath()),
+        Map.entry("BEGUN", Uptime.now()),
+        Map.entry("CONTINUATION", Uptime.ticks(terms.continuation())),
+        Map.entry("PAUSE_LEAST", Uptime.ticks(pause.least())),
+        Map.entry("PAUSE_MOST", Uptime.ticks(pause.most())),
+        Map.entry("STDOUT_BLOCKS", Math.ceilDiv(maxStdoutBytes, ULIMIT_BLOCK_BYTES)),
+        Map.entry("MEMORY_KIB", slot.memoryBytes() >> 10),
+        Map.entry("THREADS", slot.node().processes().pids()),
+        Map.entry("DISK_KIB", slot.node().programs().maxDiskBytes() >> 10),
+        Map.entry("RESERVE_KIB", AttemptLimits.RESERVE_BYTES >> 10),
+        Map.entry("STATE", slot.request().storage().data().toAbsolutePath()),
+        Map.entry("STATE_KIB", slot.request().storage().dataQuotaBytes() >> 10));
+  }
+
+  private boolean mayHoldLocks() {
+    return slot.program().network() || attempt.port() != 0
+        || slot.node().programs().offers().stream().anyMatch(offer ->
+            (offer.writable() || offer.kind() == HostOffer.Kind.DEVICES) && offer.kind().askedIn(slot.program().sandbox()).contains(offer.name()));
+  }
+
+  /** Opens the folder that an earlier JVM has left. */
+  SupervisedFolder find() throws AttemptException {
+    SupervisedFolder found = SupervisedFolder.open(attempt.folders().root()).orElseThrow(() -> lost("its record is gone"));
+    if (!found.isAdoptable() || (slot.sandbox() == null && !found.hasOutcome())
+        || !found.record().component().equals(slot.request().component()) || !found.record().version().equals(slot.request().version())) {
+      var _ = found.kill();
+      throw lost("it was killed, or its release or the node's sandbox has changed");
+    }
+    use(found);
+    return found;
+  }
+
+  private void use(SupervisedFolder opened) {
+    folder = opened;
+    if (withdrawn) { opened.withdraw(); }
+  }
+
+  /** Lets the program that was found run on. */
+  void resume() throws IOException {
+    try {
+      folder().orElseThrow().own();
+    } catch (IOException e) {
+      var _ = lost("its folder can't be written");
+      throw e;
+    }
+  }
+
+  /** The attempt is told to stop, so its exit status will say nothing. For any thread. */
+  void withdraw() {
+    withdrawn = true;
+    folder().ifPresent(SupervisedFolder::withdraw);
+  }
+
+  /** Tells the node that the task needs a new attempt, and returns the end of this one. */
+  AttemptException lost(String why) {
+    if (!withdrawn) {
+      withdraw();
+      attempt.listener().log("(the program can't go on: " + why + ")");
+      node.lost();
+    }
+    return new AttemptException("program-failed", "the program can't go on: " + why);
+  }
+}
