@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WorkerUploadsTest implements WorkerFiles.Members {
   private final Path temp;
   private final FileFolder disk;
+  private final FileFolder cache;
   private final WorkerUploads member;
   private final WorkerFiles worker;
   private final List<Link> ends = MemoryLink.pair();
@@ -54,9 +55,8 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     disk = UploadsFuzz.folder(temp.resolve("member"));
     FleetFiles files = UploadsFuzz.alone(disk);
     member = new WorkerUploads(disk, new FileUploads(disk), files);
-    worker =
-        new WorkerFiles(
-            UploadsFuzz.folder(temp.resolve("worker")), files, this, () -> 0, () -> offline);
+    cache = UploadsFuzz.folder(temp.resolve("worker"));
+    worker = new WorkerFiles(cache, files, this, () -> 0, () -> offline);
   }
 
   @AfterEach
@@ -116,6 +116,18 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     List<StoredFile> files = worker.addAll(outputs);
     worker.keep(files);
     assertThat(files).allMatch(file -> disk.verify(file.digest()));
+  }
+
+  @Test
+  void erasure_onAWorkerWhoseClockIsAhead_sparesAnOutputOnlyUntilItIsSent() throws IOException {
+    long untilMs = cache.nowMs() - 60_000;
+    StoredFile file = worker.add(Files.writeString(temp.resolve("out"), "Ada"));
+    cache.erase(file.digest(), untilMs);
+    worker.keep(List.of(file));
+
+    cache.erase(file.digest(), untilMs);
+
+    assertThat(cache.has(file)).isFalse();
   }
 
   @Test

@@ -56,7 +56,7 @@ final class GroupUploads {
     }
     FleetFiles files = filesOf(node, nodes);
     FileFolder folder = files.peers().folder();
-    files.keep(InlineFiles.store(folder, contents, folder.nowMs()));
+    files.keep(InlineFiles.store(folder, contents, folder::newCopy));
     world.story.note("a group of files is stored");
     for (byte[] content : contents) {
       StoredFile file = InlineFiles.identify(content);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import io.mycelium.distribution.file.StoredFile;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Jackson treat {@link Added} fields as optional, while all others stay required. */
@@ -16,6 +17,9 @@ final class AddedFields extends NopAnnotationIntrospector {
   /** Gives null for a missing field. */
   static final InjectableValues MISSING =
       new InjectableValues.Std().addValue(Added.class.getName(), null);
+
+  /** The annotations of {@code FileCopy}, whose module can't see {@link Added}. */
+  record OfFileCopy(StoredFile file, long keptAtMs, @Added @Nullable Long storedAtMs) {}
 
   @Override
   public JsonInclude.Value findPropertyInclusion(Annotated field) {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.mycelium.distribution.file.FileCopy;
 
 /**
  * The one mapper of stored events: no types named by the data, no unknown or missing field, no
@@ -36,6 +37,7 @@ final class EventCbor {
           .addModule(new JavaTimeModule())
           .addModule(new Jdk8Module())
           .addModule(new IdModule())
+          .addMixIn(FileCopy.class, AddedFields.OfFileCopy.class)
           .injectableValues(AddedFields.MISSING)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  * @param task the first task; in the request for a job or a schedule, its kind and name
  * @param done false for the request, which is recorded before the key is destroyed
  * @param attempts the number of the task's last attempt
- * @param nodes where its attempts were placed
+ * @param nodes where its attempts were placed, and other workers that have missed the order
  * @param files the files that nothing else needs; further entries follow if they are many. In a
  *     request, those that only the key reveals, for the repetition after a crash
- * @param untilMs a copy that was stored or needed after this time belongs to later work
+ * @param untilMs a copy that was stored after this time belongs to later work
  * @param others further tasks that the entry stands for; the other fields then cover all
  */
 public record Erasure(
@@ -77,6 +77,11 @@ public record Erasure(
   public Erasure ofAll(List<TaskId> tasks) {
     return new Erasure(
         tasks.getFirst(), done, attempts, nodes, files, untilMs, tasks.subList(1, tasks.size()));
+  }
+
+  /** The same entry with these nodes and files. */
+  public Erasure part(List<NodeId> someNodes, List<Digest> someFiles) {
+    return new Erasure(task, done, attempts, someNodes, someFiles, untilMs, others);
   }
 
   /** All its tasks. */

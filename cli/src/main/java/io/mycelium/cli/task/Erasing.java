@@ -53,6 +53,8 @@ final class Erasing {
           "%s did not answer, and deletes its copies when it is back"
               .formatted(verb.fleet.names().nameOfId().getOrDefault(node, node)));
     }
+    lines.add(
+        "earlier backups, also those of the database, still have its keys and may have its files; delete them, or repeat the command after a restore");
     return verb.done(answer, String.join("\n", lines));
   }
 

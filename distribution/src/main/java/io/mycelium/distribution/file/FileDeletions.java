@@ -4,7 +4,6 @@ import io.mycelium.distribution.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
@@ -17,9 +16,10 @@ import org.slf4j.LoggerFactory;
  * them from lost ones. It consists of empty files in the folder {@code deleted}: the modification
  * time of {@code expired} is the latest start of a retention that has ended, and each other file
  * stands for one that was deleted earlier than that. A file {@code DIGEST.damaged} stands for a
- * damaged copy, and explains no absence.
+ * damaged copy, and explains no absence. The time of {@code DIGEST.erased} is that of the file's
+ * last erasure. Each of these files stays for one retention.
  *
- * <p>No deletion waits for this record. Without it, a backup only keeps a file for longer.
+ * <p>Only an erasure waits for its record. Without the others, a backup keeps a file for longer.
  *
  * @param root the root of the node's {@link FileFolder}
  */
@@ -56,6 +56,24 @@ public record FileDeletions(Path root) {
     forgetDamage(digest);
   }
 
+  private Path erasure(Digest digest) {
+    return folder().resolve(digest.hex() + ".erased");
+  }
+
+  /** Copies that were last stored up to this time are erased; far in the past if none is. */
+  public long erasedUntilMs(Digest digest) {
+    return modifiedMs(erasure(digest), Long.MIN_VALUE);
+  }
+
+  void noteErasure(Digest digest, long untilMs) throws IOException {
+    touch(erasure(digest), Math.max(untilMs, erasedUntilMs(digest)));
+  }
+
+  /** Lets the node take copies of an erased file again. */
+  public void forgetErasure(Digest digest) {
+    var _ = erasure(digest).toFile().delete();
+  }
+
   private Path damage(Digest digest) {
     return folder().resolve(digest.hex() + DAMAGED);
   }
@@ -90,39 +108,37 @@ public record FileDeletions(Path root) {
   void expire(long oldestMs, long nowMs) {
     try {
       // A longer retention brings no file back, so the time only moves back if it can't be right.
-      long beforeMs = modifiedMs(expired());
+      long beforeMs = modifiedMs(expired(), Long.MIN_VALUE);
       boolean isWrong = beforeMs > nowMs - FileLimits.MIN_RETENTION.toMillis();
       touch(expired(), isWrong ? oldestMs : Math.max(beforeMs, oldestMs));
       try (Stream<Path> notes = Files.list(folder())) {
         for (Path note : (Iterable<Path>) notes::iterator) {
-          if (!note.equals(expired()) && modifiedMs(note) <= oldestMs) {
+          if (!note.equals(expired()) && modifiedMs(note, 0) <= oldestMs) {
             Files.deleteIfExists(note);
           }
         }
       }
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException | FileStoreException e) {
       LOG.warn("backups may keep expired files: {}", e.toString());
     }
   }
 
   /** Whether the node may have deleted a file whose retention began at this time or later. */
   public boolean explains(Digest digest, long keptAtMs) throws IOException {
-    return Files.exists(path(digest)) || keptAtMs <= modifiedMs(expired());
+    return Files.exists(path(digest)) || keptAtMs <= modifiedMs(expired(), Long.MIN_VALUE);
   }
 
-  private void touch(Path file, long timeMs) throws IOException {
+  static void touch(Path file, long timeMs) throws IOException {
     if (Files.notExists(file)) {
-      Files.createDirectories(folder());
+      Files.createDirectories(file.resolveSibling(""));
       Files.write(file, new byte[0]);
     }
     Files.setLastModifiedTime(file, FileTime.fromMillis(Math.max(0, timeMs)));
   }
 
-  private static long modifiedMs(Path file) throws IOException {
-    try {
-      return Files.getLastModifiedTime(file).toMillis();
-    } catch (NoSuchFileException _) {
-      return Long.MIN_VALUE;
-    }
+  static long modifiedMs(Path file, long ifAbsent) {
+    return FileFolder.attributes(file)
+        .map(found -> found.lastModifiedTime().toMillis())
+        .orElse(ifAbsent);
   }
 }

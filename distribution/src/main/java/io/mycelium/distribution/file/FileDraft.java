@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,29 @@ final class FileDraft implements AutoCloseable {
     } catch (IOException e) {
       room.close();
       throw e;
+    }
+  }
+
+  static long regularSize(Path file) throws IOException {
+    BasicFileAttributes found =
+        Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (!found.isRegularFile() || found.size() > StoredFile.MAX_BYTES) {
+      throw new FileStoreException(
+          Reason.INVALID,
+          found.isRegularFile()
+              ? "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
+                  .formatted(file.getFileName(), found.size(), StoredFile.MAX_BYTES)
+              : "%s is not a regular file; write a copy instead of a link"
+                  .formatted(file.getFileName()));
+    }
+    return found.size();
+  }
+
+  /** Stores a copy of a file of this size. */
+  static StoredFile copy(FileFolder folder, Path file, long sizeBytes) throws IOException {
+    try (FileDraft draft = new FileDraft(folder, folder.newDraft(), sizeBytes)) {
+      FileHash.read(file, draft::append);
+      return draft.commit(null);
     }
   }
 
@@ -88,8 +113,7 @@ final class FileDraft implements AutoCloseable {
   }
 
   /** Moves the file into the folder, unless it differs from the one that is expected. */
-  StoredFile commit(@Nullable StoredFile expected, long keptAtMs) throws IOException {
-
+  StoredFile commit(@Nullable StoredFile expected) throws IOException {
     StoredFile file = hash.finish();
     if (file.sizeBytes() != sizeBytes || (expected != null && !expected.equals(file))) {
       throw new FileStoreException(
@@ -102,7 +126,7 @@ final class FileDraft implements AutoCloseable {
                   file.digest()));
     }
     awaitForce();
-    folder.commit(new FileFolder.Verified(path, new FileCopy(file, keptAtMs), hash.chunks()));
+    folder.commit(new FileFolder.Verified(path, folder.newCopy(file), hash.chunks()));
     return file;
   }
 

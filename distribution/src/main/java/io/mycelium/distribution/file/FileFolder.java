@@ -12,7 +12,6 @@ import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
@@ -33,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>The file system is the only index, so memory does not grow with the files. A file is {@code
  * XX/DIGEST}; its modification time is the start of its retention, and its access time its last
  * use. The digests of a large file's chunks are in {@code DIGEST.chunks}, which can be rebuilt.
+ * Where {@link FileCopy#lastStoredMs} differs, it is the time of the empty {@code DIGEST.stored}.
  */
 public final class FileFolder {
   /** How many groups of files there are: one for each first byte of a digest. */
@@ -124,6 +125,15 @@ public final class FileFolder {
     return Path.of(path(digest) + ".chunks");
   }
 
+  private Path storedPath(Digest digest) {
+    return path(digest).resolveSibling(digest.hex() + ".stored");
+  }
+
+  /** The times of a file that a client or an attempt stores now. */
+  public FileCopy newCopy(StoredFile file) {
+    return FileDecisions.stored(file, nowMs(), deletions.erasedUntilMs(file.digest()));
+  }
+
   FileQuota.Room reserve(int files, long sizeBytes, long writtenBytes) {
     try {
       return quota.reserve(files, sizeBytes, writtenBytes);
@@ -145,18 +155,18 @@ public final class FileFolder {
     long heldBytes = 0;
     for (Path file : files) {
       try {
-        long sizeBytes = regularSize(file);
+        long sizeBytes = FileDraft.regularSize(file);
         Optional<byte[]> content = InlineFiles.read(file, sizeBytes);
         if (content.isPresent()) {
           stored.add(InlineFiles.identify(content.get()));
           small.put(stored.getLast(), content.get());
           heldBytes += FileQuota.blocks(sizeBytes);
         } else {
-          stored.add(copy(file, sizeBytes));
+          stored.add(FileDraft.copy(this, file, sizeBytes));
         }
         added.accept(stored.getLast());
         if (heldBytes >= MAX_HELD_BYTES || stored.size() == files.size()) {
-          InlineFiles.write(this, small, _ -> nowMs());
+          InlineFiles.write(this, small, this::newCopy);
           small.clear();
           heldBytes = 0;
         }
@@ -165,28 +175,6 @@ public final class FileFolder {
       }
     }
     return stored;
-  }
-
-  private static long regularSize(Path file) throws IOException {
-    BasicFileAttributes found =
-        Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (!found.isRegularFile() || found.size() > StoredFile.MAX_BYTES) {
-      throw new FileStoreException(
-          Reason.INVALID,
-          found.isRegularFile()
-              ? "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
-                  .formatted(file.getFileName(), found.size(), StoredFile.MAX_BYTES)
-              : "%s is not a regular file; write a copy instead of a link"
-                  .formatted(file.getFileName()));
-    }
-    return found.size();
-  }
-
-  private StoredFile copy(Path file, long sizeBytes) throws IOException {
-    try (FileDraft draft = new FileDraft(this, newDraft(), sizeBytes)) {
-      FileHash.read(file, draft::append);
-      return draft.commit(null, nowMs());
-    }
   }
 
   /** A complete draft, with the digests of its chunks. */
@@ -204,8 +192,9 @@ public final class FileFolder {
    * The same for read-only drafts that are not empty. No file has its name before it is durable.
    */
   void commit(List<Verified> files, FolderForce disk) throws IOException {
+    long nowMs = nowMs();
     for (Verified file : files) {
-      setTimes(file.draft(), Math.min(file.copy().keptAtMs(), nowMs()));
+      setTimes(file.draft(), file.copy().keptBy(nowMs).keptAtMs());
     }
     disk.force(files.stream().map(Verified::draft).toList());
     List<Path> groups =
@@ -215,7 +204,7 @@ public final class FileFolder {
             .toList();
     create(groups);
     for (Verified file : files) {
-      place(file);
+      place(file, file.copy().keptBy(nowMs));
     }
     disk.force(groups);
   }
@@ -233,18 +222,32 @@ public final class FileFolder {
     }
   }
 
-  private synchronized void place(Verified verified) throws IOException {
-    StoredFile file = verified.copy().file();
+  private synchronized void place(Verified verified, FileCopy arrived) throws IOException {
+    StoredFile file = arrived.file();
     Optional<FileCopy> before = find(file.digest());
+    FileCopy copy = before.map(arrived::merged).orElse(arrived);
+    if (FileDecisions.isErased(copy, deletions.erasedUntilMs(file.digest()))) {
+      throw new FileStoreException(
+          Reason.UNAVAILABLE, "file %s was erased; upload it again".formatted(file.digest()));
+    }
     deletions.forget(file.digest());
+    noteStored(copy);
+    if (before.isPresent()) {
+      setTimes(verified.draft(), copy.keptAtMs());
+    }
     AtomicFile.rename(verified.draft(), path(file.digest()));
     quota.added(file.sizeBytes());
-    before.ifPresent(
-        old -> {
-          quota.removed(old.file().sizeBytes());
-          var _ = renew(file.digest(), old.keptAtMs());
-        });
+    before.ifPresent(old -> quota.removed(old.file().sizeBytes()));
     noteVerified(file, verified.chunks());
+  }
+
+  private void noteStored(FileCopy copy) throws IOException {
+    Path note = storedPath(copy.file().digest());
+    if (copy.storedAtMs() != null) {
+      FileDeletions.touch(note, copy.lastStoredMs());
+    } else if (Files.exists(note)) {
+      Files.delete(note);
+    }
   }
 
   private void noteVerified(StoredFile file, byte[] chunks) throws IOException {
@@ -267,13 +270,14 @@ public final class FileFolder {
   /** This node's copy of a file, unverified. */
   public Optional<FileCopy> find(Digest digest) {
     return digest.equals(EMPTY.digest())
-        ? Optional.of(new FileCopy(EMPTY, nowMs()))
-        : attributes(digest)
-            .map(
-                found ->
-                    new FileCopy(
-                        new StoredFile(digest, Math.min(found.size(), StoredFile.MAX_BYTES)),
-                        found.lastModifiedTime().toMillis()));
+        ? Optional.of(newCopy(EMPTY))
+        : attributes(path(digest)).map(found -> copyOf(digest, found));
+  }
+
+  private FileCopy copyOf(Digest digest, BasicFileAttributes found) {
+    StoredFile file = new StoredFile(digest, Math.min(found.size(), StoredFile.MAX_BYTES));
+    long keptAtMs = found.lastModifiedTime().toMillis();
+    return FileCopy.of(file, keptAtMs, FileDeletions.modifiedMs(storedPath(digest), keptAtMs));
   }
 
   /** Whether this node has a copy of this size, unverified. */
@@ -281,14 +285,12 @@ public final class FileFolder {
     return find(file.digest()).filter(copy -> copy.file().equals(file)).isPresent();
   }
 
-  private Optional<BasicFileAttributes> attributes(Digest digest) {
+  static Optional<BasicFileAttributes> attributes(Path file) {
     try {
       return Optional.ofNullable(
-          root.getFileSystem()
-              .provider()
-              .readAttributesIfExists(path(digest), BasicFileAttributes.class));
+          file.getFileSystem().provider().readAttributesIfExists(file, BasicFileAttributes.class));
     } catch (IOException e) {
-      throw FileStoreException.io("inspect file " + digest, e);
+      throw FileStoreException.io("inspect file " + file.getFileName(), e);
     }
   }
 
@@ -310,35 +312,38 @@ public final class FileFolder {
   }
 
   /** Notes a use of a file, and lets its retention begin at this time unless it began later. */
-  public synchronized Optional<FileCopy> renew(Digest digest, long keptAtMs) {
-    Optional<FileCopy> copy = find(digest);
-    if (copy.isEmpty()) {
+  public Optional<FileCopy> renew(Digest digest, long keptAtMs) {
+    return update(digest, own -> own.merged(FileCopy.of(own.file(), keptAtMs, 0).keptBy(nowMs())));
+  }
+
+  /** Gives this node's copy those times of another copy that are later. */
+  public Optional<FileCopy> merge(FileCopy other) {
+    return update(other.file().digest(), own -> own.merged(other.keptBy(nowMs())));
+  }
+
+  /** Counts a copy as stored now, because a client or new work has asked for it. */
+  public Optional<FileCopy> storeAgain(Digest digest) {
+    return update(digest, own -> own.merged(newCopy(own.file())));
+  }
+
+  /** Notes a use of this node's copy, if it has one, and changes its times. */
+  public synchronized Optional<FileCopy> update(Digest digest, UnaryOperator<FileCopy> change) {
+    Optional<FileCopy> copy = find(digest).map(change);
+    if (copy.isEmpty() || digest.equals(EMPTY.digest())) {
       return copy;
     }
-    long later = Math.max(copy.get().keptAtMs(), Math.min(keptAtMs, nowMs()));
     List<Path> path = List.of(path(digest));
     try {
       boolean verified = fresh.holds(digest, path);
-      setTimes(path.getFirst(), later);
+      noteStored(copy.get());
+      setTimes(path.getFirst(), copy.get().keptAtMs());
       if (verified) {
         fresh.restamp(digest, path);
       }
     } catch (IOException e) {
       throw FileStoreException.io("renew file " + digest, e);
     }
-    return Optional.of(new FileCopy(copy.get().file(), later));
-  }
-
-  /** Lets the retention of a file begin now, even if it was to begin later. */
-  public synchronized Optional<FileCopy> restart(Digest digest) {
-    try {
-      if (find(digest).isPresent()) {
-        setTimes(path(digest), nowMs());
-      }
-    } catch (IOException e) {
-      throw FileStoreException.io("renew file " + digest, e);
-    }
-    return find(digest);
+    return copy;
   }
 
   /** The path of a file that is hashed now, or was just now. A damaged copy is deleted. */
@@ -355,7 +360,7 @@ public final class FileFolder {
 
   /** Hashes a file; false if it is missing, or damaged and therefore deleted. */
   public boolean verify(Digest digest) {
-    Optional<BasicFileAttributes> before = attributes(digest);
+    Optional<BasicFileAttributes> before = attributes(path(digest));
     if (before.isEmpty()) {
       return false;
     }
@@ -372,7 +377,7 @@ public final class FileFolder {
 
   private synchronized boolean verified(Digest digest, BasicFileAttributes read, FileHash hash)
       throws IOException {
-    Optional<BasicFileAttributes> now = attributes(digest);
+    Optional<BasicFileAttributes> now = attributes(path(digest));
     if (now.isEmpty() || !Objects.equals(now.get().fileKey(), read.fileKey())) {
       // A file that has replaced this one meanwhile was verified.
       return now.isPresent();
@@ -431,7 +436,7 @@ public final class FileFolder {
   /** Like {@link #remove}, for a copy that has not expired and that the fleet can do without. */
   public synchronized void removeSurplus(FileCopy listed) {
     remove(listed);
-    if (attributes(listed.file().digest()).isEmpty()) {
+    if (find(listed.file().digest()).isEmpty()) {
       deletions.note(listed.file().digest(), nowMs());
     }
   }
@@ -439,7 +444,7 @@ public final class FileFolder {
   /** Deletes a copy, unless it is in use or was renewed since it was listed. */
   public synchronized void remove(FileCopy listed) {
     Digest digest = listed.file().digest();
-    Optional<BasicFileAttributes> now = attributes(digest);
+    Optional<BasicFileAttributes> now = attributes(path(digest));
     if (now.isPresent()
         && now.get().lastModifiedTime().toMillis() == listed.keptAtMs()
         && Math.abs(nowMs() - now.get().lastAccessTime().toMillis()) >= IN_USE.toMillis()) {
@@ -451,17 +456,20 @@ public final class FileFolder {
     }
   }
 
-  /** Deletes a copy, also one in use, unless it was stored or renewed after this time. */
+  /**
+   * Deletes a copy, also one in use, and refuses others, unless they were stored after this time.
+   */
   public synchronized void erase(Digest digest, long untilMs) {
     try {
-      Optional<BasicFileAttributes> now = attributes(digest);
-      if (now.isPresent() && now.get().lastModifiedTime().toMillis() > untilMs) {
+      deletions.noteErasure(digest, untilMs);
+      Optional<FileCopy> own = find(digest);
+      if (own.isPresent() && !FileDecisions.isErased(own.get(), untilMs)) {
         return;
       }
       // Also without a copy, since the backups may keep one that this node has lost.
       deletions.note(digest, nowMs());
-      if (now.isPresent()) {
-        delete(digest, now.get().size());
+      if (own.isPresent()) {
+        delete(digest, own.get().file().sizeBytes());
         DurableFile.force(path(digest).resolveSibling(""));
       }
     } catch (IOException e) {
@@ -473,6 +481,7 @@ public final class FileFolder {
     Files.deleteIfExists(chunksPath(digest));
     Files.delete(path(digest));
     quota.removed(sizeBytes);
+    Files.deleteIfExists(storedPath(digest));
   }
 
   /** Changes the quota for further files. */

@@ -165,7 +165,7 @@ public final class FileUploads {
         draft.append(part, part.length);
       }
       if (draft.writtenBytes() >= file.sizeBytes()) {
-        return draft.commit(file, folder.nowMs()).sizeBytes();
+        return draft.commit(file).sizeBytes();
       }
       Files.setLastModifiedTime(path, FileTime.fromMillis(folder.nowMs()));
       goesOn = true;

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 
 /** Reads and stores the files that are small enough to travel inside of messages, in groups. */
 public final class InlineFiles {
@@ -91,25 +91,24 @@ public final class InlineFiles {
   }
 
   /** Stores or renews these contents, forces them to disk together, and returns each file once. */
-  public static List<StoredFile> store(FileFolder folder, List<byte[]> contents, long keptAtMs) {
+  public static List<StoredFile> store(
+      FileFolder folder, List<byte[]> contents, Function<StoredFile, FileCopy> times) {
     Map<StoredFile, byte[]> files = new LinkedHashMap<>();
     contents.forEach(content -> files.put(identify(content), content));
-    store(folder, files, _ -> keptAtMs);
+    store(folder, files, times);
     return List.copyOf(files.keySet());
   }
 
   /** The same for contents that the caller has verified, each of at most one chunk. */
   public static void store(
-      FileFolder folder, Map<StoredFile, byte[]> contents, ToLongFunction<StoredFile> keptAtMs) {
+      FileFolder folder, Map<StoredFile, byte[]> contents, Function<StoredFile, FileCopy> times) {
     Map<StoredFile, byte[]> missing = new HashMap<>(contents);
     missing
         .keySet()
         .removeIf(
-            file ->
-                read(folder, file).isPresent()
-                    && folder.renew(file.digest(), keptAtMs.applyAsLong(file)).isPresent());
+            file -> read(folder, file).isPresent() && folder.merge(times.apply(file)).isPresent());
     try {
-      write(folder, missing, keptAtMs);
+      write(folder, missing, times);
     } catch (IOException e) {
       throw FileStoreException.io("store small files", e);
     }
@@ -117,7 +116,7 @@ public final class InlineFiles {
 
   /** Writes verified contents, also those that the folder has. */
   static void write(
-      FileFolder folder, Map<StoredFile, byte[]> contents, ToLongFunction<StoredFile> keptAtMs)
+      FileFolder folder, Map<StoredFile, byte[]> contents, Function<StoredFile, FileCopy> times)
       throws IOException {
     List<StoredFile> files =
         contents.keySet().stream().filter(file -> file.sizeBytes() > 0).toList();
@@ -133,9 +132,7 @@ public final class InlineFiles {
         FolderForce disk = folder.forceOf(files.size())) {
       for (StoredFile file : files) {
         Path draft = folder.newDraft();
-        drafts.add(
-            new FileFolder.Verified(
-                draft, new FileCopy(file, keptAtMs.applyAsLong(file)), new byte[0]));
+        drafts.add(new FileFolder.Verified(draft, times.apply(file), new byte[0]));
         try (OutputStream out = Channels.newOutputStream(FileChannel.open(draft, NEW, READ_ONLY))) {
           out.write(Objects.requireNonNull(contents.get(file)));
         }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * file notes up to which entry all that is done, so that a start reads only the later ones. One
  * caller; blocks.
  */
-final class ErasureFollower implements Runnable {
+public final class ErasureFollower implements Runnable {
   /** A new worker is in this node's copy of the roster long before. */
   static final Duration UNKNOWN_LIMIT = Duration.ofDays(1);
 
@@ -55,7 +55,7 @@ final class ErasureFollower implements Runnable {
    * @param members those that follow the log by themselves
    * @param known all nodes that are not removed
    */
-  record Nodes(
+  public record Nodes(
       Function<Erasure, List<Digest>> local,
       BiFunction<NodeId, Erasure, Optional<List<Digest>>> worker,
       Supplier<Set<NodeId>> members,
@@ -81,7 +81,7 @@ final class ErasureFollower implements Runnable {
    *
    * @param further erases the files that a node names in answer to an entry
    */
-  ErasureFollower(
+  public ErasureFollower(
       JournalReader journal,
       Path note,
       Nodes nodes,

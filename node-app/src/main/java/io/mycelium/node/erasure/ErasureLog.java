@@ -19,7 +19,7 @@ import java.util.stream.Gatherers;
  *
  * @param writer appends an entry in the name of whoever erases
  */
-record ErasureLog(JournalReader journal, Consumer<Erasure> writer) {
+public record ErasureLog(JournalReader journal, Consumer<Erasure> writer) {
   static ErasureLog of(JournalReader journal, KeyValueStore store) {
     return new ErasureLog(journal, entry -> put(store, entry));
   }
@@ -31,16 +31,21 @@ record ErasureLog(JournalReader journal, Consumer<Erasure> writer) {
     }
   }
 
-  /** The files in the earlier requests for some of these tasks. */
+  /**
+   * The files in the earlier requests for some of these tasks, without those whose deletion was
+   * ordered since: later work may have the same name, and such a file may be stored again.
+   */
   Set<Digest> requestedFiles(Set<TaskId> tasks) {
     Set<Digest> files = new LinkedHashSet<>();
-    journal.forEach(
-        Erasure.ENTITY,
-        1,
-        row ->
-            Erasure.of(row.envelope())
-                .filter(entry -> !entry.done() && entry.tasks().stream().anyMatch(tasks::contains))
-                .ifPresent(entry -> files.addAll(entry.files())));
+    Consumer<Erasure> fold =
+        entry -> {
+          if (entry.done()) {
+            entry.files().forEach(files::remove);
+          } else if (entry.tasks().stream().anyMatch(tasks::contains)) {
+            files.addAll(entry.files());
+          }
+        };
+    journal.forEach(Erasure.ENTITY, 1, row -> Erasure.of(row.envelope()).ifPresent(fold));
     return files;
   }
 

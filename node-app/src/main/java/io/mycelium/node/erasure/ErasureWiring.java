@@ -9,6 +9,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.SealedJournal;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.RetryFiles;
 import io.mycelium.node.content.KeyRecords;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
@@ -59,6 +59,7 @@ public final class ErasureWiring {
     Targets targets =
         new Targets(new EntityEvents(archived), plans, keys, new Namesakes(archived, sealed));
     Supplier<Set<NodeId>> known = () -> FileWiring.names(context).keySet();
+    Supplier<Set<NodeId>> members = () -> context.reach().get().members();
     Function<String, ErasureLog> logs =
         who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
     FileEraser deleter =
@@ -68,11 +69,8 @@ public final class ErasureWiring {
             store,
             files::needed,
             new RetryFiles(context.journal(), plans, store::read),
-            relay,
-            () ->
-                known.get().stream()
-                    .filter(node -> context.workers().find(node).isEmpty())
-                    .collect(Collectors.toSet()));
+            new ErasureOrders(relay, members, known),
+            Deadline::pauseUnlessInterrupted);
     context.repeatBlocking(
         "following erasures",
         FOLLOW_EVERY,
@@ -85,7 +83,7 @@ public final class ErasureWiring {
                     relay.reachable().contains(worker)
                         ? LocalErasure.on(worker, targets.withoutLaterTasks(erasure), relay)
                         : Optional.empty(),
-                () -> context.reach().get().members(),
+                members,
                 known),
             (erasure, further) ->
                 deleter.deleteFurther(

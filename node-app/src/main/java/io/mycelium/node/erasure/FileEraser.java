@@ -1,7 +1,7 @@
 package io.mycelium.node.erasure;
 
+import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
@@ -10,7 +10,6 @@ import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.api.job.RetryFiles;
-import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,27 +19,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Deletes the files and logs of tasks whose keys are gone, unless other work has them. Blocks.
  *
  * @param journal the log with its archives
  * @param needed the files of open tasks, jobs and schedules; empty while that is not known
- * @param members all members that are not removed, running or not
+ * @param pause waits for the given time
  */
-record FileEraser(
+public record FileEraser(
     JournalReader journal,
     StoredTaskKeys keys,
     FleetFiles files,
     Supplier<Optional<Set<Digest>>> needed,
     RetryFiles retries,
-    RelayedLogs.Relay relay,
-    Supplier<Set<NodeId>> members)
+    ErasureOrders orders,
+    Consumer<Duration> pause)
     implements TaskEraser.StoredFiles {
+  /** Work stores its files first, and within this time writes the event that names them. */
+  private static final Duration NAMED_WITHIN = Duration.ofSeconds(2);
+
   private static final Duration SURVEY_LIMIT = Duration.ofSeconds(5);
 
   @Override
@@ -54,7 +55,7 @@ record FileEraser(
   }
 
   /** Erases the files that a node names when it learns of an erasure late. */
-  void deleteFurther(Erasure erasure, List<Digest> further, ErasureLog log) {
+  public void deleteFurther(Erasure erasure, List<Digest> further, ErasureLog log) {
     TaskTraces traces =
         new TaskTraces(
             true, true, erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(further));
@@ -74,7 +75,7 @@ record FileEraser(
     Map<Digest, String> staying = new HashMap<>();
     for (List<TaskEraser.Group> left = groups; !left.isEmpty(); ) {
       TaskTraces all = TaskTraces.ofAll(left.stream().map(TaskEraser.Group::traces).toList());
-      long untilMs = lastKeptMs(all.files());
+      long untilMs = awaitNewWork(all.files());
       Set<TaskId> own =
           left.stream().flatMap(group -> group.tasks().stream()).collect(Collectors.toSet());
       TaskTraces.Shared shared = shared(all, own, tally);
@@ -83,18 +84,16 @@ record FileEraser(
       for (TaskEraser.Group group : left) {
         List<Digest> going =
             group.traces().files().stream().filter(file -> !staying.containsKey(file)).toList();
-        Set<NodeId> nodes = new TreeSet<>(shared.nodes());
-        nodes.addAll(group.traces().nodes());
         Erasure whole =
             new Erasure(
                     group.tasks().getFirst(),
                     true,
                     group.traces().attempts(),
-                    List.copyOf(nodes),
+                    List.copyOf(group.traces().nodes()),
                     going,
                     untilMs)
                 .ofAll(group.tasks());
-        Set<Digest> further = order(whole, log, tally);
+        Set<Digest> further = orders.send(whole, log, tally);
         deleted.addAll(going);
         if (!group.traces().files().containsAll(further)) {
           again.add(group.with(further));
@@ -102,32 +101,19 @@ record FileEraser(
       }
       left = again;
     }
+    FilePeers.Survey check = files.peers().survey(List.copyOf(deleted), false, SURVEY_LIMIT);
+    // A member that has taken the order may have spared any file, so its silence proves nothing.
+    boolean complete =
+        orders.members().get().stream()
+            .allMatch(node -> check.answered().contains(node) || tally.isBehind(node));
     List<Digest> remaining =
-        stored(List.copyOf(deleted)).stream()
-            .filter(file -> !file.equals(FileFolder.EMPTY.digest()) && !staying.containsKey(file))
-            .toList();
+        (complete ? check.copies().keySet() : deleted)
+            .stream()
+                .filter(
+                    file -> !file.equals(FileFolder.EMPTY.digest()) && !staying.containsKey(file))
+                .toList();
     remaining.forEach(deleted::remove);
     tally.files(deleted, staying, remaining);
-  }
-
-  /** Records an erasure in as many entries as it needs; returns the files that the nodes name. */
-  private Set<Digest> order(Erasure whole, ErasureLog log, Tally tally) {
-    Set<Digest> further = new TreeSet<>();
-    for (List<NodeId> nodes : ErasureLog.parts(whole.nodes(), Erasure.MAX_NODES)) {
-      for (List<Digest> part : ErasureLog.parts(whole.files(), Erasure.MAX_FILES)) {
-        Erasure entry =
-            new Erasure(
-                whole.task(), true, whole.attempts(), nodes, part, whole.untilMs(), whole.others());
-        log.writer().accept(entry);
-        Stream.concat(members.get().stream(), nodes.stream())
-            .distinct()
-            .forEach(
-                node ->
-                    LocalErasure.on(node, entry, relay)
-                        .ifPresentOrElse(further::addAll, () -> tally.behind(node)));
-      }
-    }
-    return further;
   }
 
   private TaskTraces.Shared shared(TaskTraces traces, Set<TaskId> own, Tally tally) {
@@ -151,12 +137,20 @@ record FileEraser(
     return kept;
   }
 
-  /** A holder's clock may be ahead of this node's. */
-  private long lastKeptMs(Set<Digest> some) {
+  /**
+   * Returns the time of the erasure, once other work that has stored these files up to then has
+   * named them. That time is the present, unless the clock of a holder is ahead.
+   */
+  private long awaitNewWork(Set<Digest> some) {
     long nowMs = files.peers().folder().nowMs();
-    return files.peers().survey(List.copyOf(some), false, SURVEY_LIMIT).copies().values().stream()
-        .flatMap(copies -> copies.values().stream())
-        .mapToLong(FileCopy::keptAtMs)
-        .reduce(nowMs, Math::max);
+    long storedMs =
+        files.peers().survey(List.copyOf(some), false, SURVEY_LIMIT).copies().values().stream()
+            .flatMap(copies -> copies.values().stream())
+            .mapToLong(FileCopy::lastStoredMs)
+            .reduce(0, Math::max);
+    if (nowMs - storedMs < NAMED_WITHIN.toMillis()) {
+      pause.accept(NAMED_WITHIN);
+    }
+    return Math.max(nowMs, storedMs);
   }
 }

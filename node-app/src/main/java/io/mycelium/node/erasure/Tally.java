@@ -16,6 +16,7 @@ final class Tally {
 
   private final Map<String, String> kept = new TreeMap<>();
   private final Set<NodeId> behind = new TreeSet<>();
+  private final Set<NodeId> removed = new TreeSet<>();
   private final List<String> remarks = new ArrayList<>();
   private final Set<Digest> absentLists = new TreeSet<>();
   private final Set<Digest> remaining = new TreeSet<>();
@@ -46,7 +47,7 @@ final class Tally {
         .forEach(file -> kept.put(file.getKey().hex(), file.getValue()));
   }
 
-  /** The files that a member still has after the order to delete them. */
+  /** The files that a member may still have after the order to delete them. */
   synchronized List<Digest> remaining() {
     return List.copyOf(remaining);
   }
@@ -61,6 +62,14 @@ final class Tally {
 
   synchronized void behind(NodeId node) {
     behind.add(node);
+  }
+
+  synchronized boolean isBehind(NodeId node) {
+    return behind.contains(node);
+  }
+
+  synchronized void removed(NodeId node) {
+    removed.add(node);
   }
 
   synchronized TasksApi.ErasureFacts progress() {
@@ -78,8 +87,13 @@ final class Tally {
     }
     if (!remaining.isEmpty()) {
       all.add(
-          "a node still has %d of its files, which may have been stored again during the erasure; repeat the command"
+          "a member still has %d of its files, which were stored again during the erasure, or has not confirmed their deletion; repeat the command"
               .formatted(remaining.size()));
+    }
+    if (!removed.isEmpty()) {
+      all.add(
+          "it ran on %d nodes that have left the fleet, such as %s; wipe their disks, which may still have its files and logs"
+              .formatted(removed.size(), removed.iterator().next().shortForm()));
     }
     if (!absentLists.isEmpty()) {
       all.add(
@@ -96,7 +110,7 @@ final class Tally {
         eventsRead,
         files,
         new TreeMap<>(kept),
-        behind.stream().map(NodeId::value).toList(),
+        behind.stream().filter(node -> !removed.contains(node)).map(NodeId::value).toList(),
         erased,
         all);
   }

@@ -77,7 +77,7 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
       }
       contents.put(file, content);
     }
-    InlineFiles.store(folder, contents, _ -> folder.nowMs());
+    InlineFiles.store(folder, contents, folder::newCopy);
     files.keep(group);
     answer(link, new Upload(0, null, "", null));
   }

@@ -125,7 +125,11 @@ public final class WorkerFiles implements FileStore {
         Thread.currentThread().interrupt();
         throw FileStoreException.io("upload file " + group.getFirst().digest(), e);
       }
-      group.forEach(file -> unsent.remove(file.digest()));
+      for (StoredFile file : group) {
+        unsent.remove(file.digest());
+        // The members have it now, so any erasure may delete it, whatever this node's clock says.
+        folder.update(file.digest(), own -> FileCopy.of(own.file(), own.keptAtMs(), 0));
+      }
     }
   }
 
@@ -258,6 +262,8 @@ public final class WorkerFiles implements FileStore {
 
   @Override
   public Path fetch(StoredFile file, Progress progress) {
+    // A new attempt needs the file, as after a restore that has undone its erasure.
+    folder.deletions().forgetErasure(file.digest());
     return downloads.fetch(file, progress);
   }
 

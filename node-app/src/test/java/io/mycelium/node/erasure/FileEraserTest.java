@@ -18,6 +18,7 @@ import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.StepId;
@@ -33,11 +34,14 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.api.job.RetryFiles;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
+import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
@@ -48,6 +52,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +64,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Erasures on the real folder of a single member. */
 final class FileEraserTest {
   private static final NodeId NODE = new NodeId("a".repeat(64));
+  private static final NodeId OTHER = new NodeId("b".repeat(64));
+  private static final FileLimits LIMITS =
+      new FileLimits(1L << 30, 0, Duration.ofDays(14), Duration.ZERO);
 
   private final H2Log h2;
   private final SignedLog log;
@@ -67,6 +75,10 @@ final class FileEraserTest {
   private final FileFolder folder;
   private final FileDownloads downloads;
   private final FleetFiles files;
+  private final Set<NodeId> members = new HashSet<>();
+  private final Set<NodeId> known = new HashSet<>();
+  private final List<Erasure> entries = new ArrayList<>();
+  private RelayedLogs.Relay relay = RelayedLogs.Relay.NONE;
   private Instant now = Instant.parse("2027-01-01T00:00:00Z");
   private Runnable beforeDeletion = () -> {};
 
@@ -75,8 +87,7 @@ final class FileEraserTest {
     log = new SignedLog(h2.store(), node);
     keys = new StoredTaskKeys(h2.store().records(), Runnable::run, new SecureRandom());
     plans = PlanKeys.of(new KeyRecords(h2.store().records()));
-    FileLimits limits = new FileLimits(1L << 30, 0, Duration.ofDays(14), Duration.ZERO);
-    folder = new FileFolder(node.resolve("files"), limits, _ -> 1L << 40, () -> now);
+    folder = new FileFolder(node.resolve("files"), LIMITS, _ -> 1L << 40, () -> now);
     FileNodes alone = new FileNodes(NODE, Map.of(NODE, new FileNodes.Node("", "", false, 1)), 1);
     FilePeers peers =
         new FilePeers(
@@ -120,6 +131,79 @@ final class FileEraserTest {
     beforeDeletion = () -> {};
     assertThat(erase(target(List.of(), lists)).notes()).noneMatch(note -> note.contains("repeat"));
     assertThat(folder.has(file)).isFalse();
+  }
+
+  @Test
+  void laterErasureOfTheSameName_leavesAFileThatWasErasedAndUploadedAgain() {
+    List<TaskFile> inputs = List.of(upload("Ada"));
+    beforeDeletion = () -> upload("Ada");
+    var _ = erase(target(List.of(), inputs));
+    beforeDeletion = () -> {};
+    var _ = erase(target(List.of(), inputs));
+    TaskFile again = upload("Ada");
+
+    var _ = erase(target(List.of(), List.of(upload("Grace"))));
+
+    assertThat(folder.has(again.content())).isTrue();
+  }
+
+  @Test
+  void fileOnAWorkerThatNoEventNames_isDeleted(@TempDir Path temp) throws IOException {
+    FileFolder cache = connect(temp);
+    StoredFile cached = cache.add(Files.writeString(temp.resolve("ada"), "Ada"));
+
+    assertThat(erase(target(List.of(), List.of(upload("Ada")))).pendingNodes()).isEmpty();
+
+    assertThat(cache.has(cached)).isFalse();
+    assertThat(entries.getLast().nodes()).isEmpty();
+  }
+
+  @Test
+  void workerThatIsDown_isReported_andNamedInTheLog() {
+    known.add(OTHER);
+
+    assertThat(erase(target(List.of(), List.of(upload("Ada")))).pendingNodes())
+        .containsExactly(OTHER.value());
+
+    assertThat(entries.getLast().nodes()).containsExactly(OTHER);
+  }
+
+  @Test
+  void memberThatMissesTheLastCheck_isReported(@TempDir Path temp) {
+    connect(temp);
+    members.add(OTHER);
+
+    assertThat(erase(target(List.of(), List.of(upload("Ada")))).notes())
+        .anyMatch(note -> note.contains("repeat the command"));
+  }
+
+  /** Starts a second node, which takes orders but answers no survey. */
+  private FileFolder connect(Path root) {
+    FileFolder disk = new FileFolder(root.resolve("files"), LIMITS, _ -> 1L << 40, () -> now);
+    LogSettings settings = new LogSettings(1 << 20, 1 << 20, LIMITS.retention());
+    LocalErasure local =
+        new LocalErasure(disk, new LogFolder(root.resolve("logs"), settings, () -> now), root);
+    known.add(OTHER);
+    relay =
+        new RelayedLogs.Relay() {
+          @Override
+          public Set<NodeId> reachable() {
+            return Set.of(OTHER);
+          }
+
+          @Override
+          public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
+            return Optional.of(local.serve(request));
+          }
+        };
+    return disk;
+  }
+
+  private TaskFile upload(String text) {
+    now = now.plusSeconds(1);
+    byte[] content = text.getBytes(StandardCharsets.UTF_8);
+    files.write(List.of(content));
+    return TaskFile.of(text, InlineFiles.identify(content));
   }
 
   @Test
@@ -197,8 +281,8 @@ final class FileEraserTest {
                 files,
                 () -> Optional.of(Set.of()),
                 new RetryFiles(journal, plans, files::read),
-                RelayedLogs.Relay.NONE,
-                Set::of))
+                new ErasureOrders(relay, () -> members, () -> known),
+                _ -> {}))
         .erase(target, new ErasureLog(journal, this::appendAndApply), tally);
     return tally.result(List.of());
   }
@@ -209,6 +293,7 @@ final class FileEraserTest {
         Erasure.ENTITY,
         EventCodec.of(KeyValueEvent.class),
         List.of(new KeyValueEvent.Put(Erasure.KEY, json, 1)));
+    entries.add(entry);
     if (entry.done()) {
       beforeDeletion.run();
       entry.files().forEach(file -> folder.erase(file, entry.untilMs()));

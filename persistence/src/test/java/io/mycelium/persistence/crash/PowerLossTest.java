@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.cache.FreeSpace;
+import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.InlineFiles;
@@ -46,7 +47,8 @@ class PowerLossTest {
             .mapToObj(i -> ByteBuffer.allocate(4096).putInt(i).array())
             .toList();
     try (CutDisk disk = disk()) {
-      List<StoredFile> stored = InlineFiles.store(folderOn(disk), contents, 1_000);
+      List<StoredFile> stored =
+          InlineFiles.store(folderOn(disk), contents, file -> new FileCopy(file, 1_000, null));
       disk.cut();
       disk.restart();
       FileFolder folder = folderOn(disk);

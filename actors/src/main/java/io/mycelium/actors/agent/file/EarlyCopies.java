@@ -76,7 +76,8 @@ public final class EarlyCopies {
                           uploads,
                           file,
                           arrived,
-                          beginning -> peers.order(node, new FileCopy(beginning, 0), self, file))
+                          beginning ->
+                              peers.order(node, new FileCopy(beginning, 0, null), self, file))
                       .isEmpty());
       sent = arrived;
     }

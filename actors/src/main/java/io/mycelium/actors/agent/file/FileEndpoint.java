@@ -34,8 +34,8 @@ public final class FileEndpoint {
     ActorRef<Reply> replyTo();
 
     /**
-     * Asks which of these files the node has; {@code renew} starts their retention anew. With
-     * {@code inline}, the reply has the contents of the first group of them.
+     * Asks which of these files the node has; {@code renew} counts them as stored now. With {@code
+     * inline}, the reply has the contents of the first group of them.
      */
     record AskCopies(
         List<Digest> digests,
@@ -127,19 +127,19 @@ public final class FileEndpoint {
           : List.of();
     }
     List<byte[]> contents = take.contents();
-    long keptAtMs = take.copy().keptAtMs();
     List<StoredFile> group = take.group();
     if (group != null && !group.isEmpty()) {
-      return new FileGroups(fetcher.peers()).take(take.holders().getFirst(), group, keptAtMs);
+      return new FileGroups(fetcher.peers()).take(take.holders().getFirst(), group, take.copy());
     }
     return contents == null || contents.isEmpty()
         ? fetcher.take(take.copy(), take.holders()).stream().toList()
-        : InlineFiles.store(fetcher.folder(), contents, keptAtMs).stream()
-            .map(file -> new FileCopy(file, keptAtMs))
+        : InlineFiles.store(fetcher.folder(), contents, take.copy()::withFile).stream()
+            .map(take.copy()::withFile)
             .toList();
   }
 
-  private static Reply answer(Command command, FileFetcher fetcher, FileKeeper keeper) {
+  /** The reply to one request. Blocks. */
+  public static Reply answer(Command command, FileFetcher fetcher, FileKeeper keeper) {
     FileFolder folder = fetcher.folder();
     try {
       return switch (command) {

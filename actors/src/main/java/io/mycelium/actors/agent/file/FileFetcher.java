@@ -84,8 +84,7 @@ public final class FileFetcher {
       if (holders.isEmpty()) {
         throw peers.missing(file.digest(), survey);
       }
-      Future<Void> job =
-          start(new FileCopy(file, survey.latest(file.digest()).orElseThrow().keptAtMs()), holders);
+      Future<Void> job = start(survey.merged(file), holders);
       while (!FileJobs.await(job, PROGRESS_EVERY)) {
         progress.verified(verifiedBytes.getOrDefault(file, 0L), file.sizeBytes());
       }
@@ -99,7 +98,7 @@ public final class FileFetcher {
   /** This node's copy, renewed like the given one; empty while its download goes on. */
   Optional<FileCopy> take(FileCopy copy, List<NodeId> holders) {
     return folder().has(copy.file()) || FileJobs.await(start(copy, holders), TAKE_WAIT)
-        ? folder().renew(copy.file().digest(), copy.keptAtMs())
+        ? folder().merge(copy)
         : Optional.empty();
   }
 
@@ -130,7 +129,7 @@ public final class FileFetcher {
             .orElse(Map.of())
             .get(file);
     if (inline != null) {
-      InlineFiles.store(folder(), Map.of(file, inline), _ -> copy.keptAtMs());
+      InlineFiles.store(folder(), Map.of(file, inline), _ -> copy);
       return;
     }
     ContentLayout layout = peers.layout(file, holders);
@@ -149,7 +148,7 @@ public final class FileFetcher {
     } catch (IOException e) {
       throw FileStoreException.io("download file " + file.digest(), e);
     }
-    InlineFiles.store(folder(), Map.of(file, bytes.toByteArray()), _ -> copy.keptAtMs());
+    InlineFiles.store(folder(), Map.of(file, bytes.toByteArray()), _ -> copy);
   }
 
   /**

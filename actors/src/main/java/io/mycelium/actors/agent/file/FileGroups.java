@@ -31,7 +31,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record FileGroups(FilePeers peers) {
   /** Sends second copies of this node's files; returns the files that another node has kept. */
-  Set<StoredFile> copy(List<StoredFile> own, long keptAtMs) {
+  Set<StoredFile> copy(List<StoredFile> own, FileCopy times) {
     FileNodes nodes = peers.nodes().get();
     Set<StoredFile> kept = new HashSet<>();
     Set<NodeId> failed = new HashSet<>();
@@ -40,7 +40,7 @@ public record FileGroups(FilePeers peers) {
       Digest least = Collections.min(FleetFiles.digests(group));
       for (NodeId node : nodes.takers(least, Set.of(nodes.self()))) {
         if (!failed.contains(node)
-            && give(node, group, nodes, keptAtMs) instanceof Reply.Copies held) {
+            && give(node, group, nodes, times) instanceof Reply.Copies held) {
           held.copies().forEach(copy -> kept.add(copy.file()));
           break;
         }
@@ -50,8 +50,8 @@ public record FileGroups(FilePeers peers) {
     return kept;
   }
 
-  private Reply give(NodeId node, List<StoredFile> group, FileNodes nodes, long keptAtMs) {
-    FileCopy first = new FileCopy(group.getFirst(), keptAtMs);
+  private Reply give(NodeId node, List<StoredFile> group, FileNodes nodes, FileCopy times) {
+    FileCopy first = times.withFile(group.getFirst());
     List<NodeId> self = List.of(nodes.self());
     if (!nodes.isInOwnZone(node)) {
       // That node may have a budget, which it charges before any byte is sent.
@@ -63,10 +63,10 @@ public record FileGroups(FilePeers peers) {
   }
 
   /** Downloads what this node lacks of a group; returns the copies that it then has, renewed. */
-  List<FileCopy> take(NodeId holder, List<StoredFile> group, long keptAtMs) {
-    InlineFiles.store(peers.folder(), read(holder, lacking(group)), _ -> keptAtMs);
+  List<FileCopy> take(NodeId holder, List<StoredFile> group, FileCopy times) {
+    InlineFiles.store(peers.folder(), read(holder, lacking(group)), times::withFile);
     return group.stream()
-        .flatMap(file -> peers.folder().renew(file.digest(), keptAtMs).stream())
+        .flatMap(file -> peers.folder().merge(times.withFile(file)).stream())
         .toList();
   }
 
@@ -74,11 +74,7 @@ public record FileGroups(FilePeers peers) {
   void prefetch(Collection<StoredFile> files) {
     download(
         lacking(files),
-        (group, survey) ->
-            InlineFiles.store(
-                peers.folder(),
-                group,
-                file -> survey.latest(file.digest()).orElseThrow().keptAtMs()));
+        (group, survey) -> InlineFiles.store(peers.folder(), group, survey::merged));
   }
 
   private List<StoredFile> lacking(Collection<StoredFile> files) {

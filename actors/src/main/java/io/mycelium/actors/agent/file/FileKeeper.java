@@ -6,6 +6,10 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.SettledClock;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileDecisions;
+import io.mycelium.distribution.file.FileDecisions.Facts;
+import io.mycelium.distribution.file.FileDecisions.Need;
+import io.mycelium.distribution.file.FileDecisions.Times;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStoreException;
@@ -45,9 +49,6 @@ public final class FileKeeper {
 
   /** After a failed attempt to make room, further files are refused at once for this time. */
   private static final Duration FULL_FOR = Duration.ofSeconds(10);
-
-  /** A file that is further in the future was stored under a wrong clock. */
-  private static final Duration MAX_SKEW = Duration.ofDays(1);
 
   private static final int COPIES_AT_ONCE = 4;
 
@@ -155,20 +156,14 @@ public final class FileKeeper {
                     .allMatch(group -> folder.list(group).isEmpty())
             ? Optional.empty()
             : needed.get();
-    long oldestMs = beginExpiry(open);
+    Times times = beginExpiry(open, askedMs);
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
       List<FileCopy> own = folder.list(group);
       FilePeers.Survey survey = survey(own);
       failed +=
           own.stream()
-              .flatMap(copy -> retained(copy, survey, open, askedMs, oldestMs).stream())
-              .filter(
-                  copy ->
-                      !nodes.suffice(survey.holders(copy.file()))
-                          || !nodes
-                              .takers(copy.file().digest(), survey.holders(copy.file()))
-                              .isEmpty())
+              .flatMap(copy -> carryOut(facts(copy, survey, open, nodes), times).stream())
               .gather(
                   Gatherers.mapConcurrent(
                       COPIES_AT_ONCE, copy -> heal(copy, survey.holders(copy.file()))))
@@ -178,15 +173,15 @@ public final class FileKeeper {
     return failed;
   }
 
-  /** Returns the latest start of a retention that is over, and records it for the backups. */
-  private long beginExpiry(Optional<Set<Digest>> open) {
+  /** Records for the backups which retentions are over. */
+  private Times beginExpiry(Optional<Set<Digest>> open, long askedMs) {
     // A damaged file stays listed while work may need it.
     folder.deletions().damaged().stream()
         .filter(digest -> open.isEmpty() || open.get().contains(digest))
         .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
     long oldestMs = settled.ago(limits.retention()).toEpochMilli();
     folder.noteExpiry(oldestMs);
-    return oldestMs;
+    return new Times(askedMs, oldestMs, limits.retention(), settled.hasUnrecordedStepBack());
   }
 
   private FilePeers.Survey survey(List<FileCopy> own) {
@@ -194,39 +189,30 @@ public final class FileKeeper {
         own.stream().map(copy -> copy.file().digest()).toList(), false, FilePeers.ANSWER_LIMIT);
   }
 
-  /**
-   * The copy with its retention in the whole fleet; empty if that is over. It is deleted only if it
-   * is not newer than {@code oldestMs}, since the clock may be ahead.
-   *
-   * @param askedMs a time before {@code open} was read; a later renewal would protect the files of
-   *     work that is erased meanwhile
-   */
-  private Optional<FileCopy> retained(
-      FileCopy own,
-      FilePeers.Survey survey,
-      Optional<Set<Digest>> open,
-      long askedMs,
-      long oldestMs) {
+  private Facts facts(
+      FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open, FileNodes nodes) {
     Digest digest = own.file().digest();
-    if (own.keptAtMs() - folder.nowMs() > MAX_SKEW.toMillis()) {
-      // The present time may be the wrong one, and its correction would then expire all files.
-      return settled.hasUnrecordedStepBack() ? Optional.of(own) : folder.restart(digest);
+    Set<NodeId> holders = survey.holders(own.file());
+    return new Facts(
+        own,
+        open.map(all -> all.contains(digest) ? Need.NEEDED : Need.UNNEEDED).orElse(Need.UNKNOWN),
+        survey.latest(digest).orElse(own).keptAtMs(),
+        folder.deletions().erasedUntilMs(digest),
+        !nodes.suffice(holders) || !nodes.takers(digest, holders).isEmpty());
+  }
+
+  /** Renews or deletes a copy as decided; returns it if another node should take it. */
+  private Optional<FileCopy> carryOut(Facts file, Times times) {
+    Digest digest = file.own().file().digest();
+    FileDecisions.Decision decision = FileDecisions.decide(file, times);
+    switch (decision.action()) {
+      case KEEP -> {}
+      case RENEW -> folder.renew(digest, decision.keptAtMs());
+      case RESTART -> folder.update(digest, own -> folder.newCopy(own.file()));
+      case EXPIRE -> folder.remove(file.own());
+      case ERASE -> folder.erase(digest, file.erasedUntilMs());
     }
-    if (open.filter(digests -> digests.contains(digest)).isPresent()) {
-      return folder.renew(digest, askedMs);
-    }
-    long keptAtMs =
-        Math.max(own.keptAtMs(), survey.latest(digest).map(FileCopy::keptAtMs).orElse(0L));
-    if (open.isPresent() && keptAtMs <= oldestMs) {
-      folder.remove(own);
-      return Optional.empty();
-    }
-    // The node that knows the later time may be lost.
-    Optional<FileCopy> kept =
-        keptAtMs > own.keptAtMs() ? folder.renew(digest, keptAtMs) : Optional.of(own);
-    // A node that has seen no step of its clock would delete each new copy again.
-    return kept.filter(
-        _ -> open.isEmpty() || folder.nowMs() - keptAtMs < limits.retention().toMillis());
+    return decision.copy() ? folder.find(digest) : Optional.empty();
   }
 
   private boolean heal(FileCopy copy, Set<NodeId> holders) {
@@ -250,7 +236,7 @@ public final class FileKeeper {
       long askedMs = folder.nowMs();
       Optional<Set<Digest>> open = needed.get();
       FileNodes nodes = peers.nodes().get();
-      long oldestMs = beginExpiry(open);
+      Times times = beginExpiry(open, askedMs);
       for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {
         List<FileCopy> own = folder.list(group);
         FilePeers.Survey survey = survey(own);
@@ -258,7 +244,7 @@ public final class FileKeeper {
           if (nodes.isSurplus(copy.file().digest(), survey.holders(copy.file()))) {
             folder.removeSurplus(copy);
           } else {
-            var _ = retained(copy, survey, open, askedMs, oldestMs);
+            var _ = carryOut(facts(copy, survey, open, nodes), times);
           }
         }
       }

@@ -73,6 +73,12 @@ public record FilePeers(
           .collect(Collectors.toSet());
     }
 
+    /** A file that some node has, with the latest times of its copies. */
+    FileCopy merged(StoredFile file) {
+      return copies.getOrDefault(file.digest(), Map.of()).values().stream()
+          .reduce(FileCopy.of(file, 0, 0), FileCopy::merged);
+    }
+
     /** The copy whose retention began last, in the size that most nodes have. */
     public Optional<FileCopy> latest(Digest digest) {
       return copies.getOrDefault(digest, Map.of()).values().stream()
@@ -84,12 +90,11 @@ public record FilePeers(
 
   static List<FileCopy> copies(FileFolder folder, List<Digest> digests, boolean renew) {
     return digests.stream()
-        .flatMap(
-            digest -> (renew ? folder.renew(digest, folder.nowMs()) : folder.find(digest)).stream())
+        .flatMap(digest -> (renew ? folder.storeAgain(digest) : folder.find(digest)).stream())
         .toList();
   }
 
-  /** Asks this node and every reachable one; {@code renew} starts the retention anew. */
+  /** Asks this node and every reachable one; {@code renew} counts the files as stored now. */
   public Survey survey(List<Digest> digests, boolean renew, Duration limit) {
     FileNodes now = nodes.get();
     Survey survey = new Survey(new HashMap<>(), new HashSet<>(now.reachable().keySet()));

@@ -61,24 +61,22 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   public void keep(Collection<StoredFile> files) {
     List<StoredFile> sought = new ArrayList<>();
     List<StoredFile> here = new ArrayList<>();
-    long nowMs = peers.folder().nowMs();
+    FileCopy times = FileCopy.of(FileFolder.EMPTY, 0, 0);
     boolean alone = peers.nodes().get().members() == 1;
     for (StoredFile file : new LinkedHashSet<>(files)) {
       // A small file is not worth asking every node: at worst it gets a third copy.
-      if (!FileChunks.isSmall(file)
-          || peers
-              .folder()
-              .renew(file.digest(), nowMs)
-              .filter(own -> own.file().equals(file))
-              .isEmpty()) {
+      Optional<FileCopy> own =
+          FileChunks.isSmall(file) ? peers.folder().storeAgain(file.digest()) : Optional.empty();
+      if (own.isEmpty() || !own.get().file().equals(file)) {
         sought.add(file);
       } else if (!alone && !file.equals(FileFolder.EMPTY)) {
         here.add(file);
+        times = times.merged(own.get());
       }
     }
-    here.removeAll(new FileGroups(peers).copy(here, nowMs));
+    here.removeAll(new FileGroups(peers).copy(here, times));
     for (StoredFile file : here) {
-      copyPatiently(new FileCopy(file, nowMs), Set.of(peers.nodes().get().self()));
+      copyPatiently(times.withFile(file), Set.of(peers.nodes().get().self()));
     }
     if (!sought.isEmpty()) {
       FilePeers.Survey survey = peers.survey(digests(sought), true, FilePeers.ANSWER_LIMIT);
@@ -86,7 +84,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
         if (survey.holders(file).isEmpty()) {
           throw peers.missing(file.digest(), survey);
         }
-        copyPatiently(new FileCopy(file, nowMs), survey.holders(file));
+        copyPatiently(survey.merged(file), survey.holders(file));
       }
     }
   }
@@ -110,7 +108,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
 
   /** Stores contents of at most one chunk each on two nodes. */
   public void write(List<byte[]> contents) {
-    keepAll(InlineFiles.store(peers.folder(), contents, peers.folder().nowMs()));
+    keepAll(InlineFiles.store(peers.folder(), contents, peers.folder()::newCopy));
   }
 
   /** Starts the retention of files anew, and returns those that have too few copies or none. */

@@ -130,7 +130,7 @@ final class FleetFilesTest {
         InlineFiles.store(
             node.folder,
             Stream.generate(() -> bytes(length)).limit(files).toList(),
-            node.folder.nowMs());
+            node.folder::newCopy);
     node.files.keep(group);
     return group;
   }
@@ -223,7 +223,9 @@ final class FleetFilesTest {
     StoredFile file = keep(node, content);
     damage(node, file);
     assertThat(new FileGroups(node.files.peers()).read(List.of(file))).isEmpty();
-    assertThat(InlineFiles.store(node.folder, List.of(content, new byte[0], content), 0))
+    assertThat(
+            InlineFiles.store(
+                node.folder, List.of(content, new byte[0], content), node.folder::newCopy))
         .containsExactly(file, FileFolder.EMPTY);
     assertThat(node.folder.verify(file.digest())).isTrue();
   }
@@ -455,7 +457,7 @@ final class FleetFilesTest {
   @Test
   void messages_keepTheirForm() {
     ActorRef<Reply> replyTo = ACTORS.<Reply>createTestProbe().getRef();
-    FileCopy copy = new FileCopy(nameOf(bytes(9)), 1);
+    FileCopy copy = FileCopy.of(nameOf(bytes(9)), 2, 1);
     RoundTrips.verify(
         ACTORS.system(),
         Command.class,

@@ -164,7 +164,7 @@ public final class FileRoutes {
       }
     }
     FileFolder folder = files.peers().folder();
-    List<StoredFile> stored = InlineFiles.store(folder, contents, folder.nowMs());
+    List<StoredFile> stored = InlineFiles.store(folder, contents, folder::newCopy);
     files.keep(stored);
     return Resource.of("files", new FilesApi.FileGroupFacts(digests(stored)));
   }
