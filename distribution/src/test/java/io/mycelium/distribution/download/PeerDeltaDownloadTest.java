@@ -156,7 +156,11 @@ class PeerDeltaDownloadTest {
     Path file = cache.open(old.layout().root()).orElseThrow().contentFiles().getFirst();
     try (FileChannel content =
         FileChannel.open(TestContent.writable(file), StandardOpenOption.WRITE)) {
-      content.write(ByteBuffer.allocate(LENGTH / 2), LENGTH / 4);
+      // Half of each chunk is damaged, so that their order does not matter: a session stops
+      // comparing if its first chunks are wholly missing.
+      for (int at = 0; at + CHUNK_BYTES <= LENGTH; at += CHUNK_BYTES) {
+        content.write(ByteBuffer.allocate(CHUNK_BYTES / 2), at);
+      }
     }
 
     assertThat(download(link).reusedBytes()).isBetween(LENGTH / 3L, LENGTH / 2L);
