@@ -98,6 +98,16 @@ final class ManualTest {
         .allSatisfy(name -> assertThat(text(ROOT.resolve(name))).as(name).contains("\nStatus: "));
   }
 
+  @Test
+  void decisions_areAllInTheIndex() {
+    assertThat(text(ROOT.resolve("docs/adr/README.md")))
+        .contains(
+            FILES.stream()
+                .filter(name -> name.matches("docs/adr/\\d.*"))
+                .map(name -> name.replace("docs/adr/", "]("))
+                .toList());
+  }
+
   /** Whether the file exists, with the heading that the link's second group names. */
   private static boolean exists(Path target, MatchResult link) {
     String anchor = link.group(2);

@@ -300,6 +300,7 @@ class TidyTest {
             Stream.of(
                     "README.md",
                     "CHANGELOG.md",
+                    "CONTRIBUTING.md",
                     "examples/README.md",
                     "multi-jvm-tests/GUARANTEES.md")
                 .map(ROOT::resolve),
