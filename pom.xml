@@ -74,6 +74,7 @@
     <google-java-format.version>1.33.0</google-java-format.version>
     <h2.version>2.4.240</h2.version>
     <jackson.version>2.21.6</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.4</jetty.version>
     <jmh.version>1.37</jmh.version>
@@ -109,6 +110,7 @@
     <!-- Which of the two the unit tests of a module use. -->
     <test.jvm.unit-compiler>${test.jvm.compiler}</test.jvm.unit-compiler>
     <test.jvm.modules/>
+    <test.jvm.agents/>
     <!-- Whether the test classes of a module run in one JVM, one after the other. -->
     <test.jvm.shared>true</test.jvm.shared>
     <!-- The JUnit tags of the tests to run. The quick tests have none; scripts/suites lists the others. -->
@@ -393,7 +395,7 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
-            <argLine>${test.jvm.flags} ${test.jvm.unit-compiler} ${test.jvm.modules}</argLine>
+            <argLine>${test.jvm.flags} ${test.jvm.unit-compiler} ${test.jvm.modules} ${test.jvm.agents}</argLine>
             <systemPropertyVariables>
               <!-- The default of 3 s is too short for an expected message on a busy machine. -->
               <pekko.actor.testkit.typed.single-expect-default>30s</pekko.actor.testkit.typed.single-expect-default>
@@ -413,7 +415,7 @@
               <configuration>
                 <test>${test.end-to-end}</test>
                 <forkCount>1</forkCount>
-                <argLine>${test.jvm.flags} ${test.jvm.compiler} ${test.jvm.modules}</argLine>
+                <argLine>${test.jvm.flags} ${test.jvm.compiler} ${test.jvm.modules} ${test.jvm.agents}</argLine>
                 <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                 <systemPropertyVariables>
                   <mycelium.home>${maven.multiModuleProjectDirectory}</mycelium.home>
@@ -523,6 +525,20 @@
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
       <properties><test.tags>any() | none()</test.tags></properties>
+    </profile>
+    <!-- The JVMs of tests get the same agents as the fleets that they start. -->
+    <profile>
+      <id>agents</id>
+      <activation><property><name>env.MYCELIUM_AGENTS</name></property></activation>
+      <properties><test.jvm.agents>"@${env.MYCELIUM_AGENTS}"</test.jvm.agents></properties>
+    </profile>
+    <!-- For scripts/coverage, which asks for the jars of JaCoCo. -->
+    <profile>
+      <id>coverage</id>
+      <dependencies>
+        <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.agent</artifactId><version>${jacoco.version}</version><classifier>runtime</classifier></dependency>
+        <dependency><groupId>org.jacoco</groupId><artifactId>org.jacoco.cli</artifactId><version>${jacoco.version}</version><classifier>nodeps</classifier></dependency>
+      </dependencies>
     </profile>
     <!-- For scripts/lint-java, which asks for the jars of the linters. -->
     <profile>

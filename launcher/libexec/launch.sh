@@ -214,6 +214,8 @@ launch() {
     # Unlike TieredStopAtLevel, a command passes this on to wardens and nodes.
     java+=(-XX:CompilationMode=quick-only -XX:ReservedCodeCacheSize=240m)
   fi
+  # A file with the options of a debugger or of JaCoCo; JvmAgents gives it to wardens and nodes.
+  if [[ -n "${MYCELIUM_AGENTS:-}" ]]; then java+=("@$MYCELIUM_AGENTS"); fi
   local driver
   for driver in "$drivers"/{cassandra,postgresql}-driver; do
     if [[ -n "$drivers" && -d "$driver" ]]; then add_jars "$driver"; fi

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,41 @@ final class TestScriptTest {
     assertThat(checkout.refused("test", "--suite", "wbe")).contains("no suite 'wbe'", "plain web");
     assertThat(checkout.refused("test", "-Dtest=NoSuchTest"))
         .contains("no test matches 'NoSuchTest'");
+  }
+
+  @Test
+  void tier_standsForItsSuites_andIsListedWithItsMinutes() throws Exception {
+    write("scripts/suites", "a | | One\nb | | Another\nc | | A third\n");
+    write("scripts/tiers", "daily | 12 | Everyday work | a c\n");
+
+    assertThat(checkout.done("test", "--tier", "daily")).contains("-Dtest.tags=a|c ");
+    assertThat(checkout.done("test", "--suite", "b,daily")).contains("-Dtest.tags=b|a|c ");
+    assertThat(checkout.done("test", "--list"))
+        .containsPattern("daily +12 min +Everyday work\n +a, c");
+    assertThat(checkout.refused("test", "--tier", "dayly")).contains("'dayly'", "tiers are daily");
+  }
+
+  @Test
+  void everySuite_isInOneTier() throws IOException {
+    assertThat(column("tiers", 3)).containsExactlyInAnyOrderElementsOf(column("suites", 0));
+    assertThat(column("tiers", 0)).doesNotContainAnyElementsOf(column("suites", 0));
+  }
+
+  private static List<String> column(String table, int index) throws IOException {
+    return Files.readAllLines(Rooms.ROOT.resolve("scripts").resolve(table)).stream()
+        .filter(line -> !line.startsWith("#"))
+        .flatMap(line -> Stream.of(line.split("\\|", -1)[index].strip().split(" ", -1)))
+        .toList();
+  }
+
+  @Test
+  void coverage_givesMavenTheAgents_andIsReportedAfterAFailureToo() throws Exception {
+    FakeCheckout.script(checkout.home().resolve("scripts/coverage"), "echo \"coverage $1\"");
+    maven("echo \"$MYCELIUM_AGENTS\"; exit 1");
+
+    assertThat(checkout.refused("test", "--coverage"))
+        .containsSubsequence("coverage prepare", "build/coverage/agents", "coverage report");
+    assertThat(checkout.refused("test", "--all", "--coverage")).contains("use --tier or --suite");
   }
 
   @Test

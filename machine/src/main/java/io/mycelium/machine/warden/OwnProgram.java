@@ -3,6 +3,7 @@ package io.mycelium.machine.warden;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.postgres.PostgresUrl;
+import io.mycelium.runtime.process.host.JvmAgents;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +103,7 @@ public final class OwnProgram {
         .filter(OwnProgram::isShared)
         .forEach(command::add);
     command.addAll(flags);
+    command.addAll(JvmAgents.arguments());
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.add(MAIN);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The command that starts a slot's JVM, with only the API and the runtime on its path. */
 final class ChildCommand {
@@ -25,12 +26,20 @@ final class ChildCommand {
    *     set it, and the JVM would raise a soft limit
    */
   static List<String> of(long heapBytes, int files, Path socket, Path folder) {
+    List<String> java =
+        List.of(
+            "/bin/sh",
+            "-c",
+            "ulimit -n \"$0\" 2>/dev/null; exec \"$@\"",
+            Integer.toString(files),
+            Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    return Stream.of(java, JvmAgents.arguments(), arguments(heapBytes, socket, folder))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static List<String> arguments(long heapBytes, Path socket, Path folder) {
     return List.of(
-        "/bin/sh",
-        "-c",
-        "ulimit -n \"$0\" 2>/dev/null; exec \"$@\"",
-        Integer.toString(files),
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx" + heapBytes,
         "-Xms" + Math.min(heapBytes, 8L << 20),
         "-Xss512k",
