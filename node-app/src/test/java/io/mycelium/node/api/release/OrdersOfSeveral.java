@@ -43,7 +43,7 @@ import picocli.CommandLine;
 /** Verbs of several people with keys, and a fleet that has nothing but a release log. */
 public abstract class OrdersOfSeveral {
   @TempDir public Path temp;
-  public final FakeFleet fleet = new FakeFleet();
+  final FakeFleet fleet = new FakeFleet();
   final Map<Long, Instant> times = new HashMap<>();
   StringWriter out = new StringWriter();
   StringWriter err = new StringWriter();
