@@ -2,6 +2,7 @@ package io.mycelium.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.benchmarks.measure.Row;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs one round of a benchmark through the launcher and checks what holds on every machine. */
-final class BenchRun {
+public final class BenchRun {
   private static final Path HOME = Path.of(System.getProperty("mycelium.home"));
 
   /** Rows that count faults, which no machine excuses. */
@@ -41,7 +42,7 @@ final class BenchRun {
   private final Path temp;
   private final Map<String, String> environment = new HashMap<>();
 
-  BenchRun(Path temp) {
+  public BenchRun(Path temp) {
     this.temp = temp;
   }
 
@@ -56,7 +57,7 @@ final class BenchRun {
   }
 
   /** The rows of a benchmark, given as its name and its arguments with blanks between them. */
-  List<Row> rows(String arguments) throws IOException, InterruptedException {
+  public List<Row> rows(String arguments) throws IOException, InterruptedException {
     Path json = temp.resolve("rows.json");
     Path log = temp.resolve("output.txt");
     Files.deleteIfExists(json);

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.baseline;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.mycelium.benchmarks.EvictionBaseline;
+import io.mycelium.benchmarks.eviction.EvictionBaseline;
 
 /** Caffeine's W-TinyLFU with a limit of bytes, its upkeep on the calling thread. */
 public final class CaffeineBaseline implements EvictionBaseline {

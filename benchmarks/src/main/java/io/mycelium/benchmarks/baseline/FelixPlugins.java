@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.baseline;
 
 import io.mycelium.api.Component;
-import io.mycelium.benchmarks.PluginBaseline;
+import io.mycelium.benchmarks.component.PluginBaseline;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.osgi.framework.Bundle;

@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.baseline;
 
-import io.mycelium.benchmarks.HandleBaseline;
+import io.mycelium.benchmarks.component.HandleBaseline;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

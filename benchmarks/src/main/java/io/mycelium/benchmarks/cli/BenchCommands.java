@@ -1,11 +1,11 @@
 package io.mycelium.benchmarks.cli;
 
 import io.mycelium.benchmarks.BenchCommand;
-import io.mycelium.benchmarks.BenchMembersCommand;
-import io.mycelium.benchmarks.BenchNodeCommand;
-import io.mycelium.benchmarks.RestateCommand;
+import io.mycelium.benchmarks.component.BenchNodeCommand;
+import io.mycelium.benchmarks.scale.BenchMembersCommand;
 import io.mycelium.benchmarks.swarm.BenchPeerCommand;
 import io.mycelium.benchmarks.swarm.SwarmBench;
+import io.mycelium.benchmarks.throughput.RestateCommand;
 import io.mycelium.cli.CommandProvider;
 import java.util.List;
 import java.util.function.Supplier;

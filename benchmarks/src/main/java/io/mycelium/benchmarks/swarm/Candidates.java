@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.LargeBundle;
+import io.mycelium.benchmarks.fixture.LargeBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import java.io.File;
 import java.io.IOException;

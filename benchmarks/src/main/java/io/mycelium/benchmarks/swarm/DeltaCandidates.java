@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.LargeBundle;
+import io.mycelium.benchmarks.fixture.LargeBundle;
 import io.mycelium.distribution.source.PieceFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.Samples;
+import io.mycelium.benchmarks.measure.Samples;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.Row;
-import io.mycelium.benchmarks.Samples;
+import io.mycelium.benchmarks.measure.Row;
+import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.LargeBundle;
-import io.mycelium.benchmarks.Row;
-import io.mycelium.benchmarks.Samples;
+import io.mycelium.benchmarks.fixture.LargeBundle;
+import io.mycelium.benchmarks.measure.Row;
+import io.mycelium.benchmarks.measure.Samples;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;

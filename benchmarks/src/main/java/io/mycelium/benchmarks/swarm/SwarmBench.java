@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.BenchOptions;
-import io.mycelium.benchmarks.Row;
+import io.mycelium.benchmarks.measure.BenchOptions;
+import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.distribution.FileTree;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.benchmarks.Row;
+import io.mycelium.benchmarks.measure.Row;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

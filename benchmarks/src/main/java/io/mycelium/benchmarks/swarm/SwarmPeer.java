@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.swarm;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.benchmarks.LargeBundle;
+import io.mycelium.benchmarks.fixture.LargeBundle;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleLimits;
 import io.mycelium.distribution.bundle.VerifiedManifest;

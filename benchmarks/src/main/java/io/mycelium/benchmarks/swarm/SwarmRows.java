@@ -11,8 +11,8 @@ import static io.mycelium.benchmarks.swarm.Candidates.TREE;
 import static io.mycelium.benchmarks.swarm.Candidates.TUNED_TORRENT;
 import static io.mycelium.benchmarks.swarm.SwarmBench.BENCH;
 
-import io.mycelium.benchmarks.Row;
-import io.mycelium.benchmarks.Samples;
+import io.mycelium.benchmarks.measure.Row;
+import io.mycelium.benchmarks.measure.Samples;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

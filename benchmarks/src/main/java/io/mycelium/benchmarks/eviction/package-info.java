@@ -1,0 +1,5 @@
+/** Replays traces of uses against eviction policies. */
+@NullMarked
+package io.mycelium.benchmarks.eviction;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,131 @@
+package io.mycelium.benchmarks.node;
+
+import io.mycelium.actors.agent.fetch.BundleUses;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.trust.KeyId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The bundles and slots of a {@link HostedWorker}, which download and load nothing. An attempt
+ * without input succeeds at once; any other runs until it is cancelled.
+ */
+final class HostedSlots implements Bundles, Slots {
+  private static final long BYTES = 1 << 20;
+
+  private final Map<Digest, Wanted> held = new ConcurrentHashMap<>();
+  private final BundleUses uses = new BundleUses();
+  private final Consumer<Set<Digest>> changed;
+  private final AtomicBoolean hasSucceeded = new AtomicBoolean();
+
+  /** {@code changed} receives the roots of the bundles after each change. */
+  HostedSlots(Consumer<Set<Digest>> changed) {
+    this.changed = changed;
+  }
+
+  /** Whether an attempt has succeeded since the last call. */
+  boolean takeSuccess() {
+    return hasSucceeded.getAndSet(false);
+  }
+
+  @Override
+  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Bundles.Progress progress) {
+    Digest root = wanted.root();
+    if (held.putIfAbsent(root, wanted) != null) {
+      return Optional.empty();
+    }
+    progress.verifying();
+    changed.accept(roots());
+    return Optional.of(
+        new AgentReport.BundleEvidence(
+            root, root, KeyId.of(root), "allowed", List.of(), BYTES, 1, 1, 0));
+  }
+
+  @Override
+  public Set<Digest> roots() {
+    return Set.copyOf(held.keySet());
+  }
+
+  @Override
+  public Set<ComponentId> components() {
+    return held.values().stream().map(Wanted::component).collect(Collectors.toSet());
+  }
+
+  @Override
+  public List<AgentReport.Holding> holdings(ComponentId component) {
+    return held.values().stream()
+        .filter(each -> each.component().equals(component))
+        .map(each -> new AgentReport.Holding(each.version(), each.root(), BYTES))
+        .toList();
+  }
+
+  @Override
+  public Duration retention(Digest root) {
+    return held.containsKey(root) ? Duration.ofHours(1) : Duration.ZERO;
+  }
+
+  @Override
+  public Optional<String> kept(Digest root) {
+    return Optional.empty();
+  }
+
+  @Override
+  public BundleUses uses() {
+    return uses;
+  }
+
+  @Override
+  public long remove(Digest root) {
+    long freed = held.remove(root) == null ? 0 : BYTES;
+    changed.accept(roots());
+    return freed;
+  }
+
+  @Override
+  public Slots.Loaded load(Wanted wanted) {
+    return new Slots.Loaded() {
+      @Override
+      public SlotTasks tasks() {
+        return HostedSlots.this::run;
+      }
+
+      @Override
+      public long memoryBytes() {
+        return BYTES;
+      }
+
+      @Override
+      public CompletionStage<Slots.Proof> unload(Duration deadline) {
+        return CompletableFuture.completedStage(new Slots.Proof.Unloaded(1, BYTES, 1));
+      }
+    };
+  }
+
+  private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
+    AtomicBoolean running = new AtomicBoolean(call.input().length > 0);
+    if (!running.get()) {
+      hasSucceeded.set(true);
+      listener.succeeded(new byte[0]);
+    }
+    return () -> {
+      if (running.getAndSet(false)) {
+        listener.cancelled();
+      }
+    };
+  }
+}
