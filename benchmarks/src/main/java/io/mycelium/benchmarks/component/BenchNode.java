@@ -53,7 +53,8 @@ public final class BenchNode {
   }
 
   /** Publishes on any fleet; the key and the bundle are written to the folder {@code work}. */
-  public static void publish(Consumer<List<String>> run, Path work, String component, Path prepared) {
+  public static void publish(
+      Consumer<List<String>> run, Path work, String component, Path prepared) {
     String publisher = work.resolve("publisher").toString();
     String key = publisher + ".key";
     String bundle = work.resolve(component + ".bundle").toString();

@@ -21,7 +21,8 @@ public record ServerUsage(
   private static final int SECTORS_WRITTEN = 6;
 
   /** Reads the usage of these process ids, by kind, whose files are in this folder. */
-  public static ServerUsage read(Map<String, List<Long>> processes, Path folder) throws IOException {
+  public static ServerUsage read(Map<String, List<Long>> processes, Path folder)
+      throws IOException {
     SortedMap<String, Double> seconds = new TreeMap<>();
     double resident = 0;
     double stored = 0;

@@ -127,7 +127,8 @@ public record FleetThroughput(
   }
 
   /** The same with further fields of the request. */
-  public static void task(HttpConnection connection, String login, String id, Map<String, String> more) {
+  public static void task(
+      HttpConnection connection, String login, String id, Map<String, String> more) {
     long begun = System.nanoTime();
     Map<String, String> task = new HashMap<>(more);
     task.putAll(

@@ -1,0 +1,5 @@
+/** Tests of virtual machines. */
+@NullMarked
+package io.mycelium.testbed.vm;
+
+import org.jspecify.annotations.NullMarked;
