@@ -51,7 +51,9 @@ abstract class ThreeHosts {
   void page_fromBareMachines_leadsToARunningTask() throws IOException {
     ClusterPage page = new ClusterPage(fleet);
     page.run();
-    Stream.of("host-1", "host-2", "host-3").map(page::host).forEach(host -> HostInternals.adopt(fleet, host));
+    Stream.of("host-1", "host-2", "host-3")
+        .map(page::host)
+        .forEach(host -> HostInternals.adopt(fleet, host));
     Files.copy(fleet.client().file("publisher.key"), fleet.work().resolve("publisher.key"));
 
     assertThat(fleet.client().file(".mycelium")).doesNotExist();

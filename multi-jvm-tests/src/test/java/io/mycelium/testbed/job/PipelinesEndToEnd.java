@@ -14,6 +14,7 @@ import io.mycelium.testbed.TestJson;
 import io.mycelium.testbed.Verbs;
 import io.mycelium.testbed.Waiting;
 import io.mycelium.testbed.support.Guide;
+import io.mycelium.testbed.support.TextFiles;
 import io.mycelium.testbed.support.WorkerFleet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -103,7 +103,9 @@ final class PipelinesEndToEnd {
         }
         done("pipelines follow %s --output-dir WORK/%s/out".formatted(run, folder));
 
-        assertThat(tree(work.resolve(folder + "/out"))).as(folder).isEqualTo(pipeline.evaluate());
+        assertThat(TextFiles.tree(work.resolve(folder + "/out")))
+            .as(folder)
+            .isEqualTo(pipeline.evaluate());
         expected.addAll(pipeline.ran);
         assertThat(results("mix")).as(folder).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(facts(run).path("attempt").asInt())
@@ -229,7 +231,7 @@ final class PipelinesEndToEnd {
   void manyFiles_travelAsLists_betweenTasksJobsAndTheClient() throws IOException {
     publish("lists");
     done("run lists many n=2100 --id many --output-dir WORK/many");
-    assertThat(tree(work.resolve("many"))).hasSize(2_100).containsEntry("xaab", "2\n");
+    assertThat(TextFiles.tree(work.resolve("many"))).hasSize(2_100).containsEntry("xaab", "2\n");
     assertThat(done("run lists list --after many --file WORK/many")).contains("4200 files");
     assertThat(done("task rerun many")).contains("are equal");
     assertThat(events("Task|many").toString()).doesNotContain("xaab");
@@ -327,7 +329,7 @@ final class PipelinesEndToEnd {
             done("token create team --role operator --components pipelines,ours").strip());
 
     team.done(words("pipelines run WORK/ours.yaml --output-dir WORK/team"));
-    assertThat(tree(work.resolve("team"))).hasSize(1_001);
+    assertThat(TextFiles.tree(work.resolve("team"))).hasSize(1_001);
     for (String command :
         List.of(
             "pipelines run WORK/theirs.yaml",
@@ -468,16 +470,6 @@ final class PipelinesEndToEnd {
     try (Stream<Path> files = Files.walk(fleet.directory())) {
       return files.filter(file -> file.endsWith(digest)).toList();
     }
-  }
-
-  private static Map<String, String> tree(Path folder) throws IOException {
-    Map<String, String> contents = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        contents.put(folder.relativize(file).toString(), Files.readString(file));
-      }
-    }
-    return contents;
   }
 
   private void write(String name, String text) {

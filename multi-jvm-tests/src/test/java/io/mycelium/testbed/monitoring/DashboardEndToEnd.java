@@ -17,11 +17,11 @@ import io.mycelium.testbed.Waiting;
 import io.mycelium.testbed.support.IdleService;
 import io.mycelium.testbed.support.LoginProvider;
 import io.mycelium.testbed.support.Shell;
+import io.mycelium.testbed.support.TextFiles;
 import io.mycelium.testbed.support.Tutorial;
 import io.mycelium.testbed.support.Tutorial.Block;
 import io.mycelium.testbed.support.WrittenComponent;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -126,10 +126,11 @@ final class DashboardEndToEnd {
     String output =
         runPage(
             "export BROWSER=%1$s/browser.sh MYCELIUM_CONFIG=%1$s/config".formatted(fleet.work()));
-    Waiting.awaitTrue("the start of a browser", Waiting.LIMIT, () -> read(opened).endsWith("\n"));
-    assertThat(read(opened)).startsWith("file:").doesNotContain("login");
+    Waiting.awaitTrue(
+        "the start of a browser", Waiting.LIMIT, () -> TextFiles.read(opened).endsWith("\n"));
+    assertThat(TextFiles.read(opened)).startsWith("file:").doesNotContain("login");
 
-    browser.open(read(opened).strip());
+    browser.open(TextFiles.read(opened).strip());
     browser.await("main", "4 of 4", "Zone north", "Zone south", "node-4", "Rhizomorph");
     assertThat(browser.script("return location.hash + document.cookie").asText())
         .isEqualTo("#/fleet");
@@ -446,7 +447,8 @@ final class DashboardEndToEnd {
     String command = "dashboard --no-open " + String.join(" ", options);
     proxies.add(verbs.start(output, command.split(" ")));
     browser.open(
-        Waiting.awaitPresent("a link in " + output, Waiting.LIMIT, () -> link(read(output))));
+        Waiting.awaitPresent(
+            "a link in " + output, Waiting.LIMIT, () -> link(TextFiles.read(output))));
     browser.await("main", "Zone north");
   }
 
@@ -490,13 +492,5 @@ final class DashboardEndToEnd {
 
   private static Optional<String> link(String output) {
     return LINK.matcher(output).results().findFirst().map(MatchResult::group);
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.exists(file) ? Files.readString(file) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

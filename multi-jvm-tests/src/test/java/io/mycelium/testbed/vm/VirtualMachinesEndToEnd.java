@@ -20,7 +20,6 @@ import io.mycelium.testbed.support.Bundled;
 import io.mycelium.testbed.support.Tutorial;
 import io.mycelium.testbed.support.Tutorial.Block;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -242,8 +241,7 @@ final class VirtualMachinesEndToEnd {
 
     awaitProtected("migrated");
     done("vm pause busy");
-    Waiting.awaitTrue(
-        "equal memory on both nodes", LIMIT, VirtualMachinesEndToEnd::memoriesAreEqual);
+    Waiting.awaitTrue("equal memory on both nodes", LIMIT, () -> GuestMemories.areEqual(MEMORY));
     done("vm resume busy");
 
     // The host is frozen under its running guest; the next copy may start only after that has
@@ -303,30 +301,6 @@ final class VirtualMachinesEndToEnd {
                 && it.path("detail").asText().contains("resumed"));
 
     assertGoesOn("twice", counter);
-  }
-
-  private static boolean memoriesAreEqual() {
-    try (Stream<Path> files = Files.walk(MEMORY)) {
-      List<Path> memories =
-          files
-              .filter(it -> it.endsWith("ram") && Files.isRegularFile(it))
-              .filter(VirtualMachinesEndToEnd::isInUse)
-              .toList();
-      return memories.size() == 2 && Files.mismatch(memories.get(0), memories.get(1)) == -1;
-    } catch (IOException | UncheckedIOException e) {
-      return false;
-    }
-  }
-
-  /** A node that was killed in an earlier test may have left the memory of another machine. */
-  private static boolean isInUse(Path memory) {
-    Path pid = memory.resolveSibling("pid");
-    try {
-      return Files.notExists(pid)
-          || ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).isPresent();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   @Test
