@@ -37,7 +37,7 @@ class IntroducedFormatsTest {
         .withFailMessage(
             """
             Older nodes can't read what follows. Refuse the command that first writes it with \
-            VersionGate.refusal(what, since), for a statement or a manifest in VersionGate.since; \
+            VersionGate.refusal(Feature), for a statement or a manifest in VersionGate.featureOf; \
             see docs/internals/compatibility.md. Then add these lines to node-app/%s:
             %s""",
             LIST,

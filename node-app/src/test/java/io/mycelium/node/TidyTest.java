@@ -186,6 +186,19 @@ class TidyTest {
         .allMatch(file -> file.startsWith("components/"));
   }
 
+  @Test
+  void firstVersions_areDeclaredOnlyAsFeatures() {
+    // The others have the current versions, a new component's first one, the APIs and the layouts.
+    Pattern literal =
+        Pattern.compile(
+            "(?<!(_VERSION|CURRENT) = Version\\.parse\\()\"0\\.\\d+\\.(\\d+)?\"(?!\\),\\s+Feature)");
+    assertThat(shippedSourcesWith(literal))
+        .as("add a constant to Feature")
+        .filteredOn(file -> !file.startsWith("components/"))
+        .map(file -> file.substring(file.lastIndexOf('/') + 1))
+        .containsExactly("Feature.java", "FleetDirectory.java");
+  }
+
   private static List<String> shippedSourcesWith(Pattern pattern) {
     return allSources().stream()
         .filter(

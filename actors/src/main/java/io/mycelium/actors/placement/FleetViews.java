@@ -1,5 +1,6 @@
 package io.mycelium.actors.placement;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.file.StoredFile;
 import java.util.List;
@@ -22,8 +23,8 @@ public interface FleetViews {
     return CompletableFuture.completedFuture(Map.of());
   }
 
-  /** Whether every node is known to read the codes in task events; cheap, never blocks. */
-  default boolean readsCodes() {
+  /** Whether every node is known to have a feature; cheap, never blocks. */
+  default boolean allows(Feature feature) {
     return false;
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
@@ -53,7 +54,7 @@ final class PredecessorClient {
     return !reply.isCompletedExceptionally()
         && reply.join() instanceof TaskReply.Description task
         && ListedFiles.hasList(task.outputs())
-        && !ports.fleet().readsCodes();
+        && !ports.fleet().allows(Feature.FAILURE_CODES);
   }
 
   private Optional<TaskEvent> pollJob(TaskState.Waiting waiting, TaskId predecessor, String name) {

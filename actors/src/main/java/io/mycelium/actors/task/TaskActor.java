@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
@@ -354,7 +355,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     }
     queue.track(TaskDecisions.fold(before, events));
     List<TaskEvent> stored =
-        ports.fleet().readsCodes() ? events : events.stream().map(EventCodes::without).toList();
+        ports.fleet().allows(Feature.FAILURE_CODES)
+            ? events
+            : events.stream().map(EventCodes::without).toList();
     return Decision.<TaskEvent, TaskState>persistAll(stored)
         .thenRun(ports.observer().writing(task))
         .thenRun(after -> entered(before, after));

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
@@ -37,7 +38,7 @@ final class FakeFleet implements FleetViews {
   }
 
   @Override
-  public boolean readsCodes() {
+  public boolean allows(Feature feature) {
     return readsCodes;
   }
 

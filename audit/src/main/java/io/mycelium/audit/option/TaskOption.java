@@ -1,7 +1,7 @@
 package io.mycelium.audit.option;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.task.body.Work;
-import io.mycelium.api.Version;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +12,7 @@ public final class TaskOption<T> {
   private final String name;
   private final OptionType<T> type;
   private final Stored<T> stored;
-  private final Version since;
+  private final Feature feature;
   private String flag = "";
   private String label = "";
   private String help = "";
@@ -27,9 +27,9 @@ public final class TaskOption<T> {
     @Nullable T in(Work work);
   }
 
-  TaskOption(String name, String since, OptionType<T> type, Stored<T> stored) {
+  TaskOption(String name, Feature feature, OptionType<T> type, Stored<T> stored) {
     this.name = name;
-    this.since = Version.parse(since);
+    this.feature = feature;
     this.type = type;
     this.stored = stored;
     this.limit = type.limit();
@@ -70,9 +70,9 @@ public final class TaskOption<T> {
     return type;
   }
 
-  /** The first version of the program that reads the option. */
-  public Version since() {
-    return since;
+  /** The feature that every node needs to read the option. */
+  public Feature feature() {
+    return feature;
   }
 
   /** The option's flag; empty if it has none. */

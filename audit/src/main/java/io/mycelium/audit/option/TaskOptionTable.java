@@ -1,6 +1,7 @@
 package io.mycelium.audit.option;
 
 import io.mycelium.actors.capability.Labels;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.actors.task.body.Work;
@@ -36,33 +37,37 @@ public final class TaskOptionTable {
   private static final List<TaskOption<?>> ALL = new ArrayList<>();
 
   static final TaskOption<NodeId> NODE =
-      option("node", "0.1.0", new OneNode(), work -> work.requirements().node())
+      option("node", Feature.BASICS, new OneNode(), work -> work.requirements().node())
           .withFlag("--on", "NODE")
           .withHelp("The node that must run the task.", "node-1");
 
   static final TaskOption<String> ZONE =
-      option("zone", "0.1.0", new Text(), work -> work.requirements().zone())
+      option("zone", Feature.BASICS, new Text(), work -> work.requirements().zone())
           .withHelp("The zone that must run the task.", "east");
 
   static final TaskOption<List<NodeId>> NOT_ON =
-      option("not-on", "0.1.0", new Nodes(), work -> work.requirements().notOn())
+      option("not-on", Feature.BASICS, new Nodes(), work -> work.requirements().notOn())
           .withFlag("--not-on", "NODE")
           .withHelp("Nodes that must not run the task.", "node-2")
           .withLimit(Work.Requirements.MAX_NOT_ON, "nodes");
 
   static final TaskOption<List<String>> REQUIRES =
-      option("requires", "0.1.0", new Names(), work -> work.requirements().capabilities())
+      option("requires", Feature.BASICS, new Names(), work -> work.requirements().capabilities())
           .withFlag("--requires", "CAPABILITY")
           .withHelp("Capabilities that the node must have; 'describe node' lists them.", "sandbox");
 
   static final TaskOption<Long> MEMORY =
-      option("memory-bytes", "0.1.0", new ByteCount(), work -> work.requirements().memoryBytes())
+      option(
+              "memory-bytes",
+              Feature.BASICS,
+              new ByteCount(),
+              work -> work.requirements().memoryBytes())
           .withHelp("The free memory to have beyond what the component declares.", "1000000");
 
   static final TaskOption<Duration> TIME_LIMIT =
       option(
               "time-limit",
-              "0.1.0",
+              Feature.BASICS,
               new AnyPeriod(),
               work -> work.timeLimit().equals(Work.MAX_TIME_LIMIT) ? null : work.timeLimit())
           .withFlag("--time-limit", "DURATION")
@@ -73,7 +78,7 @@ public final class TaskOptionTable {
   static final TaskOption<Duration> ON_CUT_OFF =
       option(
               "on-cut-off",
-              "0.1.0",
+              Feature.BASICS,
               new AnyPeriod(),
               work -> work.onCutOff() instanceof OnCutOff.Continue(var ttl) ? ttl : null)
           .withHelp("How long an attempt continues when its node is cut off.", "10min");
@@ -82,13 +87,17 @@ public final class TaskOptionTable {
   public static final TaskOption<Duration> OFFLINE =
       option(
               "offline",
-              "0.2.0",
+              Feature.SCHEDULING_OPTIONS,
               new PeriodWithin(Duration.ofSeconds(30), Duration.ofDays(365)),
               work -> work.onCutOff() instanceof OnCutOff.Offline(var limit) ? limit : null)
           .withHelp("How long a worker runs the task without a link.", "12h");
 
   static final TaskOption<Integer> RETRIES =
-      option("retries", "0.2.0", new WholeNumber(0, 100), work -> work.options().retries())
+      option(
+              "retries",
+              Feature.SCHEDULING_OPTIONS,
+              new WholeNumber(0, 100),
+              work -> work.options().retries())
           .withFlag("--retries", "N")
           .withHelp("Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.", "2")
           .withFact();
@@ -96,7 +105,7 @@ public final class TaskOptionTable {
   static final TaskOption<Integer> PRIORITY =
       option(
               "priority",
-              "0.2.0",
+              Feature.SCHEDULING_OPTIONS,
               new WholeNumber(-Scheduling.MAX_PRIORITY, Scheduling.MAX_PRIORITY),
               work -> work.options().priority())
           .withFlag("--priority", "N")
@@ -105,13 +114,13 @@ public final class TaskOptionTable {
           .withFact();
 
   public static final TaskOption<Instant> AT =
-      option("at", "0.2.0", new Time(), work -> work.options().at())
+      option("at", Feature.SCHEDULING_OPTIONS, new Time(), work -> work.options().at())
           .withFlag("--at", "TIME")
           .withHelp("The earliest start: " + Time.FLAG_FORMS + ".", "2027-01-01T03:00:00Z")
           .withFact();
 
   static final TaskOption<List<TaskId>> AFTER =
-      option("after", "0.2.0", new Tasks(), work -> work.options().after())
+      option("after", Feature.SCHEDULING_OPTIONS, new Tasks(), work -> work.options().after())
           .withFlag("--after", "TASK")
           .withHelp(
               "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.",
@@ -120,13 +129,17 @@ public final class TaskOptionTable {
           .withFact();
 
   static final TaskOption<Integer> CPUS =
-      option("cpus", "0.2.0", new Processors(), work -> work.options().milliCpus())
+      option(
+              "cpus",
+              Feature.SCHEDULING_OPTIONS,
+              new Processors(),
+              work -> work.options().milliCpus())
           .withFlag("--cpus", "N")
           .withHelp("The processors to reserve on the node, such as 2 or 0.5.", "0.5")
           .withFact();
 
   static final TaskOption<List<String>> WHERE =
-      option("where", "0.2.0", new NodeLabels(), work -> work.options().where())
+      option("where", Feature.SCHEDULING_OPTIONS, new NodeLabels(), work -> work.options().where())
           .withFlag("--where", "KEY=VALUE")
           .withHelp("Labels that the node must have; 'describe node' lists them.", "disk=ssd")
           .withLimit(Labels.MAX_LABELS, "labels")
@@ -135,7 +148,7 @@ public final class TaskOptionTable {
   static final TaskOption<Integer> BATCH =
       option(
               "batch",
-              "0.3.0",
+              Feature.BATCHES,
               new WholeNumber(1, Scheduling.MAX_BATCH),
               work -> work.options().batch())
           .withFlag("--batch", "N")
@@ -143,7 +156,7 @@ public final class TaskOptionTable {
           .withFact();
 
   public static final TaskOption<String> AFTER_JOB =
-      option("after-job", "0.3.0", new Job(), work -> work.options().afterJob())
+      option("after-job", Feature.AFTER_JOB, new Job(), work -> work.options().afterJob())
           .withFlag("--after-job", "JOB")
           .withHelp(
               "A job that must succeed first. The outputs of its items become inputs, named ITEM/FILE.",
@@ -151,7 +164,7 @@ public final class TaskOptionTable {
           .withFact();
 
   public static final TaskOption<Boolean> REUSE =
-      option("reuse", "0.3.0", new Flag(), work -> work.options().reuse())
+      option("reuse", Feature.REUSE, new Flag(), work -> work.options().reuse())
           .withFlag("--reuse", "")
           .withHelp(
               "Takes the result of an earlier task with equal release, operation, arguments, settings and input files.",
@@ -162,8 +175,8 @@ public final class TaskOptionTable {
   private TaskOptionTable() {}
 
   private static <T> TaskOption<T> option(
-      String name, String since, OptionType<T> type, TaskOption.Stored<T> stored) {
-    TaskOption<T> option = new TaskOption<>(name, since, type, stored);
+      String name, Feature feature, OptionType<T> type, TaskOption.Stored<T> stored) {
+    TaskOption<T> option = new TaskOption<>(name, feature, type, stored);
     ALL.add(option);
     return option;
   }

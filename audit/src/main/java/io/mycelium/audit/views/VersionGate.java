@@ -1,5 +1,6 @@
 package io.mycelium.audit.views;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
@@ -10,12 +11,16 @@ import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -30,37 +35,24 @@ import java.util.function.Supplier;
  */
 public final class VersionGate {
   /** The version of the nodes that record none. */
-  public static final Version FIRST = Version.parse("0.1.0");
+  public static final Version FIRST = Feature.BASICS.since();
 
-  /** The first version that reads a manifest with an extension or a program. */
-  private static final Version EXTENSIONS = Version.parse("0.2.0");
-
-  /**
-   * The first version that reads a manifest of version 3, of a program that needs the sandbox, or
-   * of a component that runs steps.
-   */
-  private static final Version ARCHIVES = Version.parse("0.3.0");
-
-  /**
-   * The first version that reads a release log of any size, its summaries, and publications that
-   * replace a version.
-   */
-  public static final Version LONG_LOGS = Version.parse("0.3.0");
-
-  /** For each version of the component API, the first version of the program that has it. */
-  static final Map<Version, Version> APIS =
+  /** The feature that each version of the component API is. */
+  static final Map<Version, Feature> APIS =
       Map.of(
-          Version.parse("0.1.0"),
-          FIRST,
-          Version.parse("0.1.1"),
-          Version.parse("0.2.0"),
-          Version.parse("0.1.2"),
-          ARCHIVES);
+          Version.parse("0.1.0"), Feature.BASICS,
+          Version.parse("0.1.1"), Feature.COMPONENT_API_0_1_1,
+          Version.parse("0.1.2"), Feature.COMPONENT_API_0_1_2);
+
+  private static final Comparator<Feature> OLDEST_FIRST = Comparator.comparing(Feature::since);
 
   private final Supplier<List<Resource>> nodes;
   private final Supplier<NodeNames> names;
-  private final Map<Version, Version> apis;
   private final Consumer<Version> used;
+  private final Map<Feature, GateAnswer> answers = new EnumMap<>(Feature.class);
+
+  /** Features with the same requirement share one answer. */
+  private record Requirement(Version since, Feature.Scope scope) {}
 
   /**
    * Creates the gate of one fleet.
@@ -69,23 +61,27 @@ public final class VersionGate {
    * @param names supplies the names of nodes that have none in that list
    */
   public VersionGate(Supplier<List<Resource>> nodes, Supplier<NodeNames> names) {
-    this(nodes, names, APIS, _ -> {});
+    this(nodes, names, _ -> {});
   }
 
-  VersionGate(
-      Supplier<List<Resource>> nodes,
-      Supplier<NodeNames> names,
-      Map<Version, Version> apis,
-      Consumer<Version> used) {
+  private VersionGate(
+      Supplier<List<Resource>> nodes, Supplier<NodeNames> names, Consumer<Version> used) {
     this.nodes = nodes;
     this.names = names;
-    this.apis = apis;
     this.used = used;
+    Map<Requirement, GateAnswer> shared = new HashMap<>();
+    for (Feature feature : Feature.values()) {
+      answers.put(
+          feature,
+          shared.computeIfAbsent(
+              new Requirement(feature.since(), feature.scope()),
+              required -> new GateAnswer(() -> check(required), System::nanoTime)));
+    }
   }
 
   /** A gate that has the version of each feature recorded before it lets the feature pass. */
   public VersionGate recording(Consumer<Version> recorder) {
-    return new VersionGate(nodes, names, apis, recorder);
+    return new VersionGate(nodes, names, recorder);
   }
 
   /** The start name of a node process: this program's version and the process's unique id. */
@@ -99,47 +95,101 @@ public final class VersionGate {
     return space < 0 ? Optional.empty() : Optional.of(startName.substring(0, space));
   }
 
-  /**
-   * The refusal of a feature that not every node supports yet; empty if all do. Blocks.
-   *
-   * @param what the subject of the refusal, such as {@code "a snapshot of a volume"}
-   * @param since the first version of the program that reads it
-   */
-  public Optional<Outcome.Refused> refusal(String what, Version since) {
-    // No node is older, and a fleet that can't list its nodes must still be able to remove one.
-    return since.compareTo(FIRST) <= 0
-        ? Optional.empty()
-        : decide(what, since, nodes.get(), names.get()).or(() -> recordUse(since));
+  /** The refusal of a feature that not every node has yet; empty if all do. Blocks. */
+  public Optional<Outcome.Refused> refusal(Feature feature) {
+    return refusal(feature.subject(), feature);
   }
 
-  private Optional<Outcome.Refused> recordUse(Version since) {
-    try {
-      used.accept(since);
+  /** The same with a more exact subject, such as {@code "a task with the option at"}. */
+  public Optional<Outcome.Refused> refusal(String subject, Feature feature) {
+    return answer(feature)
+        .refusal()
+        .map(
+            why ->
+                new Outcome.Refused(
+                    why.reason(),
+                    "%s needs version %s on every node, but %s"
+                        .formatted(subject, feature.since(), why.message())));
+  }
+
+  /** Throws the refusal of a feature, if there is one. Blocks. */
+  public void require(Feature feature) {
+    refusal(feature).ifPresent(Outcome::orThrow);
+  }
+
+  /** Whether every node has a feature; throws if that can't be found out now. Blocks. */
+  public boolean allows(Feature feature) {
+    Optional<Outcome.Refused> refusal = refusal(feature);
+    refusal.filter(why -> why.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
+    return refusal.isEmpty();
+  }
+
+  /**
+   * Whether every node had a feature at the last check; false before the first. Never blocks: calls
+   * start a check in the background once a minute, and a pass counts as a use of the feature.
+   */
+  public boolean isOpen(Feature feature) {
+    return answer(feature).isOpen(Thread::startVirtualThread);
+  }
+
+  /** The refusal for work that must go on during an outage: it blocks only until the gate opens. */
+  public Optional<Outcome.Refused> refusalUnlessOpen(Feature feature) {
+    return isOpen(feature) ? Optional.empty() : refusal(feature);
+  }
+
+  private GateAnswer answer(Feature feature) {
+    return Objects.requireNonNull(answers.get(feature));
+  }
+
+  private Optional<Outcome.Refused> check(Requirement required) {
+    // No node is older, and a fleet that can't list its nodes must still be able to remove one.
+    if (required.since().equals(FIRST)) {
       return Optional.empty();
-    } catch (JournalUnavailableException e) {
-      return Optional.of(
-          new Outcome.Refused(Outcome.Reason.UNAVAILABLE, e.getMessage() + "; try again"));
     }
+    try {
+      List<Resource> readers =
+          nodes.get().stream()
+              .filter(
+                  node ->
+                      required.scope() != Feature.Scope.MEMBERS
+                          || !node.text("worker").equals("true"))
+              .toList();
+      if (readers.isEmpty()
+          || readers.stream().anyMatch(node -> node.text("known-from").equals("gossip"))) {
+        return unavailable("the fleet can't list its nodes");
+      }
+      Optional<String> older = older(required.since(), readers, names.get());
+      if (older.isEmpty() && required.scope() != Feature.Scope.ALL_NODES_REVERSIBLY) {
+        used.accept(required.since());
+      }
+      return older.map(why -> new Outcome.Refused(Outcome.Reason.CONFLICT, why));
+    } catch (UnavailableException | JournalUnavailableException e) {
+      return unavailable("the fleet can't check that: " + e.getMessage());
+    }
+  }
+
+  private static Optional<Outcome.Refused> unavailable(String why) {
+    return Optional.of(new Outcome.Refused(Outcome.Reason.UNAVAILABLE, why + "; try again"));
   }
 
   /** The refusal of a release statement. A malformed one is left for the release log to refuse. */
   public Optional<Outcome.Refused> refusal(byte[] statement) {
-    Version since;
+    Feature feature;
     try {
-      since = since(new SignedStatement(statement).claim());
+      feature = featureOf(new SignedStatement(statement).claim());
     } catch (VerificationException | IllegalArgumentException e) {
       return Optional.empty();
     }
-    return refusal("this release statement", since);
+    return refusal("this release statement", feature);
   }
 
-  private Version since(ReleaseStatement statement) {
+  private static Feature featureOf(ReleaseStatement statement) {
     return switch (statement) {
       case ReleaseStatement.Publish publish ->
           publish.replaces() == null
-              ? since(ComponentSignatureVerifier.claim(publish.envelope()))
-              : LONG_LOGS;
-      case ReleaseStatement.Summary _ -> LONG_LOGS;
+              ? featureOf(ComponentSignatureVerifier.claim(publish.envelope()))
+              : Feature.REPLACED_RELEASES;
+      case ReleaseStatement.Summary _ -> Feature.RELEASE_SUMMARIES;
       case ReleaseStatement.Delegate _,
           ReleaseStatement.Rotate _,
           ReleaseStatement.Bound _,
@@ -148,44 +198,34 @@ public final class VersionGate {
           ReleaseStatement.RevokeKey _,
           ReleaseStatement.RevokeNode _,
           ReleaseStatement.AppointWitnesses _ ->
-          FIRST;
+          Feature.BASICS;
     };
   }
 
-  private Version since(Manifest manifest) {
+  private static Feature featureOf(Manifest manifest) {
     boolean plain =
         manifest.declaration().extras().extension().isEmpty() && manifest.program().isEmpty();
-    Version form =
+    Feature form =
         switch (manifest.layout().cutting()) {
-          case ACROSS_ENTRIES, AT_LARGE_ENTRIES -> plain ? FIRST : EXTENSIONS;
-          case EACH_ENTRY -> ARCHIVES;
+          case ACROSS_ENTRIES, AT_LARGE_ENTRIES -> plain ? Feature.BASICS : Feature.PROGRAMS;
+          case EACH_ENTRY -> Feature.PACKED_BUNDLES;
         };
     return Collections.max(
         List.of(
             form,
-            manifest.needsSandbox() || manifest.runsSteps() ? ARCHIVES : FIRST,
-            since(manifest.api())));
+            manifest.needsSandbox() ? Feature.SANDBOXED_PROGRAMS : Feature.BASICS,
+            manifest.runsSteps() ? Feature.STEPS : Feature.BASICS,
+            featureOf(manifest.api())),
+        OLDEST_FIRST);
   }
 
-  /** The first program version with this API. An unknown API passes, as no upgrade would help. */
-  private Version since(VersionRange api) {
-    return apis.entrySet().stream()
+  /** The oldest API in the range. An unknown API passes, as no upgrade would help. */
+  private static Feature featureOf(VersionRange api) {
+    return APIS.entrySet().stream()
         .filter(each -> api.contains(each.getKey()))
         .map(Map.Entry::getValue)
-        .min(Comparator.naturalOrder())
-        .orElse(FIRST);
-  }
-
-  private static Optional<Outcome.Refused> decide(
-      String what, Version since, List<Resource> nodes, NodeNames names) {
-    String needs = "%s needs version %s on every node, but ".formatted(what, since);
-    if (nodes.isEmpty() || nodes.stream().anyMatch(is -> is.text("known-from").equals("gossip"))) {
-      return Optional.of(
-          new Outcome.Refused(
-              Outcome.Reason.UNAVAILABLE, needs + "the fleet can't list its nodes; try again"));
-    }
-    return older(since, nodes, names)
-        .map(older -> new Outcome.Refused(Outcome.Reason.CONFLICT, needs + older));
+        .min(OLDEST_FIRST)
+        .orElse(Feature.BASICS);
   }
 
   /** Names the nodes below a version, and the remedy; empty if there is none. */

@@ -31,7 +31,7 @@ class TaskOptionTableTest {
         assertThat(work(work.options().options())).isEqualTo(work);
       }
       assertThat(option.help()).isNotEmpty();
-      assertThat(option.since()).isLessThanOrEqualTo(ProgramVersion.CURRENT);
+      assertThat(option.feature().since()).isLessThanOrEqualTo(ProgramVersion.CURRENT);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.mycelium.cli.dev;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.Answers;
@@ -84,7 +84,7 @@ final class DevFleet {
           new ArrayList<>(
               List.of("release", "publish", file.toString(), "--key", own.file().toString()));
       if (!builds.isEmpty()
-          && FleetReleases.gate(fleet.client()).refusal("", VersionGate.LONG_LOGS).isEmpty()) {
+          && FleetReleases.gate(fleet.client()).refusal(Feature.REPLACED_RELEASES).isEmpty()) {
         verb.addAll(List.of("--replaces", builds.getLast().version().toString()));
       }
       run(verb.toArray(String[]::new));

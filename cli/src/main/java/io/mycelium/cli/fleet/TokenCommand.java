@@ -1,7 +1,7 @@
 package io.mycelium.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.api.Version;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.cli.base.CommandGroup;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.Answers;
@@ -104,7 +104,7 @@ public final class TokenCommand extends CommandGroup {
     ApiClient client =
         file(fleet).isPresent() ? DirectoryAccess.asMachine(fleet.data()) : fleet.client();
     FleetReleases.gate(client)
-        .refusal("a token with limits", Version.parse("0.2.0"))
+        .refusal(Feature.LIMITED_TOKENS)
         .ifPresent(
             refused -> {
               throw new RefusedException(refused.message());

@@ -1,5 +1,6 @@
 package io.mycelium.machine.journal;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.retention.Retained;
@@ -16,7 +17,7 @@ import java.util.Map;
  * start on the old store, and accept work that the copy lacks.
  */
 record OlderMembers(FleetDirectory fleet, RemoteStore store) {
-  private static final Version OBEYS_MOVES = Version.parse("0.3.0");
+  private static final Version OBEYS_MOVES = Feature.JOURNAL_MOVES.since();
 
   /** Refuses the migration if there is one. */
   void requireNone() {

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetWaker;
@@ -51,7 +52,7 @@ final class EntityWiring {
   private final JournalReader journal;
   private final TaskObserver tasks;
   private final Consumer<Map<NodeId, Long>> presentWorkers;
-  private final FailureCodeGate failureCodes;
+  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
 
   EntityWiring(
       NodeContext context, TaskObserver tasks, Consumer<Map<NodeId, Long>> presentWorkers) {
@@ -59,12 +60,15 @@ final class EntityWiring {
     this.context = context;
     this.journal = context.journal();
     this.tasks = tasks;
-    this.failureCodes = new FailureCodeGate(System::nanoTime, context.blocking());
   }
 
-  /** Lets tasks store the codes of failures, and stores forget keys, once every node reads that. */
-  void admitBy(VersionGate gate) {
-    failureCodes.connect(gate);
+  /** Hands over the fleet's gate, which is made after the entities. */
+  void admitBy(VersionGate fleet) {
+    gate.complete(fleet);
+  }
+
+  private boolean allows(Feature feature) {
+    return gate.isDone() && gate.join().isOpen(feature);
   }
 
   /** Starts the shard regions. */
@@ -89,7 +93,7 @@ final class EntityWiring {
             context.agent(),
             registry,
             policies,
-            new ViewsWithFiles(views, files, context.blocking(), failureCodes),
+            new ViewsWithFiles(views, files, context.blocking(), this::allows),
             context.self().rootKey(),
             new FleetCertificates(
                 context.self().certificates(),
@@ -109,7 +113,7 @@ final class EntityWiring {
             withoutPauses(journal::nanos),
             context.workers(),
             presentWorkers,
-            failureCodes));
+            () -> allows(Feature.FORGOTTEN_KEYS)));
   }
 
   private TaskQueue taskQueue(Supplier<SporeFleetViews.Reach> reach) {

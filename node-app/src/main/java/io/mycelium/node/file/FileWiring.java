@@ -6,6 +6,7 @@ import io.mycelium.actors.agent.file.FileNodes;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.SealLog;
@@ -16,6 +17,7 @@ import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.RetentionSettings;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,7 +45,7 @@ public final class FileWiring {
   private static final Duration ROUND_EVERY = Duration.ofSeconds(1);
 
   private final NodeContext context;
-  private final ClusterReach reach;
+
   private final FileLimits limits;
 
   private final FileUploads uploads;
@@ -50,13 +53,13 @@ public final class FileWiring {
   private final FileKeeper keeper;
   private final Supplier<Optional<Set<Digest>>> needed;
   private final Supplier<Optional<Set<Digest>>> neededInStore;
-  private final FileEventGate gate;
+  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
   private final AttemptStore attempts;
 
   /** Starts nothing yet. */
   public FileWiring(NodeContext context, LocalFiles local) {
     this.context = context;
-    this.reach = context.cluster();
+
     this.limits = local.limits();
     this.uploads = new FileUploads(local.folder());
     this.files = local.fleet();
@@ -70,8 +73,8 @@ public final class FileWiring {
     this.neededInStore = () -> stored.get().flatMap(sealed::and);
     this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
-    this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
-    this.attempts = local.attempts(files, gate);
+
+    this.attempts = local.attempts(files, this::requireVersion);
   }
 
   private Supplier<Optional<Set<Digest>>> filesOfWork(
@@ -111,7 +114,7 @@ public final class FileWiring {
     SporeFleetViews.Reach now = reach.get();
     Map<NodeId, NodeCard> cards = context.spores().current().cards();
     Set<NodeId> members = new HashSet<>(now.members());
-    members.removeIf(node -> isTooOld(reach, node));
+
     members.add(context.node());
     Map<NodeId, FileNodes.Node> reachable = new HashMap<>();
     for (NodeId node : members) {
@@ -129,11 +132,6 @@ public final class FileWiring {
       }
     }
     return new FileNodes(context.node(), reachable, members.size());
-  }
-
-  /** Version 0.1 has no files, and would drop the requests for them. */
-  private static boolean isTooOld(ClusterReach reach, NodeId node) {
-    return reach.version(node).filter(version -> version.startsWith("0.1.")).isPresent();
   }
 
   /** The names of the nodes that are not revoked. */
@@ -174,7 +172,18 @@ public final class FileWiring {
 
   /** Lets attempts store files once this gate allows it. */
   public void admitBy(VersionGate fleet) {
-    gate.connect(fleet);
+    gate.complete(fleet);
+  }
+
+  private void requireVersion() {
+    Outcome.Refused refusal = gate.join().refusalUnlessOpen(Feature.STORED_OUTPUTS).orElse(null);
+    if (refusal != null) {
+      throw new FileStoreException(
+          refusal.reason() == Outcome.Reason.UNAVAILABLE
+              ? FileStoreException.Reason.UNAVAILABLE
+              : FileStoreException.Reason.INVALID,
+          refusal.message());
+    }
   }
 
   /** The uploads in progress. */
@@ -182,15 +191,10 @@ public final class FileWiring {
     return uploads;
   }
 
-  /** Whether a member runs a version without files and workers. */
-  public boolean hasOldMember() {
-    return reach.get().members().stream().anyMatch(node -> isTooOld(reach, node));
-  }
-
   /** How many files the fleet would lose with a node. Blocks. */
   public long lastCopies(NodeId node) {
     try {
-      return isTooOld(reach, node) ? 0 : keeper.lastCopies(node, neededInStore);
+      return keeper.lastCopies(node, neededInStore);
     } catch (FileStoreException e) {
       throw new UnavailableException(String.valueOf(e.getMessage()), e);
     }

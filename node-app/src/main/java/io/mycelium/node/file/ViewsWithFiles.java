@@ -1,5 +1,6 @@
 package io.mycelium.node.file;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetViews;
 import io.mycelium.api.NodeId;
@@ -10,11 +11,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Views of the fleet that also ask the nodes which files they have, and know their versions. */
 public record ViewsWithFiles(
-    FleetViews views, FileStore store, Executor blocking, BooleanSupplier codeGate)
+    FleetViews views, FileStore store, Executor blocking, Predicate<Feature> gate)
     implements FleetViews {
   @Override
   public FleetView current() {
@@ -22,8 +23,8 @@ public record ViewsWithFiles(
   }
 
   @Override
-  public boolean readsCodes() {
-    return codeGate.getAsBoolean();
+  public boolean allows(Feature feature) {
+    return gate.test(feature);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.mycelium.node.gateway;
 
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -17,8 +18,8 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.peer.Wire;
+import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.journal.JournalSetup;
@@ -26,7 +27,6 @@ import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.context.ContextWiring;
 import io.mycelium.node.context.MemberChannels;
-import io.mycelium.node.file.FileEventGate;
 import io.mycelium.node.file.FileWiring;
 import io.mycelium.node.link.Purposes;
 import io.mycelium.node.wiring.NodeContext;
@@ -64,7 +64,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
   private final NodeContext context;
   private final ContextWiring ports;
   private final MemberChannels links;
-  private final FileEventGate oldNodes;
+  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
   private final PlacedComponents placed;
   private final WorkerChannels channels;
   private final WorkerUploads uploads;
@@ -92,7 +92,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
     this.context = context;
     this.ports = features.ports();
     this.links = features.links();
-    this.oldNodes = new FileEventGate("a worker", features.files()::hasOldMember);
+
     this.placed = new PlacedComponents(context.entities(), System::nanoTime);
     this.channels = new WorkerChannels(context.node(), context.workers(), placed, links.streams());
     this.uploads =
@@ -157,8 +157,8 @@ public final class GatewayWiring implements MemberChannels.Workers {
   }
 
   /** Takes workers from now on, until the member begins to leave. */
-  public void start(VersionGate gate) {
-    oldNodes.connect(gate);
+  public void start(VersionGate fleet) {
+    gate.complete(fleet);
     links.serveWorkers(this);
     context.repeatBlocking("dropping removed workers", DROP_EVERY, this::dropRemoved);
     CoordinatedShutdown.get(context.system())
@@ -229,12 +229,7 @@ public final class GatewayWiring implements MemberChannels.Workers {
   }
 
   private Optional<String> oldNode() {
-    try {
-      oldNodes.run();
-      return Optional.empty();
-    } catch (FileStoreException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
-    }
+    return gate.join().refusalUnlessOpen(Feature.WORKERS).map(Outcome.Refused::message);
   }
 
   private Optional<SlotPorts> facilities(NodeId worker, ComponentId component, Version version) {

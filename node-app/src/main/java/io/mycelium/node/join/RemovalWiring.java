@@ -1,5 +1,6 @@
 package io.mycelium.node.join;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -11,11 +12,8 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.worker.EphemeralWorkers;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
-import io.mycelium.audit.views.VersionGate;
-import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -50,18 +48,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /** Wires the removal of nodes, {@code mycelium leave}, and the sweeps for ended nodes. */
 public final class RemovalWiring implements WorkerDepartures.Supervisor {
-  private static final Version SINCE = Version.parse("0.3.0");
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
   private static final Duration MEMBERS_EVERY = Duration.ofSeconds(10);
-
-  /** A check of the versions asks every node, so a wave of departures shares one. */
-  private static final Duration VERSIONS_HOLD = Duration.ofSeconds(30);
 
   private static final ListQuery NEWEST_WAITING =
       new ListQuery("submitted", "", "", null, null, true, 100, "");
@@ -73,7 +66,6 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
   private final SecurityWiring security;
   private final Optional<KnownRoster> roster;
   private final WorkerDepartures departures;
-  private volatile Deadline versionsPassed = Deadline.after(Duration.ZERO);
 
   /** Starts nothing yet. */
   public RemovalWiring(
@@ -227,24 +219,8 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
         .tell(FleetSupervisor.KEY, FleetSupervisor.ID, new FleetCommand.ForgetWorker(worker));
   }
 
-  /**
-   * Workers read neither the roster's marks nor the supervisor's events, so any version will do.
-   */
   private Optional<String> olderMember() {
-    if (!versionsPassed.isOver()) {
-      return Optional.empty();
-    }
-    Supplier<List<Resource>> members =
-        () ->
-            fleet.queries().list(ResourceKind.NODES).stream()
-                .filter(node -> !node.text("worker").equals("true"))
-                .toList();
-    Optional<Outcome.Refused> refusal =
-        new VersionGate(members, context.names())
-            .refusal("removing a worker without the root", SINCE);
-    if (refusal.isEmpty()) {
-      versionsPassed = Deadline.after(VERSIONS_HOLD);
-    }
+    Optional<Outcome.Refused> refusal = fleet.gate().refusalUnlessOpen(Feature.WORKER_DEPARTURES);
     refusal.filter(why -> why.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
     return refusal.map(Outcome.Refused::message);
   }

@@ -1,6 +1,5 @@
 package io.mycelium.node.notify;
 
-import io.mycelium.api.Version;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * and the journal gets an event only when the receiver begins or ceases to fail.
  */
 final class Heartbeat {
-  /** The first version that knows heartbeats and outages. */
-  static final Version SINCE = Version.parse("0.4.0");
 
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
   private static final Duration MAX_INTERVAL = Duration.ofDays(1);

@@ -1,10 +1,10 @@
 package io.mycelium.node.notify;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.source.access.Environment;
 import io.mycelium.distribution.source.access.Proxies;
 import io.mycelium.distribution.source.access.ProxySettings;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.outage.OutageWiring;
@@ -17,7 +17,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -45,18 +44,16 @@ public final class NotifyWiring {
     this.problems = problems;
     this.state =
         new Notifier.Journal(
-            writes::isConfirmed, OutageWiring.record(context), () -> readsOutages(gate));
+            writes::isConfirmed,
+            OutageWiring.record(context),
+            () -> gate.allows(Feature.OUTAGE_NOTICES));
     this.log = NoticeLog.in(journal, () -> context.store(NoticeLog.STORE, Webhooks.CORE));
     Webhooks webhooks =
         new Webhooks(
             who -> context.store(Webhooks.STORE, who),
             secrets,
             new SecureRandom(),
-            new Webhooks.Fleet(
-                (what, since) -> gate.refusal(what, since).ifPresent(Outcome::orThrow),
-                journal::check,
-                log::last,
-                journal::lastIndex));
+            new Webhooks.Fleet(gate::require, journal::check, log::last, journal::lastIndex));
     this.sender =
         new Sender(
             webhooks,
@@ -97,18 +94,6 @@ public final class NotifyWiring {
           }
         });
     return NotifyRoutes.over(sender, schedulesOf);
-  }
-
-  /**
-   * Records no use of the version: 0.3.0 can read past the notice, so going back stays possible.
-   */
-  static boolean readsOutages(VersionGate gate) {
-    Optional<Outcome.Refused> refusal =
-        gate.recording(_ -> {}).refusal("the notice of an outage", Heartbeat.SINCE);
-    refusal
-        .filter(refused -> refused.reason() == Outcome.Reason.UNAVAILABLE)
-        .ifPresent(Outcome::orThrow);
-    return refusal.isEmpty();
   }
 
   private boolean isFirstReachable() {

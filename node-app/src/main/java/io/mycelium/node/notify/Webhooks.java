@@ -2,8 +2,8 @@ package io.mycelium.node.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.KeyValueStore;
-import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -25,7 +25,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -42,7 +41,6 @@ public final class Webhooks {
 
   static final int MAX_WEBHOOKS = 32;
 
-  private static final Version SINCE = Version.parse("0.3.0");
   private static final String NAME = "[a-z0-9][a-z0-9-]{0,62}";
   private static final int MAX_CONFLICTS = 20;
   private static final int KEY_BYTES = 32;
@@ -61,7 +59,7 @@ public final class Webhooks {
    * @param lastIndex the end of the journal's feed
    */
   public record Fleet(
-      BiConsumer<String, Version> requireVersion,
+      Consumer<Feature> requireVersion,
       Runnable checkJournal,
       LongSupplier lastBatch,
       LongSupplier lastIndex) {}
@@ -101,7 +99,7 @@ public final class Webhooks {
   /** Refuses a webhook that a job can't name now. */
   public void requireUsable(String name) {
     var _ = require(name);
-    fleet.requireVersion().accept("a webhook", SINCE);
+    fleet.requireVersion().accept(Feature.WEBHOOKS);
   }
 
   /** The webhooks that keep failing, and a number of webhooks near the limit. */
@@ -142,9 +140,9 @@ public final class Webhooks {
           "the fleet would have %d webhooks, the limit is %d; remove one"
               .formatted(count, MAX_WEBHOOKS));
     }
-    fleet.requireVersion().accept("a webhook", SINCE);
+    fleet.requireVersion().accept(Feature.WEBHOOKS);
     if (!Heartbeat.normalized(body.heartbeat()).isEmpty()) {
-      fleet.requireVersion().accept("a heartbeat", Heartbeat.SINCE);
+      fleet.requireVersion().accept(Feature.HEARTBEATS);
     }
   }
 

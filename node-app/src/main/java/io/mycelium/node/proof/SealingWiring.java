@@ -1,13 +1,12 @@
 package io.mycelium.node.proof;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.job.JobPlan;
-import io.mycelium.api.Version;
 import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.LogSealer;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.machine.settings.ProblemSettings;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.wiring.NodeContext;
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
 /** Wires the sealing of old events, and the care of their files. */
 final class SealingWiring {
   private static final Duration TICK = Duration.ofSeconds(2);
-  private static final Version SINCE = Version.parse("0.3.0");
 
   /** The files are tended this often, and a little less often with each of them. */
   private static final Duration TEND_EVERY = Duration.ofSeconds(20);
@@ -73,7 +71,7 @@ final class SealingWiring {
                 stepKeys,
                 this::retention,
                 watch::isGivenUp,
-                () -> gate.refusal("sealing the event log", SINCE).ifPresent(Outcome::orThrow),
+                () -> gate.require(Feature.SEALING),
                 context.folders().settledClock(),
                 System::nanoTime),
             LogSealer.FILE_BYTES);

@@ -1,7 +1,7 @@
 package io.mycelium.node.rotation;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.relay.RelayEndpoint;
-import io.mycelium.api.Version;
 import io.mycelium.audit.proof.Succession;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.cluster.MutualTls;
@@ -10,7 +10,6 @@ import io.mycelium.distribution.peer.NodeChannels;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListPage;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Problem;
 import io.mycelium.fleet.api.ProblemCode;
@@ -47,7 +46,6 @@ import java.util.stream.Stream;
 
 /** Wires a member's part in the replacement of keys. */
 public final class KeyWiring {
-  private static final Version SINCE = Version.parse("0.3.0");
   private static final Duration FOLLOW_EVERY = Duration.ofMinutes(1);
   private static final String SECRETS = "secrets";
 
@@ -109,7 +107,7 @@ public final class KeyWiring {
   }
 
   private void requireVersion() {
-    gate.refusal("the replacement of a key", SINCE).ifPresent(Outcome::orThrow);
+    gate.require(Feature.KEY_REPLACEMENT);
   }
 
   private ListPage spread(String text) {

@@ -1,8 +1,8 @@
 package io.mycelium.node.setting;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
-import io.mycelium.api.Version;
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
@@ -11,7 +11,6 @@ import io.mycelium.distribution.extension.Setting;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.NodeNames;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
@@ -28,7 +27,6 @@ import java.util.function.Supplier;
 
 /** Lists and changes the live settings. Calls block, and throw their refusals. */
 public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) {
-  private static final Version SINCE = Version.parse("0.2.0");
   private static final int MAX_CONFLICTS = 20;
 
   /**
@@ -85,7 +83,7 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
       SettingRules.checkDeclared(
           id, all.getOrDefault(id, ""), fleet.declared().apply(new ComponentId(id.component())));
     }
-    fleet.gate().refusal("a live setting", SINCE).ifPresent(Outcome::orThrow);
+    fleet.gate().require(Feature.LIVE_SETTINGS);
   }
 
   /** Stores a change, unless the setting is like that already. */

@@ -2,6 +2,7 @@ package io.mycelium.audit.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Component;
 import io.mycelium.api.Version;
 import io.mycelium.cli.bundle.ProgramFolder;
@@ -29,15 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class VersionGateTest {
-  private static final Version NEW = Version.parse("0.2.0");
+  private static final Feature NEW = Feature.JOBS;
 
   private final List<Resource> nodes = new ArrayList<>();
   private final VersionGate gate =
       new VersionGate(
-          () -> nodes,
-          () -> new NodeNames(Map.of("a", "node-1", "b", "node-2", "c", "node-3")),
-          Map.of(Version.parse("0.1.0"), VersionGate.FIRST, Version.parse("0.1.1"), NEW),
-          _ -> {});
+          () -> nodes, () -> new NodeNames(Map.of("a", "node-1", "b", "node-2", "c", "node-3")));
 
   private void has(String id, String state, Map<String, Object> more) {
     Map<String, Object> facts = new HashMap<>(more);
@@ -71,11 +69,20 @@ final class VersionGateTest {
               throw new JournalUnavailableException("down");
             });
 
-    assertThat(gate.recording(used::add).refusal("a webhook", Version.parse("0.3.0"))).isPresent();
+    assertThat(gate.recording(used::add).refusal(Feature.WEBHOOKS)).isPresent();
     assertThat(gate.recording(used::add).refusal("a snapshot", NEW)).isEmpty();
-    assertThat(used).containsExactly(NEW);
+    assertThat(used).containsExactly(NEW.since());
     assertThat(failing.refusal("a snapshot", NEW).map(Outcome.Refused::reason))
         .contains(Outcome.Reason.UNAVAILABLE);
+  }
+
+  @Test
+  void olderWorker_holdsBackNoFeatureOfMembers() {
+    has("a", "up", Map.of("version", "0.3.0"));
+    has("b", "up", Map.of("version", "0.2.0", "worker", true));
+
+    assertThat(gate.allows(Feature.WORKER_DEPARTURES)).isTrue();
+    assertThat(gate.allows(Feature.SEALING)).isFalse();
   }
 
   @Test
@@ -94,7 +101,7 @@ final class VersionGateTest {
 
     assertThat(gate.refusal("a snapshot", NEW).map(Outcome.Refused::reason))
         .contains(Outcome.Reason.UNAVAILABLE);
-    assertThat(gate.refusal("a task", VersionGate.FIRST)).isEmpty();
+    assertThat(gate.refusal(Feature.BASICS)).isEmpty();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.mycelium.node.notify;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
@@ -80,9 +81,10 @@ public final class FakeFleet {
             secrets,
             random,
             new Webhooks.Fleet(
-                (what, since) -> {
-                  if (!upgraded && since.equals(Heartbeat.SINCE)) {
-                    throw new IllegalStateException(what + " needs " + since);
+                feature -> {
+                  if (!upgraded && feature == Feature.HEARTBEATS) {
+                    throw new IllegalStateException(
+                        feature.subject() + " needs " + feature.since());
                   }
                 },
                 () -> {},

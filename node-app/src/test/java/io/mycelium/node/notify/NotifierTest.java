@@ -3,6 +3,7 @@ package io.mycelium.node.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.NodeNames;
@@ -224,7 +225,7 @@ final class NotifierTest {
             () -> List.of(new Resource("a", Map.of("version", "0.4.0"))),
             () -> new NodeNames(Map.of()));
 
-    assertThat(NotifyWiring.readsOutages(gate.recording(used::add))).isTrue();
+    assertThat(gate.recording(used::add).allows(Feature.OUTAGE_NOTICES)).isTrue();
     assertThat(used).isEmpty();
   }
 }

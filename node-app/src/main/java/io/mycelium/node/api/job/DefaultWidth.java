@@ -1,15 +1,12 @@
 package io.mycelium.node.api.job;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.job.JobPlan;
-import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.fleet.api.Outcome;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what a request without a number of open items means. */
 final class DefaultWidth {
-  private static final Version SINCE = Version.parse("0.3.0");
 
   private DefaultWidth() {}
 
@@ -24,13 +21,8 @@ final class DefaultWidth {
       return asked;
     }
     boolean fixed =
-        (stored != null && stored.parallel() == JobPlan.MIN_WIDTH) || hasOlderNode(gate);
+        (stored != null && stored.parallel() == JobPlan.MIN_WIDTH)
+            || !gate.allows(Feature.AUTOMATIC_JOB_WIDTH);
     return fixed ? asked.withParallel(JobPlan.MIN_WIDTH) : asked;
-  }
-
-  private static boolean hasOlderNode(VersionGate gate) {
-    Optional<Outcome.Refused> refusal = gate.refusal("a job that follows the fleet", SINCE);
-    refusal.filter(is -> is.reason() == Outcome.Reason.UNAVAILABLE).ifPresent(Outcome::orThrow);
-    return refusal.isPresent();
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.job;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
@@ -11,11 +12,9 @@ import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
@@ -59,10 +58,7 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
     jobs.requireRoom();
     boolean isUploading = Boolean.TRUE.equals(job.uploading());
     if (isUploading) {
-      plans
-          .gate()
-          .refusal("a job whose files are being uploaded", Version.parse("0.3.0"))
-          .ifPresent(Outcome::orThrow);
+      plans.gate().require(Feature.UPLOADING_JOBS);
     }
     JobPlan plan =
         recipes

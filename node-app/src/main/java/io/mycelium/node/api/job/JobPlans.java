@@ -3,6 +3,7 @@ package io.mycelium.node.api.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
@@ -12,14 +13,12 @@ import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.FileNames;
-import io.mycelium.api.Version;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
@@ -48,7 +47,6 @@ public record JobPlans(
     Webhooks webhooks,
     PlanKeys keys,
     BooleanSupplier erasable) {
-  private static final Version SINCE = Version.parse("0.2.0");
 
   Digest store(List<JobItem> items, Submitter by) {
     if (items.isEmpty() || items.size() > JobsApi.MAX_PAGE_ITEMS) {
@@ -101,8 +99,7 @@ public record JobPlans(
   }
 
   private void requireVersionOfErasure() {
-    gate.refusal("a job or a schedule under the setting tasks.erasable", Version.parse("0.3.0"))
-        .ifPresent(Outcome::orThrow);
+    gate.require(Feature.ERASABLE_JOBS);
   }
 
   private static ItemPage.Item item(JobItem item) {
@@ -204,7 +201,7 @@ public record JobPlans(
   }
 
   private void requireVersion() {
-    gate.refusal("a job or a schedule", SINCE).ifPresent(Outcome::orThrow);
+    gate.require(Feature.JOBS);
   }
 
   private static void requireAtMost(int limit, int count, String what) {

@@ -2,6 +2,7 @@ package io.mycelium.node.api.job;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
@@ -14,11 +15,9 @@ import io.mycelium.actors.schedule.ScheduleRule;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
@@ -179,10 +178,7 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
   /** An older node would run such a line on other days. */
   private void requireVersion(ScheduleRule rule) {
     if (new CronLine(rule.cron(), rule.timeZone()).needsDayAndWeekday()) {
-      plans
-          .gate()
-          .refusal("a cron line whose day and weekday must both match", Version.parse("0.3.0"))
-          .ifPresent(Outcome::orThrow);
+      plans.gate().require(Feature.CRON_DAY_AND_WEEKDAY);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.live;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.registry.ComponentRegistry;
@@ -33,7 +34,6 @@ import io.mycelium.node.api.bundle.PreheatOrders;
 import io.mycelium.node.api.drain.NodeDrains;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KnownLog;
-import io.mycelium.node.api.entity.RecentPass;
 import io.mycelium.node.api.job.JobAdmission;
 import io.mycelium.node.api.node.MoveOrders;
 import io.mycelium.node.api.release.ReleaseOrders;
@@ -79,7 +79,6 @@ final class ActorFleetCommands implements FleetCommands {
   private final SharedTasks shared;
   private final Predicate<TaskId> hasSteps;
   private final BooleanSupplier erasable;
-  private final RecentPass erasureIsKnown = new RecentPass(System::nanoTime);
 
   ActorFleetCommands(
       EntityClient asking,
@@ -212,12 +211,7 @@ final class ActorFleetCommands implements FleetCommands {
 
   private Optional<Outcome.Refused> refusalOfErasure() {
     return erasable.getAsBoolean()
-        ? erasureIsKnown.refusal(
-            () ->
-                prerequisites
-                    .inputs()
-                    .gate()
-                    .refusal("the setting tasks.erasable", Version.parse("0.2.0")))
+        ? prerequisites.inputs().gate().refusal(Feature.ERASABLE_TASKS)
         : Optional.empty();
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.node.api.release;
 
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
@@ -116,7 +117,7 @@ public final class StatementOrders {
   private Optional<Outcome.Refused> tooLong(byte[] statement) {
     return statement.length <= SignedStatement.MAX_BYTES
             && registry.verified().outgrowsOlderNodes(new SignedStatement(statement))
-        ? gate.refusal("a release log beyond the quotas of 64 MiB", VersionGate.LONG_LOGS)
+        ? gate.refusal(Feature.LONG_RELEASE_LOGS)
         : Optional.empty();
   }
 

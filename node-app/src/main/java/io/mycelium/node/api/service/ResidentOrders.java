@@ -1,6 +1,7 @@
 package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentActor;
@@ -148,7 +149,7 @@ public final class ResidentOrders implements Listing {
 
   /** Begins to replace a resident's tasks. */
   public Outcome restart(ResidentName name, RuleChecks checks, Principal who) {
-    checks.checkVersions("a restart of a resident");
+    checks.checkVersions(Feature.RESTARTS);
     if (asking.untilAnswered(ResidentActor.KEY, name.value(), ResidentCommand.Describe::new)
         instanceof ResidentReply.Description resident) {
       checks.checkAllowed("resident." + name, resident.rule(), who);

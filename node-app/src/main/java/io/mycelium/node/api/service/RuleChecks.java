@@ -1,5 +1,6 @@
 package io.mycelium.node.api.service;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentRule;
@@ -8,7 +9,6 @@ import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Program;
@@ -28,9 +28,6 @@ import java.util.Optional;
  * nodes' versions. Calls block, change nothing, and throw their refusals.
  */
 public final class RuleChecks {
-  private static final Version SINCE = Version.parse("0.2.0");
-  private static final Version OPERATING_SINCE = Version.parse("0.3.0");
-  private static final Version HOSTS_SINCE = Version.parse("0.3.0");
 
   private final ComponentRegistry registry;
   private final ResidentOrders residents;
@@ -66,8 +63,8 @@ public final class RuleChecks {
   }
 
   /** Refuses a restart, a rollback or its end while some node can't read their events. */
-  void checkVersions(String what) {
-    gate.refusal(what, OPERATING_SINCE).ifPresent(Outcome::orThrow);
+  void checkVersions(Feature feature) {
+    gate.require(feature);
   }
 
   /** Checks that the principal may start the tasks of a rule, which would have this id. */
@@ -83,14 +80,14 @@ public final class RuleChecks {
   }
 
   static Optional<Outcome.Refused> ofService(boolean hasHosts, VersionGate gate) {
-    return hasHosts ? gate.refusal("a host name", HOSTS_SINCE) : gate.refusal("a service", SINCE);
+    return hasHosts ? gate.refusal(Feature.HOST_NAMES) : gate.refusal(Feature.SERVICES);
   }
 
   public static Optional<Outcome.Refused> ofResident(int batch, boolean offline, VersionGate gate) {
     if (offline) {
-      return gate.refusal("an offline resident", SINCE);
+      return gate.refusal(Feature.OFFLINE_RESIDENTS);
     }
-    return batch == 1 ? Optional.empty() : gate.refusal("an update in batches", SINCE);
+    return batch == 1 ? Optional.empty() : gate.refusal(Feature.BATCHED_UPDATES);
   }
 
   private void checkTasks(String id, ResidentRule rule, Principal who) {

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.service;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceCommand;
@@ -169,7 +170,7 @@ public final class ServiceOrders {
 
   /** Begins to replace all replicas of a service. */
   public Resource restart(ServiceName name, Principal who) {
-    checks.checkVersions("a restart of a service");
+    checks.checkVersions(Feature.RESTARTS);
     checks.checkAllowed("service." + name, described(name).rule().tasks(), who);
     Cause cause = cause(who, "restart-service");
     return order(name, replyTo -> new ServiceCommand.Restart(cause, replyTo));
@@ -177,7 +178,7 @@ public final class ServiceOrders {
 
   /** Begins to return to a version that the service has run; null for the one before. */
   public Resource rollBack(ServiceName name, @Nullable Version version, Principal who) {
-    checks.checkVersions("a rollback of a service");
+    checks.checkVersions(Feature.SERVICE_ROLLBACKS);
     ServiceReply reply =
         asking.untilAnswered(
             ServiceCommand.KEY,
@@ -193,7 +194,7 @@ public final class ServiceOrders {
 
   /** Ends the rollback of a service. */
   public Resource update(ServiceName name, Principal who) {
-    checks.checkVersions("the end of a rollback");
+    checks.checkVersions(Feature.SERVICE_ROLLBACKS);
     checks.check(name, described(name).rule(), who);
     Cause cause = cause(who, "update-service");
     return order(name, replyTo -> new ServiceCommand.Update(cause, replyTo));

@@ -1,8 +1,8 @@
 package io.mycelium.node.api.task;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
@@ -12,8 +12,6 @@ import java.util.Optional;
 
 /** Makes sure that the input files of a task are on two nodes before the task is accepted. */
 public record InputFiles(FileStore store, VersionGate gate) {
-  private static final Version SINCE = Version.parse("0.2.0");
-  private static final Version LISTS_SINCE = Version.parse("0.3.0");
 
   /** Starts the retention of the files anew, or says why the task can't have them. Blocks. */
   Optional<Outcome> refusal(List<TaskFile> files) {
@@ -23,9 +21,7 @@ public record InputFiles(FileStore store, VersionGate gate) {
     try {
       boolean hasList = ListedFiles.hasList(files);
       Optional<Outcome.Refused> tooNew =
-          hasList
-              ? gate.refusal("a task with more than 1,000 input files", LISTS_SINCE)
-              : gate.refusal("a task with input files", SINCE);
+          hasList ? gate.refusal(Feature.FILE_LISTS) : gate.refusal(Feature.INPUT_FILES);
       if (tooNew.isEmpty() && hasList) {
         ListedFiles.keep(files, store);
       } else if (tooNew.isEmpty()) {

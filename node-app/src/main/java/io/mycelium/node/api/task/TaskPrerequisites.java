@@ -1,5 +1,6 @@
 package io.mycelium.node.api.task;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -16,27 +17,18 @@ import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
 import io.mycelium.audit.option.TaskOption;
 import io.mycelium.audit.option.TaskOptionTable;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.node.api.entity.EntityClient;
-import io.mycelium.node.api.entity.RecentPass;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that the fleet has what new work refers to: its options, files and predecessors. */
-public record TaskPrerequisites(
-    EntityClient asking, InputFiles inputs, ConcurrentMap<Version, RecentPass> versions) {
-  public TaskPrerequisites(EntityClient asking, InputFiles inputs) {
-    this(asking, inputs, new ConcurrentHashMap<>());
-  }
+public record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
 
   /** Why the work can't be accepted; empty if it can. Blocks, and renews its files' retention. */
   public Optional<Outcome> refusal(TaskId task, Work work) {
@@ -47,21 +39,20 @@ public record TaskPrerequisites(
   private Optional<Outcome> refusalOfOptions(Work work) {
     List<TaskOption<?>> set =
         TaskOptionTable.all().stream().filter(option -> option.text(work).isPresent()).toList();
-    Version since =
+    Feature newest =
         set.stream()
-            .map(TaskOption::since)
-            .max(Comparator.naturalOrder())
-            .orElse(VersionGate.FIRST);
+            .map(TaskOption::feature)
+            .max(Comparator.comparing(Feature::since))
+            .orElse(Feature.BASICS);
     String names =
         set.stream()
-            .filter(option -> option.since().equals(since))
+            .filter(option -> option.feature().since().equals(newest.since()))
             .map(TaskOption::name)
             .sorted()
             .collect(Collectors.joining(" and "));
-    // The gate asks the entity of every node.
-    return versions
-        .computeIfAbsent(since, _ -> new RecentPass(System::nanoTime))
-        .refusal(() -> inputs.gate().refusal("a task with the option " + names, since))
+    return inputs
+        .gate()
+        .refusal("a task with the option " + names, newest)
         .map(Outcome.class::cast);
   }
 

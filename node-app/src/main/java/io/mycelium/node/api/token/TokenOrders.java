@@ -2,12 +2,12 @@ package io.mycelium.node.api.token;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.actors.token.TokenHash;
 import io.mycelium.actors.token.TokenReply;
 import io.mycelium.actors.token.TokenState;
-import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Outcome;
@@ -154,7 +154,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     Optional<Outcome.Refused> tooNew =
         owner.equals(new Principal(owner.name(), owner.role()))
             ? Optional.empty()
-            : gate.refusal("a token with limits", Version.parse("0.2.0"));
+            : gate.refusal(Feature.LIMITED_TOKENS);
     if (tooNew.isPresent()) {
       return tooNew.get();
     }
