@@ -1,5 +1,6 @@
 package io.mycelium.simulation;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StoredTask;
@@ -7,7 +8,6 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.retention.Retained;
@@ -101,28 +101,27 @@ final class Reuse {
   }
 
   void removed(TaskId task) {
-    if (StepId.isOne(task)) {
-      withGaps.add(keyOf(task.value()));
-    }
+    keyOf(task.value()).ifPresent(withGaps::add);
   }
 
   void stored(LoggedEvent event) {
     String task = Retained.nameOf(event.entity());
-    if (event.number() > 1 || !task.startsWith(StepId.PREFIX) || withGaps.contains(keyOf(task))) {
+    Optional<String> key = keyOf(task);
+    if (event.number() > 1 || key.isEmpty() || withGaps.contains(key.get())) {
       return;
     }
     world.journal.tasks.states.forEach(
         (other, state) ->
             world.safety.require(
                 other.equals(task)
-                    || !other.startsWith(keyOf(task))
+                    || !keyOf(other).equals(key)
                     || (state instanceof TaskState.Ended end
                         && end.outcome() != TaskState.Outcome.SUCCEEDED),
                 INVARIANT,
                 () -> "%s repeats the work of %s".formatted(task, other)));
   }
 
-  private static String keyOf(String task) {
-    return task.substring(0, task.lastIndexOf('.'));
+  private static Optional<String> keyOf(String task) {
+    return TaskOrigin.claimedBy(task, TaskOrigin.Step.class).map(TaskOrigin.Step::key);
   }
 }

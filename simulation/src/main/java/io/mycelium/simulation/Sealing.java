@@ -1,10 +1,10 @@
 package io.mycelium.simulation;
 
 import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
@@ -111,8 +111,8 @@ final class Sealing implements EventRemoval {
   private void removeTask(TaskState.Order order) {
     TaskId task = order.task();
     world.safety.require(
-        JobName.ofTask(task)
-                .map(JobName::value)
+        TaskOrigin.claimedBy(task.value(), TaskOrigin.OfJob.class)
+                .map(TaskOrigin.OfJob::job)
                 .filter(world.journal.jobs.states::containsKey)
                 .isEmpty()
             && world.journal.schedules.states.values().stream()

@@ -79,10 +79,15 @@ public sealed interface TaskOrigin {
       return starter + " " + request;
     }
 
+    /** Whether the task with this cause is a step; no other submission has such a cause. */
+    public static boolean isSubmittedWith(Cause submission) {
+      return submission.command().equals(COMMAND);
+    }
+
     /** The id of the run or job that has submitted a step with this cause. */
     public static Optional<String> starter(Cause submission) {
       int end = submission.trace().indexOf(' ');
-      return submission.command().equals(COMMAND) && end > 0
+      return isSubmittedWith(submission) && end > 0
           ? Optional.of(submission.trace().substring(0, end))
           : Optional.empty();
     }

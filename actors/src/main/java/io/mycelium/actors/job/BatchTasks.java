@@ -2,6 +2,7 @@ package io.mycelium.actors.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.KeptFiles;
 import io.mycelium.actors.task.TaskEvent;
@@ -117,7 +118,9 @@ public final class BatchTasks {
         || task.content() == TaskReply.Content.ERASED) {
       return Map.of();
     }
-    JobName job = JobName.ofTask(task.task()).orElseThrow();
+    JobName job =
+        new JobName(
+            TaskOrigin.claimedBy(task.task().value(), TaskOrigin.Batch.class).orElseThrow().job());
     Batch batch = Batch.of(work.input());
     Batch.ItemFiles inputs = new Batch.ItemFiles(work.files());
     Batch.ItemFiles outputs = new Batch.ItemFiles(task.outputs());

@@ -1,6 +1,6 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.body.StepId;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 
@@ -31,6 +31,6 @@ public final class ItemSteps {
 
   /** The task of an item with this key that has ended; the item's own id if it had none. */
   public TaskId task(int item, Digest key) {
-    return numbers[item] == 0 ? name.task(item) : StepId.of(key, numbers[item]);
+    return numbers[item] == 0 ? name.task(item) : TaskOrigin.Step.idOf(key, numbers[item]);
   }
 }

@@ -1,8 +1,8 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.Processors;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,11 @@ final class JobDecisions {
         case FAILED -> failed.add(new JobEvent.Failure(item, launch.reason()));
         case OPEN, DELAYED -> {}
       }
-      int number = launch.shared() == null ? 0 : StepId.numberOf(launch.shared().task());
+      int number =
+          launch.shared() != null
+                  && TaskOrigin.claimedBy(launch.shared().task()) instanceof TaskOrigin.Step step
+              ? step.number()
+              : 0;
       if (launch.hasEnded() && number != 1 && state.plan().recipe() != null) {
         steps.add(new JobEvent.Step(item, number));
       }

@@ -1,10 +1,10 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.Collections;
@@ -184,9 +184,10 @@ final class JobTasks {
                 ? "task %s: %s".formatted(task.task(), whyWaiting(task))
                 : "";
         Launch launch = Launch.of(task);
-        if (StepId.isOne(task.task())) {
+        TaskOrigin origin = TaskOrigin.claimedBy(task.task());
+        if (origin instanceof TaskOrigin.Step) {
           relaunch(id -> task.hasEnded() && id.equals(task.task()));
-        } else if (JobName.isBatch(task.task())) {
+        } else if (origin instanceof TaskOrigin.Batch) {
           Integer item = task.hasEnded() ? followed.remove(task.task()) : null;
           if (item != null) {
             endBatch(state, item, BatchTasks.outcomes(task, state));
@@ -197,7 +198,8 @@ final class JobTasks {
           settle(task.task(), launch);
         }
       }
-      case TaskReply.Unknown(var task) when StepId.isOne(task) -> relaunch(task::equals);
+      case TaskReply.Unknown(var task) when TaskOrigin.claimedBy(task) instanceof TaskOrigin.Step ->
+          relaunch(task::equals);
       case TaskReply.Unknown(var task) ->
           settle(task, Launch.delayed("task %s is submitted again".formatted(task)));
       case TaskReply.Accepted _, TaskReply.Refused _ -> {}

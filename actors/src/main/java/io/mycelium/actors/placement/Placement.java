@@ -1,11 +1,11 @@
 package io.mycelium.actors.placement;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.placement.FleetView.NodeFacts;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
-import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.NetworkTask.Need;
 import io.mycelium.actors.task.body.Scheduling;
@@ -229,13 +229,13 @@ public sealed interface Placement {
             .map(NodeFacts::zone)
             .collect(Collectors.toUnmodifiableSet());
     long inputBytes = inputBytes(work);
+    boolean isBulk = TaskOrigin.claimedBy(task).isBulk();
     return fit.stream()
         .max(
             Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
                 .thenComparingLong(is -> -missingCpus(is.node().node(), work.options(), view))
                 // A job repays a download, and would otherwise leave nodes idle to its end.
-                .thenComparingLong(
-                    is -> ItemId.isItem(task) ? -Processors.depth(is, work, view) : 0)
+                .thenComparingLong(each -> isBulk ? -Processors.depth(each, work, view) : 0)
                 .thenComparingLong(
                     is ->
                         score(is)

@@ -1,5 +1,6 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 
@@ -44,5 +45,10 @@ public record Replica(
 
   Replica at(Stage next, long nowSerial, String why) {
     return new Replica(task, node, zone, revision, next, attempt, port, nowSerial, why);
+  }
+
+  /** The number in the id of its task; later replicas have higher ones. */
+  public long number() {
+    return TaskOrigin.claimedBy(task.value(), TaskOrigin.Replica.class).orElseThrow().number();
   }
 }

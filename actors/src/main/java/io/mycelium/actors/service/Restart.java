@@ -14,7 +14,7 @@ public record Restart(String request, long upTo, int faults, String reason, bool
 
   /** Whether the replica was started before the restart. */
   boolean follows(Replica replica) {
-    return ServiceName.numberOf(replica.task()) <= upTo;
+    return replica.number() <= upTo;
   }
 
   Restart failed(Replica replica, ServiceEvent.Failed event) {

@@ -1,8 +1,8 @@
 package io.mycelium.actors.step;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
@@ -32,7 +32,7 @@ public final class ReuseDecisions {
       boolean own,
       RanReleases ran,
       NavigableMap<Long, Digest> settings) {
-    if (!task.first().cause().command().equals(StepId.COMMAND)) {
+    if (!TaskOrigin.Step.isSubmittedWith(task.first().cause())) {
       return Optional.of("a task with other work has its id");
     }
     if (!(task.state() instanceof TaskState.Ended end)) {

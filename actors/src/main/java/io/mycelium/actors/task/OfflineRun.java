@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.FailureText;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -29,7 +30,9 @@ public record OfflineRun(
 
   /** Whether a number is that of a run which a worker has started by itself. */
   public static boolean isOwn(TaskId task, long attempt) {
-    return attempt > BASE && attempt <= BASE + MAX_RUNS && task.value().startsWith("resident.");
+    return attempt > BASE
+        && attempt <= BASE + MAX_RUNS
+        && TaskOrigin.claimedBy(task) instanceof TaskOrigin.Resident;
   }
 
   /** The same run with another start. */

@@ -72,7 +72,7 @@ final class QueueClient {
     if (submission instanceof Submission.New(var events)
         && TaskDecisions.fold(state, events) instanceof TaskState.Waiting waiting) {
       return queue
-          .refusal(task, waiting.order().lane(), inputBytes(waiting), waiting.isDeferred())
+          .refusal(waiting.order().lane(), inputBytes(waiting), waiting.isDeferred())
           .map(this::refused)
           .orElse(submission);
     }

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
@@ -55,7 +56,7 @@ final class RunnerClient {
             work.options().priority(),
             work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0,
             content.isErasable(),
-            TaskCauses.isOfOwner(running.order().cause()),
+            running.order().origin() instanceof TaskOrigin.Endless,
             running.order().lane(),
             work.options().batch() != null));
   }

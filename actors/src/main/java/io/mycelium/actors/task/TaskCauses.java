@@ -1,22 +1,16 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 
 /** The cause that is stored with the events of each command of a task. */
 public final class TaskCauses {
-  /** No request of a person or a client has this command. */
-  private static final String OF_OWNER = "reconcile";
 
   private TaskCauses() {}
 
   /** The cause with which a service or resident submits its tasks. */
   public static Cause ofOwner(String principal) {
-    return Cause.of(principal, OF_OWNER);
-  }
-
-  /** Whether a submission with this cause is that of a service or resident. */
-  static boolean isOfOwner(Cause submission) {
-    return submission.command().equals(OF_OWNER);
+    return Cause.of(principal, TaskOrigin.Endless.COMMAND);
   }
 
   /** A request brings its own cause; everything else follows from {@code origin}. */

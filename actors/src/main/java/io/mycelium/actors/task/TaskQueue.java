@@ -1,10 +1,10 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.PromisedRoom;
 import io.mycelium.actors.queue.Reservations;
-import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -86,9 +86,8 @@ public final class TaskQueue {
   }
 
   /** Why one more task may not wait; empty if it may. */
-  synchronized Optional<String> refusal(
-      TaskId task, Lane lane, int moreInputBytes, boolean deferred) {
-    if (ItemId.isItem(task)) {
+  synchronized Optional<String> refusal(Lane lane, int moreInputBytes, boolean deferred) {
+    if (!lane.job().isEmpty()) {
       Optional<String> exceeded = items.refusal(lane, moreInputBytes, limits);
       if (exceeded.isPresent()) {
         return exceeded;
@@ -120,7 +119,7 @@ public final class TaskQueue {
     unplace(task);
     dequeue(task, waiter.full());
     waiting.put(task, waiter);
-    countWaiter(task, waiter, 1);
+    countWaiter(waiter, 1);
     if (waiter.options().priority() != 0 || waiter.options().milliCpus() > 0) {
       orderSensitive.add(task);
     }
@@ -160,7 +159,7 @@ public final class TaskQueue {
     int own = onNode.getOrDefault(demand.pool().node(), 0);
     // One task is too small a sample, so only the further ones are scaled to the fleet.
     // The items of a job are in every queue alike.
-    int unscaled = ItemId.isItem(task) ? 0 : Math.min(own, 1);
+    int unscaled = own == 0 || TaskOrigin.claimedBy(task).isBulk() ? 0 : 1;
     long tasks = unscaled + Math.round((own - unscaled) / share.getAsDouble());
     Pool pool = pools.get(demand.pool());
     if (pool == null) {
@@ -195,10 +194,10 @@ public final class TaskQueue {
         .toList();
   }
 
-  private void countWaiter(TaskId task, Waiter waiter, int change) {
+  private void countWaiter(Waiter waiter, int change) {
     long bytes = (long) change * waiter.inputBytes();
     inputBytes += bytes;
-    if (ItemId.isItem(task)) {
+    if (!waiter.lane().job().isEmpty()) {
       items.count(waiter.lane(), change, bytes);
     }
   }
@@ -262,7 +261,7 @@ public final class TaskQueue {
     }
     woken.remove(task);
     orderSensitive.remove(task);
-    countWaiter(task, waiter, -1);
+    countWaiter(waiter, -1);
     for (Demand demand : waiter.full()) {
       if (!kept.contains(demand)) {
         pool(demand).line.remove(task);

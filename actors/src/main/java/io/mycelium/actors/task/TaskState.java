@@ -2,13 +2,12 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Folding;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -78,9 +77,18 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     }
 
     Lane lane() {
-      String id = StepId.isOne(task) ? StepId.PREFIX : task.value();
       return new Lane(
-          cause.principal(), ItemId.isItem(task) ? id.substring(0, id.lastIndexOf('.')) : "");
+          cause.principal(),
+          switch (origin()) {
+            case TaskOrigin.OfJob item -> TaskOrigin.OfJob.idOf(item.job()).value();
+            case TaskOrigin.Step _ -> "step";
+            case TaskOrigin.Direct _, TaskOrigin.ScheduledRun _, TaskOrigin.Endless _ -> "";
+          });
+    }
+
+    /** The work that the task runs for; direct once a user has retried the task itself. */
+    public TaskOrigin origin() {
+      return TaskOrigin.of(task, cause);
     }
 
     private Order retried(Cause by) {

@@ -1,6 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
@@ -15,7 +16,7 @@ import java.util.List;
  * id, so that no task runs without its owner: a placeholder, or the real one if it may be retried.
  */
 public final class Withdrawal {
-  private static final String COMMAND = "withdraw-task";
+  private static final String COMMAND = TaskOrigin.Endless.WITHDRAWAL;
   private static final NetworkTask PLACEHOLDER =
       new NetworkTask.RunComponent(
           new ComponentId("none"),

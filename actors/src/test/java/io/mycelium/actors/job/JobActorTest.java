@@ -8,10 +8,10 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -123,7 +123,8 @@ final class JobActorTest {
 
   @Test
   void items_thatShareATask_areBothLaunchedAgainAtItsEnd() {
-    Launch.Shared shared = new Launch.Shared(StepId.of(Digest.of(new byte[0]), 1), false);
+    Launch.Shared shared =
+        new Launch.Shared(TaskOrigin.Step.idOf(Digest.of(new byte[0]), 1), false);
     answer = CompletableFuture.completedFuture(new Launch(Launch.Status.OPEN, "", shared));
     submit();
     answer = CompletableFuture.completedFuture(new Launch(Launch.Status.SUCCEEDED, "", shared));

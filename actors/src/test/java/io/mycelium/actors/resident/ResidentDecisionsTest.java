@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.CapabilityBoard;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.FleetView.NodeFacts;
@@ -297,6 +298,7 @@ final class ResidentDecisionsTest {
       assertThatThrownBy(() -> rule(on, "serve")).hasMessageContaining("selector '%s'", on);
     }
     assertThatThrownBy(() -> new ResidentName("a.b")).hasMessageContaining("'a.b'");
-    assertThat(ResidentName.ofTask(new ResidentName("Agent").task(3))).contains(NAME);
+    assertThat(TaskOrigin.claimedBy(new ResidentName("Agent").task(3)))
+        .isEqualTo(new TaskOrigin.Resident(NAME.value(), 3));
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.task.TaskQueue.Demand;
 import io.mycelium.actors.task.TaskQueue.PoolId;
-import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
@@ -43,21 +42,20 @@ final class QueueCountsTest {
     waits(A, 150, "priority=0");
     waits(A, 150, "priority=0");
 
-    assertThat(queue.refusal(B, Lane.NONE, 250, false)).isEmpty();
-    assertThat(queue.refusal(B, Lane.NONE, 251, false)).isPresent();
-    assertThat(queue.refusal(B, Lane.NONE, 50, true)).isEmpty();
-    assertThat(queue.refusal(B, Lane.NONE, 51, true)).isPresent();
+    assertThat(queue.refusal(Lane.NONE, 250, false)).isEmpty();
+    assertThat(queue.refusal(Lane.NONE, 251, false)).isPresent();
+    assertThat(queue.refusal(Lane.NONE, 50, true)).isEmpty();
+    assertThat(queue.refusal(Lane.NONE, 51, true)).isPresent();
   }
 
   @Test
   void items_getAQuarterOfTheInput_butTheFirstMayBeLarger() {
-    TaskId first = new TaskId(ItemId.ITEM_PREFIX + "a.1");
-    TaskId second = new TaskId(ItemId.ITEM_PREFIX + "a.2");
-    assertThat(queue.refusal(first, Lane.NONE, 300, false)).isEmpty();
+    Lane job = new Lane("ann", "job.a");
+    assertThat(queue.refusal(job, 300, false)).isEmpty();
 
-    waits(first, 60, "priority=0");
-    assertThat(queue.refusal(second, Lane.NONE, 40, false)).isEmpty();
-    assertThat(queue.refusal(second, Lane.NONE, 41, false)).isPresent();
+    queue.waits(A, new TaskQueue.Waiter(60, Scheduling.NONE, job, 0, List.of(), () -> {}));
+    assertThat(queue.refusal(job, 40, false)).isEmpty();
+    assertThat(queue.refusal(job, 41, false)).isPresent();
   }
 
   @Test

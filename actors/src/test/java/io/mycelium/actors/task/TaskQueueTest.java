@@ -202,7 +202,18 @@ class TaskQueueTest {
   }
 
   @Test
+  void tasks_whoseIdsOnlyLookLikeItems_useTheWholeQueue() {
+    view = Tasks.fleetOf(0);
+    queue = Tasks.queue(8);
+
+    for (int number = 1; number <= 4; number++) {
+      assertThat(submit("job.a." + number)).isInstanceOf(Submission.New.class);
+    }
+  }
+
+  @Test
   void itemsOfJobs_fillOnlyAQuarterOfTheQueue() {
+    cause = Cause.of("ann", "job");
     view = Tasks.fleetOf(0);
     queue = Tasks.queue(8);
     submit("job.a.1");
@@ -216,6 +227,7 @@ class TaskQueueTest {
 
   @Test
   void submitter_whoseJobsFillTheirPartOfTheQueue_leavesAnotherRoomAndEverySecondTurn() {
+    cause = Cause.of("ann", "job");
     queue = new TaskQueue(new QueueLimits(120, 9_999), () -> 1.0 / RunnerCommand.MAX_RUNNING);
     for (int job = 0; job < 50; job++) {
       submit("job.a%d.1".formatted(job));
@@ -237,6 +249,7 @@ class TaskQueueTest {
 
   @Test
   void job_thatFillsItsQuarter_leavesRoomToTheSubmittersNextJob() {
+    cause = Cause.of("ann", "job");
     view = Tasks.fleetOf(0);
     queue = Tasks.queue(16);
     List.of(1, 2, 3, 4).forEach(item -> submit("job.a." + item));

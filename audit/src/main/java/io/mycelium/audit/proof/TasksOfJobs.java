@@ -1,5 +1,6 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
@@ -55,14 +56,16 @@ final class TasksOfJobs {
   /** Whether a job needs the task with this persistence id. */
   boolean contains(String id) {
     TaskId task = new TaskId(id.substring(TASKS.length()));
-    return predecessors.contains(task)
-        || JobName.ofTask(task)
-            .map(unfinished::get)
-            .filter(
-                job ->
-                    job.isOpen()
-                        || JobName.isBatch(task)
-                        || job.statusOf(JobName.itemOf(task)) != JobState.Status.SUCCEEDED)
-            .isPresent();
+    if (predecessors.contains(task)) {
+      return true;
+    }
+    if (!(TaskOrigin.claimedBy(task) instanceof TaskOrigin.OfJob item)) {
+      return false;
+    }
+    JobState job = unfinished.get(new JobName(item.job()));
+    return job != null
+        && (job.isOpen()
+            || item instanceof TaskOrigin.Batch
+            || job.statusOf(item.first()) != JobState.Status.SUCCEEDED);
   }
 }

@@ -1,6 +1,7 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -12,7 +13,6 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
@@ -92,8 +92,15 @@ final class CauseChain {
     return runs.origin(id, cause);
   }
 
+  private void addOrigin(String task) {
+    history
+        .first(Kind.TASK.prefix() + task)
+        .map(row -> TaskOrigin.of(new TaskId(task), row.envelope().cause()))
+        .ifPresent(origin -> Trails.ALL.forEach(trail -> trail.addOrigin(origin, trailSteps())));
+  }
+
   private void addRun(String run) {
-    Trails.ALL.forEach(trail -> trail.addOrigin(new TaskId(run), trailSteps()));
+    addOrigin(run);
     var _ =
         history.replay(
             Kind.TASK,
@@ -136,7 +143,7 @@ final class CauseChain {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
     addErasure(task.order().task());
-    Trails.ALL.forEach(trail -> trail.addOrigin(task.order().task(), trailSteps()));
+    addOrigin(id);
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
@@ -213,7 +220,7 @@ final class CauseChain {
   String ofResource(Trail trail, String name) {
     if (trail instanceof JobTrail) {
       addErasure("job", name);
-      ScheduleName.ofRun(name).ifPresent(schedule -> addErasure("schedule", schedule.value()));
+      TaskOrigin.ScheduledRun.ofJob(name).ifPresent(run -> addErasure("schedule", run.schedule()));
     } else if (trail instanceof ScheduleTrail) {
       addErasure("schedule", name);
     }

@@ -1,10 +1,10 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
-import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ResourceKind;
 import java.util.function.Predicate;
 
@@ -35,10 +35,10 @@ final class JobTrail extends Trail {
   }
 
   @Override
-  void addOrigin(TaskId task, Steps steps) {
-    JobName.ofTask(task)
-        .filter(job -> !JobName.isBatch(task) || hasBatches(job, steps))
-        .ifPresent(job -> addRequests(job, steps));
+  void addOrigin(TaskOrigin origin, Steps steps) {
+    if (origin instanceof TaskOrigin.OfJob item) {
+      addRequests(new JobName(item.job()), steps);
+    }
   }
 
   /** Collects the submission of a job, and the later requests to it. */
@@ -53,13 +53,8 @@ final class JobTrail extends Trail {
                     || event instanceof JobEvent.Ended));
   }
 
-  private static boolean hasBatches(JobName name, Steps steps) {
-    JobState job = steps.replay(JobActor.TYPE, name.value(), _ -> {});
-    return job.submitted() != null && job.plan().batch() > 1;
-  }
-
   private static JobState add(JobName name, Steps steps, Predicate<JobEvent> shown) {
-    ScheduleTrail.addRun(name.value(), steps);
+    TaskOrigin.ScheduledRun.ofJob(name.value()).ifPresent(run -> ScheduleTrail.addRun(run, steps));
     return steps.addFirstAndLast(
         JobActor.TYPE, name.value(), MAX_EVENTS, shown, each -> JobSentences.of(name, each));
   }

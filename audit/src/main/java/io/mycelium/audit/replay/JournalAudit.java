@@ -2,8 +2,8 @@ package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -233,11 +233,15 @@ public final class JournalAudit implements FleetAudit {
     String id = Lookup.task(history, query.task().value(), time);
     String summary = chain.ofTask(id);
     // The id of an item stands for its batch, whose other items have other inputs.
-    boolean isItem = JobName.isItem(query.task().value()) && JobName.isBatch(new TaskId(id));
+    int item =
+        TaskOrigin.claimedBy(query.task()) instanceof TaskOrigin.Item asked
+                && TaskOrigin.claimedBy(new TaskId(id)) instanceof TaskOrigin.Batch
+            ? asked.first() + 1
+            : 0;
     AuditApi.Lineage lineage =
         query.all()
             ? new Lineage(history, time, chain.runs(), new StoredLists(beside.files()), notes)
-                .ofTask(id, isItem ? JobName.itemOf(query.task()) + 1 : 0)
+                .ofTask(id, item)
             : null;
     return new Explanation(id, time, summary, chain.steps(), List.copyOf(notes), lineage);
   }

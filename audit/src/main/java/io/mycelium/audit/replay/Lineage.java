@@ -1,11 +1,10 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.step.RunSteps;
 import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.GivenFiles.Giver;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.TracedTask.Awaited;
@@ -267,7 +266,7 @@ final class Lineage {
   /** The files of an item were given with its job, and so before any other item has ended. */
   private Giver giverOf(TracedTask task) {
     return runs.jobOf(task.cause)
-        .or(() -> JobName.ofTask(new TaskId(task.id)).map(JobName::value))
+        .or(() -> task.origin().as(TaskOrigin.OfJob.class).map(TaskOrigin.OfJob::job))
         .flatMap(jobs::giver)
         .filter(job -> job.index() < task.submitted)
         .orElseGet(() -> new Giver(Sentences.who(task.cause), runs.named(task.id), task.submitted));

@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -40,18 +41,17 @@ final class Lookup {
     List<String> ids = history.ids(History.Kind.TASK, typed, 2);
     return ids.contains(typed)
         ? typed
-        : batchOf(history, new TaskId(typed), time)
-            .orElseGet(() -> one(ResourceKind.TASKS, ids, typed, time));
+        : batchOf(history, typed, time).orElseGet(() -> one(ResourceKind.TASKS, ids, typed, time));
   }
 
   /** The batch that stands for an item without a task of its own. */
-  private static Optional<String> batchOf(History history, TaskId item, Instant time) {
-    return JobName.ofTask(item)
+  private static Optional<String> batchOf(History history, String id, Instant time) {
+    return TaskOrigin.claimedBy(id, TaskOrigin.Item.class)
         .flatMap(
-            job ->
+            item ->
                 Optional.ofNullable(
                         history
-                            .replay(History.Kind.of(JobActor.TYPE), job.value(), time, _ -> {})
+                            .replay(History.Kind.of(JobActor.TYPE), item.job(), time, _ -> {})
                             .submitted())
                     .flatMap(first -> JobName.batchOf(item, first.plan())))
         .map(TaskId::value);

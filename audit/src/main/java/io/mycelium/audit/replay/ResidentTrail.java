@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentName;
@@ -38,14 +39,12 @@ final class ResidentTrail extends Trail {
   }
 
   @Override
-  void addOrigin(TaskId task, Steps steps) {
-    ResidentName.ofTask(task)
-        .ifPresent(
-            name -> {
-              Latest latest = new Latest(task);
-              var _ = steps.replay(ResidentActor.TYPE, name.value(), latest::add);
-              latest.addTo(steps, name.value());
-            });
+  void addOrigin(TaskOrigin origin, Steps steps) {
+    if (origin instanceof TaskOrigin.Resident(String name, _)) {
+      Latest latest = new Latest(origin.task());
+      var _ = steps.replay(ResidentActor.TYPE, name, latest::add);
+      latest.addTo(steps, name);
+    }
   }
 
   /** The last events of one task, or of all if {@code task} is null, and their rule. */

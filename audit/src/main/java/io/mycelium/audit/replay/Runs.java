@@ -1,11 +1,10 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.step.RunSteps;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepsRecorded;
-import io.mycelium.actors.task.body.ItemId;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.audit.replay.History.Kind;
 import java.time.Instant;
 import java.util.Collection;
@@ -60,21 +59,14 @@ final class Runs {
 
   /** The run that has submitted a task with this cause. */
   Optional<String> runOf(Cause cause) {
-    return starter(cause).filter(this::isRun);
+    return TaskOrigin.Step.starter(cause).filter(this::isRun);
   }
 
   /** The job with reuse that has submitted a task with this cause. */
   Optional<String> jobOf(Cause cause) {
-    return starter(cause)
-        .filter(name -> name.startsWith(ItemId.ITEM_PREFIX) && !isRun(name))
-        .map(name -> name.substring(ItemId.ITEM_PREFIX.length()));
-  }
-
-  private static Optional<String> starter(Cause cause) {
-    int end = cause.trace().indexOf(' ');
-    return cause.command().equals(StepId.COMMAND) && end > 0
-        ? Optional.of(cause.trace().substring(0, end))
-        : Optional.empty();
+    return TaskOrigin.Step.starter(cause)
+        .filter(name -> !isRun(name))
+        .flatMap(TaskOrigin.OfJob::nameIn);
   }
 
   /** Visits the events of all attempts of a run. */
@@ -108,7 +100,7 @@ final class Runs {
 
   /** Sentences on who has started and reused a task; empty unless it is named after its work. */
   String origin(String task, Cause cause) {
-    if (!cause.command().equals(StepId.COMMAND)) {
+    if (!TaskOrigin.Step.isSubmittedWith(cause)) {
       return "";
     }
     String run = runOf(cause).orElse("");

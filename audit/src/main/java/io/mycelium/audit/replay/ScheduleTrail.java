@@ -1,10 +1,10 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.fleet.api.ResourceKind;
 import java.util.ArrayList;
@@ -47,16 +47,16 @@ final class ScheduleTrail extends Trail {
   }
 
   @Override
-  void addOrigin(TaskId task, Steps steps) {
-    addRun(task.value(), steps);
+  void addOrigin(TaskOrigin origin, Steps steps) {
+    if (origin instanceof TaskOrigin.ScheduledRun run) {
+      addRun(run, steps);
+    }
   }
 
   /** Adds the event that made a task or a job due, and the rule of that time. */
-  static void addRun(String run, Steps steps) {
-    ScheduleName name = ScheduleName.ofRun(run).orElse(null);
-    if (name == null) {
-      return;
-    }
+  static void addRun(TaskOrigin.ScheduledRun origin, Steps steps) {
+    ScheduleName name = new ScheduleName(origin.schedule());
+    String run = origin.task().value();
     List<Recorded<ScheduleEvent, ScheduleState>> rule = new ArrayList<>();
     var _ =
         steps.replay(

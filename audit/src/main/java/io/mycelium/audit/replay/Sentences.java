@@ -1,6 +1,7 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
@@ -10,7 +11,6 @@ import io.mycelium.actors.task.TaskCipher;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.NodeId;
@@ -66,7 +66,7 @@ final class Sentences {
   static Optional<String> awaitedJob(TaskState before, TaskEvent.PredecessorSucceeded event) {
     return before instanceof TaskState.Known task
         ? Optional.ofNullable(task.order().body().work().options().afterJob())
-            .filter(job -> event.predecessor().value().equals(ItemId.ITEM_PREFIX + job))
+            .filter(job -> event.predecessor().equals(TaskOrigin.OfJob.idOf(job)))
         : Optional.empty();
   }
 

@@ -1,12 +1,12 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.Revision;
 import io.mycelium.actors.service.ServiceActor;
 import io.mycelium.actors.service.ServiceEvent;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceState;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.fleet.api.ResourceKind;
@@ -41,10 +41,12 @@ final class ServiceTrail extends Trail {
   }
 
   @Override
-  void addOrigin(TaskId task, Steps steps) {
+  void addOrigin(TaskOrigin origin, Steps steps) {
     Predicate<ServiceEvent> shown =
-        event -> event instanceof ServiceEvent.OfReplica of && of.task().equals(task);
-    ServiceName.ofTask(task).ifPresent(name -> add(name, steps, shown));
+        event -> event instanceof ServiceEvent.OfReplica of && of.task().equals(origin.task());
+    origin
+        .as(TaskOrigin.Replica.class)
+        .ifPresent(replica -> add(new ServiceName(replica.service()), steps, shown));
   }
 
   private static ServiceState add(ServiceName name, Steps steps, Predicate<ServiceEvent> shown) {

@@ -1,14 +1,13 @@
 package io.mycelium.audit.replay;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
@@ -85,8 +84,7 @@ final class TracedTask {
   }
 
   private static List<Batch.Outcome> outcomes(String task, TaskEvent.Succeeded done) {
-    TaskId id = new TaskId(task);
-    return JobName.isBatch(id) && JobName.ofTask(id).isPresent()
+    return TaskOrigin.claimedBy(task, TaskOrigin.Batch.class).isPresent()
         ? Batch.outcomes(done.result())
         : List.of();
   }
@@ -124,7 +122,7 @@ final class TracedTask {
         .forEach(item -> succeeded.add(item.number()));
     outputs = FileTrail.outputs(done);
     Optional<TaskFile> printed =
-        StepId.isOne(new TaskId(id))
+        origin() instanceof TaskOrigin.Step
             ? Optional.of(StoredTask.asFile(done.result()))
             : StoredTask.printed(outputs, done.result());
     encrypted = erasable ? printed.map(TaskFile::name).orElse("") : "";
@@ -152,7 +150,13 @@ final class TracedTask {
 
   /** The id of the task, for 0, or of this item of a batch. */
   String nameOf(int item) {
-    return item == 0 ? id : id.substring(0, id.lastIndexOf('.') + 1) + item;
+    return item > 0 && origin() instanceof TaskOrigin.Batch own
+        ? new TaskOrigin.Item(own.job(), item - 1).task().value()
+        : id;
+  }
+
+  TaskOrigin origin() {
+    return TaskOrigin.of(new TaskId(id), cause);
   }
 
   /** The files of the submission: all for 0, or those that this item of a batch sees. */

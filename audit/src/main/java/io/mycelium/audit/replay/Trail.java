@@ -1,6 +1,6 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.api.TaskId;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.ResourceKind;
@@ -47,7 +47,7 @@ public abstract class Trail {
   abstract String explain(String name, Steps steps);
 
   /** Collects the steps that led to a task, if a resource of this kind has started it. */
-  abstract void addOrigin(TaskId task, Steps steps);
+  abstract void addOrigin(TaskOrigin origin, Steps steps);
 
   /** The refusal of a name that no resource had. */
   final AuditException missing(Object name, Instant time) {

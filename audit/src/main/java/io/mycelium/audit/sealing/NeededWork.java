@@ -1,20 +1,19 @@
 package io.mycelium.audit.sealing;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.task.body.ItemId;
-import io.mycelium.actors.task.body.StepId;
-import io.mycelium.api.TaskId;
 import io.mycelium.audit.proof.AwaitedTasks;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.distribution.Digest;
 import io.mycelium.persistence.StoredRow;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -64,7 +63,7 @@ final class NeededWork {
     if (isRecent) {
       String task = Retained.nameOf(row.persistenceId());
       addStep(task);
-      JobName.ofTask(new TaskId(task)).ifPresent(job -> jobsOfRecentTasks.add(job.value()));
+      jobOf(task).ifPresent(jobsOfRecentTasks::add);
     }
   }
 
@@ -83,7 +82,7 @@ final class NeededWork {
     }
     addPlan(plan);
     if (plan.recipe() != null) {
-      stepKeys.apply(plan).forEach(key -> addStep(StepId.of(key, 1).value()));
+      stepKeys.apply(plan).forEach(key -> addStep(TaskOrigin.Step.idOf(key, 1).value()));
     }
   }
 
@@ -93,22 +92,26 @@ final class NeededWork {
   }
 
   private void addStep(String task) {
-    if (task.startsWith(StepId.PREFIX)) {
-      steps.set(bitOf(task));
-    }
+    bitOf(task).ifPresent(steps::set);
   }
 
   /** The tasks of one key share a bit, since a search counts up from the first. */
-  private static int bitOf(String step) {
-    return Math.floorMod(step.substring(0, step.lastIndexOf('.')).hashCode(), STEP_BITS);
+  private static Optional<Integer> bitOf(String task) {
+    return TaskOrigin.claimedBy(task, TaskOrigin.Step.class)
+        .map(step -> Math.floorMod(step.key().hashCode(), STEP_BITS));
+  }
+
+  /** The id suffices: any task that has it keeps a job from using it. */
+  private static Optional<String> jobOf(String task) {
+    return TaskOrigin.claimedBy(task, TaskOrigin.OfJob.class).map(TaskOrigin.OfJob::job);
   }
 
   boolean hasTask(String task) {
     return tasks.contains(task)
         || runs.contains(task)
         || awaited.contains(Retained.prefixOf(TaskActor.KEY) + task)
-        || (task.startsWith(StepId.PREFIX) && steps.get(bitOf(task)))
-        || JobName.ofTask(new TaskId(task)).filter(jobs::contains).isPresent();
+        || bitOf(task).filter(steps::get).isPresent()
+        || jobOf(task).map(JobName::new).filter(jobs::contains).isPresent();
   }
 
   /** A task that stayed without its job would keep a new job from taking that name. */
@@ -123,11 +126,7 @@ final class NeededWork {
 
   /** The id of an item names its job, and as a predecessor {@code job.NAME} is a whole job. */
   private static Stream<String> jobsIn(String task) {
-    return task.startsWith(ItemId.ITEM_PREFIX)
-        ? Stream.concat(
-            JobName.ofTask(new TaskId(task)).map(JobName::value).stream(),
-            Stream.of(task.substring(ItemId.ITEM_PREFIX.length())))
-        : Stream.empty();
+    return Stream.concat(jobOf(task).stream(), TaskOrigin.OfJob.nameIn(task).stream());
   }
 
   boolean hasPage(String digest) {

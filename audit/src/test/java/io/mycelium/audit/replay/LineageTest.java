@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.job.ItemPage;
@@ -19,7 +20,6 @@ import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.Scheduling;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.ResourceKind;
@@ -156,12 +156,13 @@ final class LineageTest {
     var _ = log.job("j", batched, null, ITEMS);
     log.submit(
         "job.j.1-2",
-        ADA,
+        ADA.withCommand("job"),
         body("count", List.of(file("#1/a", "first"), file("#2/b", "second")), batched));
     List<Batch.Outcome> outcomes =
         List.of(new Batch.Outcome(1, "5".getBytes(UTF_8), null), new Batch.Outcome(2, null, "no"));
     log.succeed("job.j.1-2", new String(Batch.json(outcomes), UTF_8), List.of());
-    log.submit("job.j.2", ADA, body("count", ITEMS.getLast().files(), Scheduling.NONE));
+    log.submit(
+        "job.j.2", ADA.withCommand("job"), body("count", ITEMS.getLast().files(), Scheduling.NONE));
     log.succeed("job.j.2", "6", List.of());
     merge();
 
@@ -190,9 +191,9 @@ final class LineageTest {
     List<String> ids = new ArrayList<>();
     for (int i = 0; i < ITEMS.size(); i++) {
       var task = ITEMS.get(i).task(plan.template());
-      ids.add(StepId.of(plan.keyOf(task), i + 1).value());
+      ids.add(TaskOrigin.Step.idOf(plan.keyOf(task), i + 1).value());
       for (int number = 1; number <= 3; number++) {
-        String id = StepId.of(plan.keyOf(task), number).value();
+        String id = TaskOrigin.Step.idOf(plan.keyOf(task), number).value();
         log.submit(id, new Cause("ada", "step", null, "job.j 0123"), task);
         log.succeed(id, Integer.toString(5 + i), List.of());
       }

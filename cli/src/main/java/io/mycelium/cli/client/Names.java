@@ -1,6 +1,6 @@
 package io.mycelium.cli.client;
 
-import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.cli.output.Table;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
@@ -32,7 +32,9 @@ public final class Names {
    */
   static String whole(List<String> names, String typed) {
     // An item of a batch is in no list, and its id begins those of other items.
-    if (typed.isEmpty() || names.contains(typed) || JobName.isItem(typed)) {
+    if (typed.isEmpty()
+        || names.contains(typed)
+        || TaskOrigin.claimedBy(typed, TaskOrigin.Item.class).isPresent()) {
       return typed;
     }
     List<String> meant =

@@ -1,5 +1,6 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
@@ -168,8 +169,9 @@ final class JobReport {
           .results(
               job.job(),
               tasks.stream()
-                  .filter(task -> JobName.ofTask(task).isPresent())
-                  .map(task -> JobName.itemOf(task) + 1)
+                  .flatMap(
+                      task -> TaskOrigin.claimedBy(task.value(), TaskOrigin.OfJob.class).stream())
+                  .map(item -> item.first() + 1)
                   .toList(),
               false,
               results -> {

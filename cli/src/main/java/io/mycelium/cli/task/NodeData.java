@@ -1,8 +1,8 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.cli.output.Display;
@@ -109,7 +109,7 @@ public final class NodeData {
 
   /** Whether a task is a resident's that stays on a drained node. */
   public boolean isServedBy(JsonNode task) {
-    return ResidentName.ofTask(new TaskId(Answers.name(task))).isPresent()
+    return TaskOrigin.claimedBy(Answers.name(task), TaskOrigin.Resident.class).isPresent()
         && components().contains(Answers.facts(task, TaskStatusFacts.Origin.class).component());
   }
 

@@ -2,7 +2,7 @@ package io.mycelium.node.address;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.stream.Link;
@@ -42,7 +42,9 @@ public final class LocalReplicas {
   /** A table's port is not used: another program may have it since the replica ended. */
   Link connect(TaskId task) throws IOException {
     OptionalInt port =
-        ServiceName.ofTask(task).isPresent() ? ports.apply(task) : OptionalInt.empty();
+        TaskOrigin.claimedBy(task) instanceof TaskOrigin.Replica
+            ? ports.apply(task)
+            : OptionalInt.empty();
     return SocketLink.toLoopback(
         port.orElseThrow(() -> new IOException(task + " is no replica that runs on this node")));
   }

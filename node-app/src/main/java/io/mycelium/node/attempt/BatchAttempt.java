@@ -2,6 +2,7 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Batch;
@@ -90,7 +91,11 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
     this.store = store;
     this.link = link;
     this.root = Objects.requireNonNull(call.folder());
-    this.job = JobName.ofTask(call.holder().task()).orElseThrow();
+    this.job =
+        new JobName(
+            TaskOrigin.claimedBy(call.holder().task().value(), TaskOrigin.Batch.class)
+                .orElseThrow()
+                .job());
     this.batch = Batch.of(call.input());
     this.inputs = new Batch.ItemFiles(call.files());
     this.results = new BatchResults(log);

@@ -4,6 +4,7 @@ import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.RoleReply;
@@ -25,7 +26,6 @@ import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.release.ReleaseLogReply;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskActor;
@@ -237,12 +237,12 @@ public final class WorkerRequests implements AutoCloseable {
       case FacilityCall call -> Optional.of(call(new ComponentId(id), call));
       case PolicyChecks(var checks) -> Optional.of(judge(checks));
       case OfflineRun run ->
-          ResidentName.ofTask(run.task())
+          TaskOrigin.claimedBy(run.task().value(), TaskOrigin.Resident.class)
               .flatMap(
-                  name ->
+                  origin ->
                       this.<ResidentCommand, ResidentReply>ask(
                           ResidentActor.KEY,
-                          name.value(),
+                          origin.resident(),
                           to -> new ResidentCommand.RecordOffline(worker, run, to)))
               .map(_ -> true)
               .or(() -> Optional.of(false));

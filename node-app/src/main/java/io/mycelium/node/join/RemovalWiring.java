@@ -1,11 +1,10 @@
 package io.mycelium.node.join;
 
 import io.mycelium.actors.event.Feature;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetSupervisor;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -14,6 +13,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
+import io.mycelium.audit.views.StoredOrigins;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -124,18 +124,17 @@ public final class RemovalWiring implements WorkerDepartures.Supervisor {
 
   /** Leaves out the tasks of residents and services, and those that do not answer. */
   private List<String> boundTasks(NodeId worker) {
-    List<Resource> waiting;
+    List<CompletableFuture<Stream<String>>> answers;
     try {
-      waiting = fleet.queries().page(ResourceKind.TASKS, NEWEST_WAITING).items();
+      answers =
+          fleet.queries().page(ResourceKind.TASKS, NEWEST_WAITING).items().stream()
+              .map(task -> StoredOrigins.of(context.journal(), new TaskId(task.name())))
+              .filter(origin -> !(origin instanceof TaskOrigin.Endless))
+              .map(origin -> ifBound(origin.task(), worker))
+              .toList();
     } catch (UnavailableException | JournalUnavailableException notKnown) {
       return List.of();
     }
-    List<CompletableFuture<Stream<String>>> answers =
-        waiting.stream()
-            .map(task -> new TaskId(task.name()))
-            .filter(id -> ResidentName.ofTask(id).isEmpty() && ServiceName.ofTask(id).isEmpty())
-            .map(id -> ifBound(id, worker))
-            .toList();
     return answers.stream().flatMap(CompletableFuture::join).toList();
   }
 

@@ -1,11 +1,11 @@
 package io.mycelium.node.offline;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.link.Frame;
@@ -70,7 +70,9 @@ public final class StandingOrders {
   }
 
   private static String residentOf(TaskId task) {
-    return ResidentName.ofTask(task).map(ResidentName::value).orElse("");
+    return TaskOrigin.claimedBy(task.value(), TaskOrigin.Resident.class)
+        .map(TaskOrigin.Resident::resident)
+        .orElse("");
   }
 
   /** The state to store; equal values are returned until it changes. */

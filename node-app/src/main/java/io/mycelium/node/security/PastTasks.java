@@ -1,12 +1,11 @@
 package io.mycelium.node.security;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.Audit;
-import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
@@ -55,8 +54,7 @@ public record PastTasks(
       if (event instanceof TaskEvent.Submitted submitted) {
         principal = submitted.cause().principal();
         // The policy is asked about a resident or service when it is added, not about its tasks.
-        if (!principal.startsWith("service:")
-            && (!principal.startsWith("core:") || ResidentName.ofTask(new TaskId(id)).isEmpty())) {
+        if (!(TaskOrigin.of(submitted.task(), submitted.cause()) instanceof TaskOrigin.Endless)) {
           checks.addAll(facts.ofTask(id, submitted.body(), principal, role(principal, known)));
         }
       } else if (event instanceof TaskEvent.Running running) {

@@ -7,6 +7,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.ListedFiles;
@@ -21,7 +22,6 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Scheduling;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -112,7 +112,7 @@ final class NeedsOfJobsTest {
       @TempDir Path directory) {
     AtomicReference<byte[]> content = new AtomicReference<>();
     TaskFile list = ListedFiles.pack(List.of(OUTPUT), 0, content::set).getFirst();
-    TaskId step = StepId.of(INPUT.digest(), 1);
+    TaskId step = TaskOrigin.Step.idOf(INPUT.digest(), 1);
     try (JournalServer server = JournalServer.start(directory.resolve("journal"), 0);
         JournalStore store = JournalStores.open(server.connectionFile())) {
       write(store, "Task|run", TaskActor.EVENTS, List.of(submission(new TaskId("run"))));

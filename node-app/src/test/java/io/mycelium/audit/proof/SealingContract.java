@@ -10,6 +10,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.StoredSnapshot;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
@@ -23,7 +24,6 @@ import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.step.StepLogActor;
 import io.mycelium.actors.step.StepsRecorded;
 import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.retention.TrimmedType;
@@ -294,7 +294,7 @@ abstract class SealingContract {
   @Test
   void workThatOthersNeed_stays(@TempDir Path folder) throws IOException {
     SignedLog log = new SignedLog(emptyStore(), folder);
-    String step = StepId.of(Digest.of(new byte[0]), 1).value();
+    String step = TaskOrigin.Step.idOf(Digest.of(new byte[0]), 1).value();
     List.of("awaited", "job.open.1", "job.done.1", step, "other").forEach(log::run);
     log.append("waiting", SignedLog.submitted("waiting", new TaskId("awaited")));
     List<String> pages = new ArrayList<>();

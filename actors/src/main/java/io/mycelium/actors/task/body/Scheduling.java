@@ -3,6 +3,7 @@ package io.mycelium.actors.task.body;
 import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.capability.Labels;
 import io.mycelium.actors.event.Added;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.TaskId;
 import java.time.Instant;
 import java.util.List;
@@ -94,7 +95,7 @@ public record Scheduling(
   }
 
   private static TaskId predecessor(String job) {
-    return new TaskId(ItemId.ITEM_PREFIX + job);
+    return TaskOrigin.OfJob.idOf(job);
   }
 
   /** The tasks that must succeed first, and then the job as {@code job.NAME}. */

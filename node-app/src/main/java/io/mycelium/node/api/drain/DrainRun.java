@@ -2,9 +2,8 @@ package io.mycelium.node.api.drain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.extension.Extension;
@@ -157,8 +156,7 @@ final class DrainRun implements StepTasks.Observer {
       // A replica stays until its successor is healthy and its connections have ended.
       boolean waits =
           order.untilEmpty()
-              || open.stream()
-                  .anyMatch(task -> ServiceName.ofTask(new TaskId(task.name())).isPresent());
+              || open.stream().anyMatch(task -> originOf(task) instanceof TaskOrigin.Replica);
       Duration end = begun.plus(waits ? order.timeout() : DrainWork.MOVE_PATIENCE);
       if (fleet.clock().now().compareTo(end) > 0) {
         return open.stream().map(Resource::name).toList();
@@ -183,10 +181,14 @@ final class DrainRun implements StepTasks.Observer {
         .flatMap(query -> fleet.tasks().list(query).stream())
         .filter(
             task ->
-                ResidentName.ofTask(new TaskId(task.name())).isEmpty()
-                    || !keepers.contains(task.text("component")))
+                !(keepers.contains(task.text("component"))
+                    && originOf(task) instanceof TaskOrigin.Resident))
         .filter(task -> seen.add(task.name()))
         .toList();
+  }
+
+  private TaskOrigin originOf(Resource task) {
+    return fleet.nodes().originOf(new TaskId(task.name()));
   }
 
   private void moveDeclared(List<Resource> tasks) {

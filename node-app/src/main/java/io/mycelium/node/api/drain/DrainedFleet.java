@@ -1,5 +1,6 @@
 package io.mycelium.node.api.drain;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.FleetView.ReleaseFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -37,6 +38,9 @@ public record DrainedFleet(Nodes nodes, Tasks tasks, Clock clock) {
 
     /** Starts the next attempt of a task on another node, if one can run it. */
     Outcome restart(TaskId task, NodeId from, Principal who);
+
+    /** The work that a task belongs to. */
+    TaskOrigin originOf(TaskId task);
 
     /** Evicts the pods of its Kubernetes node, without waiting for their end. */
     Pods evictPods(NodeId node);

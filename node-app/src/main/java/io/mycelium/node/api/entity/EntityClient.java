@@ -1,6 +1,9 @@
 package io.mycelium.node.api.entity;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.TaskOrigin;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.views.StoredOrigins;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -202,5 +205,10 @@ public final class EntityClient {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
+  }
+
+  /** The origin of a task; direct if there is no such task. */
+  public TaskOrigin originOf(TaskId task) {
+    return reading(() -> StoredOrigins.of(journal, task));
   }
 }

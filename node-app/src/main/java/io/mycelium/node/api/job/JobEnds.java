@@ -1,12 +1,12 @@
 package io.mycelium.node.api.job;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleEvent;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.node.notify.Notice;
 import io.mycelium.node.notify.Notifier;
@@ -79,7 +79,7 @@ public record JobEnds(JournalReader journal, Function<String, Optional<String>> 
   private static Notice.JobEnd summary(String name, JobState job) {
     return new Notice.JobEnd(
         name,
-        ScheduleName.ofRun(name).map(ScheduleName::value).orElse(""),
+        TaskOrigin.ScheduledRun.ofJob(name).map(TaskOrigin.ScheduledRun::schedule).orElse(""),
         job.status().text(),
         job.plan().items(),
         job.items().succeeded(),

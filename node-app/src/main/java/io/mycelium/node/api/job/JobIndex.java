@@ -1,6 +1,6 @@
 package io.mycelium.node.api.job;
 
-import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.persistence.JournalReader;
@@ -52,7 +52,8 @@ final class JobIndex {
   /** Most jobs are runs of schedules, whose time needs no read. */
   private void add(String name) {
     if (!timesMs.containsKey(name)) {
-      ScheduleName.dueOf(name)
+      TaskOrigin.ScheduledRun.ofJob(name)
+          .flatMap(TaskOrigin.ScheduledRun::due)
           .map(Instant::toEpochMilli)
           .or(() -> names.first(name).map(event -> event.time().wallMs()))
           .ifPresent(

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.job;
 
 import io.mycelium.actors.event.Feature;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
@@ -8,7 +9,6 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Submitter;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
@@ -24,7 +24,6 @@ import io.mycelium.node.api.task.TaskBodies;
 import io.mycelium.node.content.PlanKeys;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -40,7 +39,7 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
   /** Starts a job, unless the same one exists. */
   public Resource submit(JobBody job, Submitter by) {
     JobName name = new JobName(job.name());
-    if (ScheduleName.ofRun(name.value()).isPresent()) {
+    if (TaskOrigin.ScheduledRun.ofJob(name.value()).isPresent()) {
       throw new IllegalArgumentException(
           "job name '%s' has the form of a schedule's run; choose another name".formatted(name));
     }
@@ -102,8 +101,9 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
   private void requireFreeIds(JobName name, JobPlan plan) {
     for (String task : jobs.asking().names(TaskActor.KEY).startingWith(name.taskPrefix())) {
       // A concurrent request may have submitted the job meanwhile.
-      if (JobName.ofTask(new TaskId(task)).equals(Optional.of(name))
-          && JobName.isReserved(new TaskId(task), plan)
+      if (TaskOrigin.claimedBy(new TaskId(task)) instanceof TaskOrigin.OfJob id
+          && id.job().equals(name.value())
+          && JobName.isReserved(id, plan)
           && !jobs.names().has(name.value())) {
         throw new ApiException(
             ApiError.CONFLICT,

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.job;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.BatchTasks;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.JobActor;
@@ -36,12 +37,11 @@ public record Launches(
     JobQueries jobs,
     JobOwners owners,
     SharedTasks shared) {
-  private static final String BY_SCHEDULE = "schedule";
 
   /** The policy of this moment judges each item. */
   public Launch item(JobName name, JobState job, int item, PlainItems reader) {
     TaskId task = name.task(item);
-    Cause cause = job.submitter().cause("job");
+    Cause cause = job.submitter().cause(TaskOrigin.OfJob.COMMAND);
     if (job.cancelledBy() != null) {
       return withdraw(task, job, () -> reader.task(item));
     }
@@ -81,7 +81,7 @@ public record Launches(
         .anyMatch(item -> asking.names(TaskActor.KEY).has(name.task(item).value()))) {
       return singly;
     }
-    Cause cause = job.submitter().cause("job");
+    Cause cause = job.submitter().cause(TaskOrigin.OfJob.COMMAND);
     try {
       SortedMap<Integer, ItemPage.Item> items = new TreeMap<>();
       open.stream()
@@ -130,7 +130,7 @@ public record Launches(
   }
 
   private TaskReply withdrawn(TaskId task, JobState job, NetworkTask body) {
-    Cause cause = job.submitter().cause("job");
+    Cause cause = job.submitter().cause(TaskOrigin.OfJob.COMMAND);
     Boolean erasable = job.plan().isErasable() ? true : null;
     return ask(task, replyTo -> new TaskCommand.Withdraw(body, cause, replyTo, erasable));
   }
@@ -168,7 +168,7 @@ public record Launches(
             "its id belongs to a task that is older than the schedule; trigger another run");
       }
       NetworkTask body = jobs.items(plan).template();
-      Cause cause = by.cause(BY_SCHEDULE);
+      Cause cause = by.cause(TaskOrigin.ScheduledRun.COMMAND);
       return launch(
           ask(first, replyTo -> new TaskCommand.Submit(body, cause, replyTo, plan.isErasable())),
           body);
@@ -186,7 +186,7 @@ public record Launches(
     return asking
         .names(TaskActor.KEY)
         .first(run)
-        .filter(event -> !event.cause().command().equals(BY_SCHEDULE))
+        .filter(event -> TaskOrigin.of(new TaskId(run), event.cause()) instanceof TaskOrigin.Direct)
         .isPresent();
   }
 

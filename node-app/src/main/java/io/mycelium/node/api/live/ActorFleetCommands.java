@@ -2,8 +2,8 @@ package io.mycelium.node.api.live;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Feature;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.extension.Extensions;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.TaskActor;
@@ -203,7 +203,7 @@ final class ActorFleetCommands implements FleetCommands {
         .or(
             () ->
                 prerequisites
-                    .refusalOfId(task)
+                    .refusalOfId(task, this::ownerOf)
                     .or(() -> prerequisites.refusal(task, body.work()))
                     .filter(_ -> describe(task).isEmpty()))
         .or(() -> addResidents(body, who));
@@ -302,22 +302,28 @@ final class ActorFleetCommands implements FleetCommands {
     return order(task, replyTo -> new TaskCommand.Cancel(cause, replyTo));
   }
 
+  /** The kind of the owner, if that is a resident or a service that exists. */
+  private Optional<String> ownerOf(TaskOrigin origin) {
+    if (origin instanceof TaskOrigin.Resident(String name, _)) {
+      return residents.describe(new ResidentName(name)).map(_ -> "resident");
+    }
+    return origin instanceof TaskOrigin.Replica(String name, _)
+            && ServiceQueries.exists(asking, name)
+        ? Optional.of("service")
+        : Optional.empty();
+  }
+
   @Override
   public Outcome retry(TaskId task, Principal who) {
-    if (ResidentName.ofTask(task).flatMap(residents::describe).isPresent()) {
+    TaskOrigin origin = asking.originOf(task);
+    Optional<String> owner = ownerOf(origin);
+    if (owner.isPresent()) {
       return refused(
           Outcome.Reason.CONFLICT,
-          "task %s belongs to a resident, which starts a new task by itself".formatted(task));
+          "task %s belongs to a %s, which starts a new task by itself"
+              .formatted(task, owner.get()));
     }
-    if (ServiceQueries.owns(asking, task)) {
-      return refused(
-          Outcome.Reason.CONFLICT,
-          "task %s belongs to a service, which starts a new task by itself".formatted(task));
-    }
-    if (JobName.ofTask(task).isPresent()
-        && describe(task)
-            .filter(known -> known.body().work().options().batch() != null)
-            .isPresent()) {
+    if (origin instanceof TaskOrigin.Batch) {
       return refused(
           Outcome.Reason.CONFLICT,
           "task %s is a batch; retry its items with 'mycelium job retry'".formatted(task));

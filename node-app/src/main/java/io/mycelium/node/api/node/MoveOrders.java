@@ -1,6 +1,7 @@
 package io.mycelium.node.api.node;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
@@ -201,6 +202,11 @@ public record MoveOrders(
     public Outcome cancel(TaskId task, Principal who) {
       return commands.cancel(task, who);
     }
+  }
+
+  @Override
+  public TaskOrigin originOf(TaskId task) {
+    return asking.originOf(task);
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.mycelium.node.api.problem;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
 import io.mycelium.actors.job.JobState;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.SealLog;
 import io.mycelium.node.problem.Finding;
@@ -101,7 +101,7 @@ final class FailedJobs {
     long reached = journal.lastIndex();
     if (read < 0) {
       names.get().stream()
-          .filter(job -> ScheduleName.ofRun(job).isEmpty())
+          .filter(job -> TaskOrigin.ScheduledRun.ofJob(job).isEmpty())
           .forEach(job -> journal.last(prefix + job).ifPresent(this::take));
       read = reached;
     }
@@ -118,7 +118,7 @@ final class FailedJobs {
 
   private void take(StoredRow row) {
     String job = row.persistenceId().substring(prefix.length());
-    if (ScheduleName.ofRun(job).isEmpty()) {
+    if (TaskOrigin.ScheduledRun.ofJob(job).isEmpty()) {
       Envelope event = row.envelope();
       failed.remove(job);
       unasked.remove(job);

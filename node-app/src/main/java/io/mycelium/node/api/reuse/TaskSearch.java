@@ -2,6 +2,7 @@ package io.mycelium.node.api.reuse;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.step.RanReleases;
@@ -12,7 +13,6 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
@@ -66,7 +66,7 @@ public final class TaskSearch {
       if (free.launch().status() != Launch.Status.DELAYED) {
         return free;
       }
-      Cause cause = new Cause(asker.who().name(), StepId.COMMAND, null, asker.trace());
+      Cause cause = new Cause(asker.who().name(), TaskOrigin.Step.COMMAND, null, asker.trace());
       TaskReply reply =
           asking.untilAnswered(
               TaskActor.KEY,
@@ -93,7 +93,7 @@ public final class TaskSearch {
   Found find(Asker asker, Digest key, Work work) {
     String objection = "";
     for (int number = 1; ; number++) {
-      TaskId id = StepId.of(key, number);
+      TaskId id = TaskOrigin.Step.idOf(key, number);
       StoredTask task = stored.find(id).orElse(null);
       if (task == null && !stored.isArchived(id)) {
         return Found.of(id, Launch.Status.DELAYED, objection, false);
@@ -123,7 +123,7 @@ public final class TaskSearch {
    */
   private Optional<Found> ownAfter(Asker asker, Digest key, int earlier, boolean onlyOpen) {
     for (int number = earlier + 1; ; number++) {
-      TaskId id = StepId.of(key, number);
+      TaskId id = TaskOrigin.Step.idOf(key, number);
       StoredTask task = stored.find(id).orElse(null);
       if (task == null && !stored.isArchived(id)) {
         return Optional.empty();

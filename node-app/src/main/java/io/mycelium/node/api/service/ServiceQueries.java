@@ -59,9 +59,9 @@ public record ServiceQueries(EntityClient asking) implements Listing {
     return find(asking, new ServiceName(name).value()).map(ServiceQueries::shown);
   }
 
-  /** Whether the task's id names an existing service. */
-  public static boolean owns(EntityClient asking, TaskId task) {
-    return ServiceName.ofTask(task).flatMap(name -> find(asking, name.value())).isPresent();
+  /** Whether a service exists. */
+  public static boolean exists(EntityClient asking, String name) {
+    return find(asking, name).isPresent();
   }
 
   static Optional<ServiceReply.Description> find(EntityClient asking, String name) {
@@ -111,7 +111,7 @@ public record ServiceQueries(EntityClient asking) implements Listing {
           each.stage() == Replica.Stage.STOPPING
               ? ListedReplicaFacts.STOPPED
               : JsonFields.spelled(each.stage());
-      replicas.put(ServiceName.numberOf(each.task()), listed(each, state, null));
+      replicas.put(each.number(), listed(each, state, null));
     }
     for (Replica.Stopped each :
         Objects.requireNonNullElse(service.stopped(), List.<Replica.Stopped>of())) {
@@ -123,7 +123,7 @@ public record ServiceQueries(EntityClient asking) implements Listing {
               .map(line -> Instant.ofEpochMilli(line.changedMs()))
               .orElse(null);
       String state = each.failed() ? ListedReplicaFacts.FAILED : ListedReplicaFacts.STOPPED;
-      replicas.put(ServiceName.numberOf(task), listed(each.replica(), state, ended));
+      replicas.put(each.replica().number(), listed(each.replica(), state, ended));
     }
     return List.copyOf(replicas.values());
   }

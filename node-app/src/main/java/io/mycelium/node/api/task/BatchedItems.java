@@ -1,5 +1,6 @@
 package io.mycelium.node.api.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.Batch;
 import io.mycelium.actors.job.BatchTasks;
 import io.mycelium.actors.job.JobActor;
@@ -36,13 +37,19 @@ public final class BatchedItems {
 
   /** The batch of the item with this id; empty unless it is an item of a job with batches. */
   public Optional<TaskId> batchOf(TaskId id) {
-    return planOf(id).flatMap(plan -> JobName.batchOf(id, plan));
+    return TaskOrigin.claimedBy(id.value(), TaskOrigin.Item.class)
+        .flatMap(item -> planOf(item).flatMap(plan -> JobName.batchOf(item, plan)));
+  }
+
+  private static int indexOf(TaskId item) {
+    return TaskOrigin.claimedBy(item.value(), TaskOrigin.Item.class).orElseThrow().first();
   }
 
   /** The plan of the job that a task's id names, if that job exists. */
-  Optional<JobPlan> planOf(TaskId id) {
-    return JobName.ofTask(id)
-        .flatMap(job -> asking.names(JobActor.KEY).first(job.value()))
+  Optional<JobPlan> planOf(TaskOrigin.OfJob id) {
+    return asking
+        .names(JobActor.KEY)
+        .first(id.job())
         .map(first -> ((JobEvent.Submitted) JobActor.EVENTS.decode(first.payload())).plan());
   }
 
@@ -53,9 +60,7 @@ public final class BatchedItems {
         .flatMap(
             batch ->
                 BatchTasks.gone(batch, id)
-                    .or(
-                        () ->
-                            Optional.ofNullable(BatchTasks.items(batch).get(JobName.itemOf(id)))));
+                    .or(() -> Optional.ofNullable(BatchTasks.items(batch).get(indexOf(id)))));
   }
 
   /** An item if it has succeeded in its batch. Each batch is asked once. */
@@ -92,7 +97,7 @@ public final class BatchedItems {
 
   /** A page of an item's log, from the pages of its batch. */
   public static FeedPage log(TaskId id, LogQuery query, Function<LogQuery, FeedPage> batch) {
-    String prefix = Batch.logPrefix(JobName.itemOf(id) + 1);
+    String prefix = Batch.logPrefix(indexOf(id) + 1);
     long tail = query.after() > 0 ? -1 : Objects.requireNonNullElse(query.tail(), -1L);
     Deque<Resource> lines = new ArrayDeque<>();
     for (long after = query.after(); ; ) {

@@ -1,9 +1,9 @@
 package io.mycelium.node.api.task;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.entity.EntityClient;
@@ -36,9 +36,9 @@ public record StoredTasks(JournalReader journal) {
   /** The latest task with a key, or else the id of the first. */
   public TaskId latest(Digest key) {
     for (int number = 1; ; number++) {
-      TaskId next = StepId.of(key, number + 1);
+      TaskId next = TaskOrigin.Step.idOf(key, number + 1);
       if (find(next).isEmpty() && !isArchived(next)) {
-        return StepId.of(key, number);
+        return TaskOrigin.Step.idOf(key, number);
       }
     }
   }

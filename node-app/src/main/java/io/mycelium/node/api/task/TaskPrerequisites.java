@@ -1,6 +1,7 @@
 package io.mycelium.node.api.task;
 
 import io.mycelium.actors.event.Feature;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -8,12 +9,10 @@ import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.PredecessorDecisions;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -24,6 +23,7 @@ import io.mycelium.node.api.entity.EntityClient;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -61,24 +61,30 @@ public record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
     return refusalOfInputs(task, work, true);
   }
 
-  /** Refuses an id that a schedule or a job would take for its own task. */
-  public Optional<Outcome> refusalOfId(TaskId task) {
-    return ScheduleName.ofRun(task.value())
-        .filter(name -> asking.names(ScheduleActor.KEY).has(name.value()))
-        .map(name -> "the runs of schedule " + name)
-        .or(() -> Optional.of("work that is reused").filter(_ -> StepId.isOne(task)))
-        .or(
-            () ->
-                new BatchedItems(asking)
-                    .planOf(task)
-                    .filter(plan -> JobName.isReserved(task, plan))
-                    .flatMap(_ -> JobName.ofTask(task))
-                    .map(name -> "the items of job " + name))
-        .flatMap(
-            owner ->
-                refused(
-                    Outcome.Reason.CONFLICT,
-                    "task id '%s' is reserved for %s; choose another id".formatted(task, owner)));
+  /** Refuses an id that other work would take for its own task. */
+  public Optional<Outcome> refusalOfId(
+      TaskId task, Function<TaskOrigin, Optional<String>> endlessOwner) {
+    Optional<String> reservedFor =
+        switch (TaskOrigin.claimedBy(task)) {
+          case TaskOrigin.Direct _ -> Optional.empty();
+          case TaskOrigin.Step _ -> Optional.of("work that is reused");
+          case TaskOrigin.ScheduledRun run ->
+              asking
+                  .names(ScheduleActor.KEY)
+                  .first(run.schedule())
+                  .map(_ -> "the runs of schedule " + run.schedule());
+          case TaskOrigin.OfJob id ->
+              new BatchedItems(asking)
+                  .planOf(id)
+                  .filter(plan -> JobName.isReserved(id, plan))
+                  .map(_ -> "the items of job " + id.job());
+          case TaskOrigin.Endless id -> endlessOwner.apply(id).map("the tasks of a "::concat);
+        };
+    return reservedFor.flatMap(
+        owner ->
+            refused(
+                Outcome.Reason.CONFLICT,
+                "task id '%s' is reserved for %s; choose another id".formatted(task, owner)));
   }
 
   /** Refuses work that is bound to a node which has never started. */

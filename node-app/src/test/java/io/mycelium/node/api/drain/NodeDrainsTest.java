@@ -3,6 +3,8 @@ package io.mycelium.node.api.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -50,6 +52,16 @@ final class NodeDrainsTest {
     assertThat(fleet.done).containsExactly("drained true", "drain");
     assertThat(work.state()).isEqualTo("done");
     assertThat(work.notes()).singleElement().asString().endsWith("last copy of volume a");
+  }
+
+  @Test
+  void move_takesATaskWhoseIdOnlyLooksLikeAResidents() {
+    fleet.submittedBy = "submit";
+    fleet.run("resident.store.1");
+
+    var _ = finish(drains, new DrainOrder(NODE, true, "1", true, Duration.ofSeconds(2), false));
+
+    assertThat(fleet.done).contains("restart resident.store.1");
   }
 
   @Test
@@ -177,6 +189,7 @@ final class NodeDrainsTest {
     final Map<String, Resource> tasks = new ConcurrentHashMap<>();
     volatile String migration = "succeeded";
     volatile String last = "";
+    volatile String submittedBy = TaskOrigin.Endless.COMMAND;
     volatile DrainedFleet.Pods pods = DrainedFleet.Pods.NONE;
     volatile Duration skipped = Duration.ZERO;
     private volatile boolean drained;
@@ -209,6 +222,11 @@ final class NodeDrainsTest {
     @Override
     public DrainedFleet.Pods evictPods(NodeId node) {
       return pods;
+    }
+
+    @Override
+    public TaskOrigin originOf(TaskId task) {
+      return TaskOrigin.of(task, Cause.of("ann", submittedBy));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.ItemPageCommand;
@@ -15,7 +16,6 @@ import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.proof.H2Log;
@@ -111,7 +111,7 @@ final class SealedPlansTest {
     log.write("Job|books", JobActor.EVENTS, List.of(new JobEvent.Submitted(plan, ADA, log.now())));
     List<String> steps =
         plain.items().stream()
-            .map(item -> StepId.of(plan.keyOf(item.task(template)), 1).value())
+            .map(item -> TaskOrigin.Step.idOf(plan.keyOf(item.task(template)), 1).value())
             .toList();
     steps.forEach(log::run);
     keys.destroyItems(List.of(plan.keys() + " 0"), 1, 2);

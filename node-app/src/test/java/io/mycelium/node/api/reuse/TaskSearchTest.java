@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -83,13 +83,16 @@ final class TaskSearchTest {
   }
 
   private static TaskId start(SignedLog log, int number) {
-    TaskId task = StepId.of(KEY, number);
+    TaskId task = TaskOrigin.Step.idOf(KEY, number);
     NodeId node = new NodeId("a".repeat(64));
     write(
         log,
         task,
         new TaskEvent.Submitted(
-            task, BODY, KEY, new Cause(JOB.who().name(), StepId.COMMAND, null, JOB.trace())),
+            task,
+            BODY,
+            KEY,
+            new Cause(JOB.who().name(), TaskOrigin.Step.COMMAND, null, JOB.trace())),
         new TaskEvent.Placed(1, node, 1, List.of()),
         new TaskEvent.Running(1, List.of(new Lease(task, 1, node, COUNT, VERSION, 1, 1, 1))));
     return task;
