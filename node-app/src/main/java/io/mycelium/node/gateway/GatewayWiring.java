@@ -207,13 +207,10 @@ public final class GatewayWiring implements MemberChannels.Workers {
             new FleetCommand.WorkerGone(worker, incarnation));
   }
 
-  /** A member of version 0.1 grants no leases, and would never answer. */
   private Set<ClusterMember> gateways() {
     Set<ClusterMember> members = new HashSet<>();
     for (Member member : Cluster.get(context.system()).state().getMembers()) {
-      if (!member.appVersion().version().startsWith("0.1.")) {
-        ClusterMembership.processOf(member).ifPresent(members::add);
-      }
+      ClusterMembership.processOf(member).ifPresent(members::add);
     }
     return members;
   }
