@@ -1,5 +1,7 @@
 package io.mycelium.node.api.task;
 
+import io.mycelium.actors.event.Feature;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -7,36 +9,26 @@ import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.PredecessorDecisions;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.Version;
 import io.mycelium.audit.option.TaskOption;
 import io.mycelium.audit.option.TaskOptionTable;
-import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.node.api.entity.EntityClient;
-import io.mycelium.node.api.entity.RecentPass;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that the fleet has what new work refers to: its options, files and predecessors. */
-public record TaskPrerequisites(
-    EntityClient asking, InputFiles inputs, ConcurrentMap<Version, RecentPass> versions) {
-  public TaskPrerequisites(EntityClient asking, InputFiles inputs) {
-    this(asking, inputs, new ConcurrentHashMap<>());
-  }
+public record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
 
   /** Why the work can't be accepted; empty if it can. Blocks, and renews its files' retention. */
   public Optional<Outcome> refusal(TaskId task, Work work) {
@@ -47,21 +39,20 @@ public record TaskPrerequisites(
   private Optional<Outcome> refusalOfOptions(Work work) {
     List<TaskOption<?>> set =
         TaskOptionTable.all().stream().filter(option -> option.text(work).isPresent()).toList();
-    Version since =
+    Feature newest =
         set.stream()
-            .map(TaskOption::since)
-            .max(Comparator.naturalOrder())
-            .orElse(VersionGate.FIRST);
+            .map(TaskOption::feature)
+            .max(Comparator.comparing(Feature::since))
+            .orElse(Feature.BASICS);
     String names =
         set.stream()
-            .filter(option -> option.since().equals(since))
+            .filter(option -> option.feature().since().equals(newest.since()))
             .map(TaskOption::name)
             .sorted()
             .collect(Collectors.joining(" and "));
-    // The gate asks the entity of every node.
-    return versions
-        .computeIfAbsent(since, _ -> new RecentPass(System::nanoTime))
-        .refusal(() -> inputs.gate().refusal("a task with the option " + names, since))
+    return inputs
+        .gate()
+        .refusal("a task with the option " + names, newest)
         .map(Outcome.class::cast);
   }
 
@@ -70,24 +61,30 @@ public record TaskPrerequisites(
     return refusalOfInputs(task, work, true);
   }
 
-  /** Refuses an id that a schedule or a job would take for its own task. */
-  public Optional<Outcome> refusalOfId(TaskId task) {
-    return ScheduleName.ofRun(task.value())
-        .filter(name -> asking.names(ScheduleActor.KEY).has(name.value()))
-        .map(name -> "the runs of schedule " + name)
-        .or(() -> Optional.of("work that is reused").filter(_ -> StepId.isOne(task)))
-        .or(
-            () ->
-                new BatchedItems(asking)
-                    .planOf(task)
-                    .filter(plan -> JobName.isReserved(task, plan))
-                    .flatMap(_ -> JobName.ofTask(task))
-                    .map(name -> "the items of job " + name))
-        .flatMap(
-            owner ->
-                refused(
-                    Outcome.Reason.CONFLICT,
-                    "task id '%s' is reserved for %s; choose another id".formatted(task, owner)));
+  /** Refuses an id that other work would take for its own task. */
+  public Optional<Outcome> refusalOfId(
+      TaskId task, Function<TaskOrigin, Optional<String>> endlessOwner) {
+    Optional<String> reservedFor =
+        switch (TaskOrigin.claimedBy(task)) {
+          case TaskOrigin.Direct _ -> Optional.empty();
+          case TaskOrigin.Step _ -> Optional.of("work that is reused");
+          case TaskOrigin.ScheduledRun run ->
+              asking
+                  .names(ScheduleActor.KEY)
+                  .first(run.schedule())
+                  .map(_ -> "the runs of schedule " + run.schedule());
+          case TaskOrigin.OfJob id ->
+              new BatchedItems(asking)
+                  .planOf(id)
+                  .filter(plan -> JobName.isReserved(id, plan))
+                  .map(_ -> "the items of job " + id.job());
+          case TaskOrigin.Endless id -> endlessOwner.apply(id).map("the tasks of a "::concat);
+        };
+    return reservedFor.flatMap(
+        owner ->
+            refused(
+                Outcome.Reason.CONFLICT,
+                "task id '%s' is reserved for %s; choose another id".formatted(task, owner)));
   }
 
   /** Refuses work that is bound to a node which has never started. */
