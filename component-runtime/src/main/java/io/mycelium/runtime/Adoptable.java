@@ -28,9 +28,9 @@ public interface Adoptable {
   boolean resumes();
 
   /** The port of a program that {@link #resumes}, which the node has reserved; otherwise 0. */
-int port();
+  int port();
 
-/** How many lines the attempt's log has got, also from earlier JVMs. */
+  /** How many lines the attempt's log has got, also from earlier JVMs. */
   long loggedLines();
 
   /** A later JVM can adopt the attempt from now on, by this token. */

@@ -133,9 +133,11 @@ public record TaskInvocation(
   }
 
   /** Whether an earlier JVM has started its program. */
-public boolean resumes() { return listener.adoptable().filter(Adoptable::resumes).isPresent(); }
+  public boolean resumes() {
+    return listener.adoptable().filter(Adoptable::resumes).isPresent();
+  }
 
-/** A copy with a port. */
+  /** A copy with a port. */
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,

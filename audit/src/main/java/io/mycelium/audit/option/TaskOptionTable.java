@@ -174,7 +174,7 @@ public final class TaskOptionTable {
   static final TaskOption<Duration> LOST_AFTER =
       option(
               "lost-after",
-              "0.4.0",
+              Feature.ADOPTION,
               new PeriodWithin(Duration.ZERO, LostAfter.MAX),
               work -> work.options().lostAfter())
           .withFlag("--lost-after", "DURATION")

@@ -1,10 +1,10 @@
 package io.mycelium.cli.fleet;
 
-import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.machine.warden.FleetProcesses;
 import io.mycelium.machine.warden.HandoverReport;
 import io.mycelium.machine.warden.OrphanNodes;
@@ -82,7 +82,8 @@ public final class DownCommand extends FleetCommand {
         FleetProcesses.of(fleet.data()).stream()
             .filter(it -> orphans.nodes().stream().noneMatch(node -> node.pid() == it.pid()))
             .toList();
-    if (orphans.nodes().isEmpty() && unlisted.isEmpty() && endPrograms() == 0) { throw new RefusedException("no fleet runs in " + fleet.data());
+    if (orphans.nodes().isEmpty() && unlisted.isEmpty() && endPrograms() == 0) {
+      throw new RefusedException("no fleet runs in " + fleet.data());
     }
     if (!unlisted.isEmpty()) {
       err()
@@ -91,13 +92,15 @@ public final class DownCommand extends FleetCommand {
       FleetProcesses.end(unlisted);
     }
     if (!orphans.nodes().isEmpty()) {
-      end(orphans); }
-var _ = endPrograms(); }
+      end(orphans);
+    }
+    var _ = endPrograms();
+  }
 
-/** Kills the programs that have outlived their nodes, and returns their number. */
-private int endPrograms() {
-return LocalPrograms.nodeFolders(fleet.data()).stream().mapToInt(LeaseWatch::endPrograms).sum();
-}
+  /** Kills the programs that have outlived their nodes, and returns their number. */
+  private int endPrograms() {
+    return LocalPrograms.nodeFolders(fleet.data()).stream().mapToInt(LeaseWatch::endPrograms).sum();
+  }
 
   private void end(OrphanNodes orphans) {
     note(

@@ -161,7 +161,7 @@ public final class StatusCommand extends FleetCommand {
           "this machine has the embedded journal, so it is a single point of failure: while it is down, workers run no tasks; 'mycelium journal migrate --to ADDRESS' allows further members");
     }
     LocalPrograms.waitingIn(fleet.data()).forEach(status::note);
-Optional<WardenState> state =
+    Optional<WardenState> state =
         WardenState.read(fleet.data())
             .filter(
                 known ->

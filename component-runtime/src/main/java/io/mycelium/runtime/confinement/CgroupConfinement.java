@@ -142,9 +142,12 @@ public final class CgroupConfinement implements Confinement {
     return held;
   }
 
-  @Override public Held find(String name) { return new Group(group.child(PREFIX + name)); }
+  @Override
+  public Held find(String name) {
+    return new Group(group.child(PREFIX + name));
+  }
 
-@Override
+  @Override
   public Confinement within(String name, Limits together) {
     return new CgroupConfinement(group.child(PREFIX + name), controllers, new Part(this, together));
   }

@@ -49,8 +49,10 @@ public interface Confinement {
    */
   Held hold(String name, long pid, Limits limits);
 
-/** The group that an earlier JVM of the node has made with {@link #hold}; it may be gone. */
-default Held find(String name) { return none("").hold(name, 0, new Limits(0, 0)); }
+  /** The group that an earlier JVM of the node has made with {@link #hold}; it may be gone. */
+  default Held find(String name) {
+    return none("").hold(name, 0, new Limits(0, 0));
+  }
 
   /**
    * A nested confinement, whose groups share these limits.

@@ -1,6 +1,5 @@
 package io.mycelium.runtime.confinement;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.mycelium.api.ComponentId;
@@ -11,6 +10,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,25 +75,29 @@ public record LeaseFiles(Path folder) {
   }
 
   /**
- * Stores the lease of a JVM for the supervisors of its programs, in {@link Uptime}.
- *
- * @param left the time until the lease ends
- * @param silence the time since the node's last contact with the fleet
- */
-public void writeForSupervisors(long pid, Duration left, Duration silence) throws IOException {
-  long now = Uptime.now();
-  String times = (now + Uptime.ticks(left)) + " " + (now - Uptime.ticks(silence));
-  try (RandomAccessFile file = new RandomAccessFile(ofSupervisors(pid).toFile(), "rw")) {
-    file.write((times + " " + times + "\n").getBytes(US_ASCII));
+   * Stores the lease of a JVM for the supervisors of its programs, in {@link Uptime}.
+   *
+   * @param left the time until the lease ends
+   * @param silence the time since the node's last contact with the fleet
+   */
+  public void writeForSupervisors(long pid, Duration left, Duration silence) throws IOException {
+    long now = Uptime.now();
+    String times = (now + Uptime.ticks(left)) + " " + (now - Uptime.ticks(silence));
+    try (RandomAccessFile file = new RandomAccessFile(ofSupervisors(pid).toFile(), "rw")) {
+      file.write((times + " " + times + "\n").getBytes(US_ASCII));
+    }
   }
-}
 
-/** Whether supervisors can read a lease of this JVM. */
-public boolean servesSupervisors(long pid) { return ofSupervisors(pid).toFile().length() > 0; }
+  /** Whether supervisors can read a lease of this JVM. */
+  public boolean servesSupervisors(long pid) {
+    return ofSupervisors(pid).toFile().length() > 0;
+  }
 
-private Path ofSupervisors(long pid) { return folder.resolve(pid + ".uptime"); }
+  private Path ofSupervisors(long pid) {
+    return folder.resolve(pid + ".uptime");
+  }
 
-/** The leases that can be read now. */
+  /** The leases that can be read now. */
   public List<NodeLease> read() {
     List<NodeLease> leases = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
@@ -138,7 +142,7 @@ private Path ofSupervisors(long pid) { return folder.resolve(pid + ".uptime"); }
   /** Removes the lease of a JVM of which nothing is left. */
   public void delete(NodeLease lease) throws IOException {
     Files.deleteIfExists(ofSupervisors(lease.pid()));
-Files.deleteIfExists(file(lease));
+    Files.deleteIfExists(file(lease));
   }
 
   private Path file(NodeLease lease) {

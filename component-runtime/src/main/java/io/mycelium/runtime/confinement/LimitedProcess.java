@@ -1,12 +1,12 @@
 package io.mycelium.runtime.confinement;
 
-import java.util.function.UnaryOperator;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * A process that was put under its limits before it ran any code of its own.
@@ -24,9 +24,9 @@ public record LimitedProcess(Process process, Confinement.Held held) {
   private static final long BESIDE_BYTES = 64L << 20;
 
   /**
-   * Sets the limits. If the machine runs out of memory, the kernel kills a
-   * program before the node. No resource limit bounds memory, since those count reservations. The
-   * command is in the arguments and is never parsed.
+   * Sets the limits. If the machine runs out of memory, the kernel kills a program before the node.
+   * No resource limit bounds memory, since those count reservations. The command is in the
+   * arguments and is never parsed.
    */
   private static final String SCRIPT =
       "{ ulimit -n \"$0\"; echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null;"
@@ -56,11 +56,15 @@ public record LimitedProcess(Process process, Confinement.Held held) {
   }
 
   /**
- * The same, but the command waits for {@link #begin}.
- *
- * @param around gets the shell commands that become the process, and returns those to run
- */
-public static LimitedProcess paused(ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold, UnaryOperator<String> around)
+   * The same, but the command waits for {@link #begin}.
+   *
+   * @param around gets the shell commands that become the process, and returns those to run
+   */
+  public static LimitedProcess paused(
+      ProcessBuilder builder,
+      Inherited inherited,
+      LongFunction<Confinement.Held> hold,
+      UnaryOperator<String> around)
       throws IOException {
     List<String> command =
         new ArrayList<>(

@@ -2,6 +2,7 @@ package io.mycelium.runtime.confinement;
 
 import java.nio.file.Path;
 import java.time.Duration;
+
 /** The time since the machine's boot: the only steady clock that a shell can read. */
 public final class Uptime {
   /** The unit of the clock. */
@@ -11,9 +12,12 @@ public final class Uptime {
 
   /** The ticks since the boot; 0 on a system without {@code /proc}. */
   public static long now() {
-    return Long.parseLong("0" + ProcFile.read(Path.of("/proc/uptime")).split(" ", 2)[0].replace(".", ""));
+    return Long.parseLong(
+        "0" + ProcFile.read(Path.of("/proc/uptime")).split(" ", 2)[0].replace(".", ""));
   }
 
   /** A duration in whole ticks. */
-  public static long ticks(Duration time) { return time.toMillis() / TICK.toMillis(); }
+  public static long ticks(Duration time) {
+    return time.toMillis() / TICK.toMillis();
+  }
 }

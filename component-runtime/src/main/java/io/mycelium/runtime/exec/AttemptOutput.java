@@ -1,19 +1,15 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.supervisor.LineSplitter;
 import io.mycelium.runtime.supervisor.LogSpool;
-import java.nio.file.Path;
-import java.util.function.LongSupplier;
-import java.util.List;
-import io.mycelium.runtime.TaskInvocation;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -21,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a program's standard error into its log, and its standard output into a file or the log.
  */
 final class AttemptOutput {
-  
 
   /** The size of the largest file that the fleet stores. */
   private static final long MAX_STDOUT_BYTES = 10L << 30;
@@ -47,39 +43,52 @@ final class AttemptOutput {
     this.logsStdout = attempt.standing() && !attempt.isCheck();
     this.maxBytes = Math.min(maxBytes, MAX_STDOUT_BYTES);
     this.log = attempt.listener()::log;
-    }
+  }
 
-/**
- * Starts to read the pipes.
- *
- * @param threads platform threads, because a read of a pipe would block a carrier
- */
-void read(Process process, Executor threads) {
-Consumer<InputStream> printed = logsStdout ? from -> readLog(from, lastPrinted) : this::readResult;
-done = CompletableFuture.allOf(read(process.getInputStream(), printed, threads), read(process.getErrorStream(), from -> readLog(from, lastError), threads));
-}
+  /**
+   * Starts to read the pipes.
+   *
+   * @param threads platform threads, because a read of a pipe would block a carrier
+   */
+  void read(Process process, Executor threads) {
+    Consumer<InputStream> printed =
+        logsStdout ? from -> readLog(from, lastPrinted) : this::readResult;
+    done =
+        CompletableFuture.allOf(
+            read(process.getInputStream(), printed, threads),
+            read(process.getErrorStream(), from -> readLog(from, lastError), threads));
+  }
 
-/** Opens the files into which a supervisor copies the pipes instead. */
-List<LogSpool> spools(LongSupplier loggedLines) throws IOException {
-Path folder = stdout.attemptFolder();
-return List.of(LogSpool.open(folder, LogSpool.STDOUT, loggedLines, line -> log(line, lastPrinted)), LogSpool.open(folder, LogSpool.STDERR, loggedLines, line -> log(line, lastError)));
-}
+  /** Opens the files into which a supervisor copies the pipes instead. */
+  List<LogSpool> spools(LongSupplier loggedLines) throws IOException {
+    Path folder = stdout.attemptFolder();
+    return List.of(
+        LogSpool.open(folder, LogSpool.STDOUT, loggedLines, line -> log(line, lastPrinted)),
+        LogSpool.open(folder, LogSpool.STDERR, loggedLines, line -> log(line, lastError)));
+  }
 
-/** The limit of the standard output's file; 0 if that output is logged. */
-long maxStdoutBytes() { return logsStdout ? 0 : maxBytes; }
+  /** The limit of the standard output's file; 0 if that output is logged. */
+  long maxStdoutBytes() {
+    return logsStdout ? 0 : maxBytes;
+  }
 
-/** The failure of a program whose supervisor could not write all output. */
-AttemptException unstored() {
-return stdout.sizeBytes() >= maxBytes ? tooLarge() : unstored("a write has failed");
-}
+  /** The failure of a program whose supervisor could not write all output. */
+  AttemptException unstored() {
+    return stdout.sizeBytes() >= maxBytes ? tooLarge() : unstored("a write has failed");
+  }
 
-static AttemptException unstored(@Nullable String why) {
-return new AttemptException(AttemptLimits.DISK, "the standard output can't be stored (%s): free disk space on the node".formatted(why));
-}
+  static AttemptException unstored(@Nullable String why) {
+    return new AttemptException(
+        AttemptLimits.DISK,
+        "the standard output can't be stored (%s): free disk space on the node".formatted(why));
+  }
 
-private AttemptException tooLarge() {
-return new AttemptException(AttemptLimits.DISK, "the standard output exceeds %s: write less, or use files in $MYCELIUM_OUTPUTS".formatted(ProgramSettings.mebibytes(maxBytes)));
-}
+  private AttemptException tooLarge() {
+    return new AttemptException(
+        AttemptLimits.DISK,
+        "the standard output exceeds %s: write less, or use files in $MYCELIUM_OUTPUTS"
+            .formatted(ProgramSettings.mebibytes(maxBytes)));
+  }
 
   private static CompletableFuture<Void> read(
       InputStream pipe, Consumer<InputStream> reader, Executor threads) {
@@ -119,18 +128,20 @@ return new AttemptException(AttemptLimits.DISK, "the standard output exceeds %s:
 
   private void readLog(InputStream from, AtomicReference<String> last) {
     LineSplitter lines = new LineSplitter(line -> log(line, last));
-byte[] buffer = new byte[8 << 10];
-try (from) {
-for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) { lines.add(buffer, count); }
-lines.finish();
-} catch (IOException e) {
-lines.finish();
-log("(the rest of the output can't be read: %s)".formatted(e.getMessage()), last);
-}
-}
+    byte[] buffer = new byte[8 << 10];
+    try (from) {
+      for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
+        lines.add(buffer, count);
+      }
+      lines.finish();
+    } catch (IOException e) {
+      lines.finish();
+      log("(the rest of the output can't be read: %s)".formatted(e.getMessage()), last);
+    }
+  }
 
-private void log(String line, AtomicReference<String> last) {
-String text = TerminalLine.shown(line);
+  private void log(String line, AtomicReference<String> last) {
+    String text = TerminalLine.shown(line);
     if (!text.isBlank()) {
       last.set(text);
     }

@@ -1,9 +1,5 @@
 package io.mycelium.runtime.exec;
 
-import java.util.stream.Collectors;
-import io.mycelium.runtime.supervisor.Supervisor;
-import io.mycelium.runtime.supervisor.AttemptRecord;
-import java.util.function.UnaryOperator;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.bundle.FieldVariables;
 import io.mycelium.distribution.bundle.Image;
@@ -15,6 +11,8 @@ import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.confinement.ProcessUsage;
+import io.mycelium.runtime.supervisor.AttemptRecord;
+import io.mycelium.runtime.supervisor.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** The child process of an attempt with all its descendants. */
 final class AttemptProcess {
@@ -52,7 +52,7 @@ final class AttemptProcess {
 
   private final ProgramSlot.Parts slot;
   private final ProgramProcess process;
-private final Confinement.Held held;
+  private final Confinement.Held held;
   private final ProcessTree tree;
   private final Linger linger;
   private final AttemptRecord.Marks marks;
@@ -84,38 +84,61 @@ private final Confinement.Held held;
     }
   }
 
-  private AttemptProcess(ProgramSlot.Parts slot, ProgramProcess process, Confinement.Held held, Linger linger, AttemptRecord.Marks marks) {
-this.slot = slot; this.process = process; this.held = held; this.tree = ProcessTree.of(marks.mark()); this.linger = linger; this.marks = marks; }
+  private AttemptProcess(
+      ProgramSlot.Parts slot,
+      ProgramProcess process,
+      Confinement.Held held,
+      Linger linger,
+      AttemptRecord.Marks marks) {
+    this.slot = slot;
+    this.process = process;
+    this.held = held;
+    this.tree = ProcessTree.of(marks.mark());
+    this.linger = linger;
+    this.marks = marks;
+  }
 
-/** The program that an earlier JVM has started, as it was found. */
-static AttemptProcess adopt(ProgramSlot.Parts slot, TaskInvocation attempt, Supervision supervision) {
-AttemptRecord.Marks marks = supervision.folder().orElseThrow().record().marks();
-return new AttemptProcess(slot, new SupervisedProcess(supervision, marks, null), slot.node().confinement().find(marks.group()), linger(slot, attempt), marks);
-}
+  /** The program that an earlier JVM has started, as it was found. */
+  static AttemptProcess adopt(
+      ProgramSlot.Parts slot, TaskInvocation attempt, Supervision supervision) {
+    AttemptRecord.Marks marks = supervision.folder().orElseThrow().record().marks();
+    return new AttemptProcess(
+        slot,
+        new SupervisedProcess(supervision, marks, null),
+        slot.node().confinement().find(marks.group()),
+        linger(slot, attempt),
+        marks);
+  }
 
-/**
- * How a process is started.
- *
- * @param input the file that is its standard input
- * @param supervision empty if it ends with this JVM
- */
-record Launch(Line line, Path input, Optional<Supervision> supervision) {}
+  /**
+   * How a process is started.
+   *
+   * @param input the file that is its standard input
+   * @param supervision empty if it ends with this JVM
+   */
+  record Launch(Line line, Path input, Optional<Supervision> supervision) {}
 
   /** Starts it paused. The calling thread must live until {@link #end} has returned. */
   static AttemptProcess start(
-      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Optional<Supervision> supervision) throws AttemptException, IOException {
+      ProgramSlot.Parts slot,
+      TaskInvocation attempt,
+      ProgramFolders folders,
+      Optional<Supervision> supervision)
+      throws AttemptException, IOException {
     Path input =
         attempt.input().length == 0
             ? Path.of("/dev/null")
             : Files.write(attempt.folders().root().resolve("stdin"), attempt.input());
-    return start(slot, attempt, folders, new Launch(line(slot, attempt, folders), input, supervision));
+    return start(
+        slot, attempt, folders, new Launch(line(slot, attempt, folders), input, supervision));
   }
 
   /** The same with another command and input. */
   static AttemptProcess start(
-      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Launch launch) throws AttemptException, IOException {
-Line line = launch.line();
-Supervision supervision = launch.supervision().orElse(null);
+      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders, Launch launch)
+      throws AttemptException, IOException {
+    Line line = launch.line();
+    Supervision supervision = launch.supervision().orElse(null);
     line.logWarnings(attempt);
     String node = slot.node().owner();
     long number = NUMBERS.incrementAndGet();
@@ -124,11 +147,14 @@ Supervision supervision = launch.supervision().orElse(null);
     ProcessBuilder builder = new ProcessBuilder().directory(slot.files().toFile());
     Sandbox.Command command = command(slot, attempt, folders, line, builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
-    if (supervision != null) { builder.environment().put(Supervisor.FOLDER, attempt.folders().root().toString()); }
-ProcessLimits limits = slot.node().processes();
-// The margin lets a measurement see the excess, and report it.
-int pids = limits.pids() + limits.pids() / 8 + (supervision == null ? 0 : Supervisor.MAX_PROCESSES);
-String group = node + "-attempt-" + PID + "-" + number;
+    if (supervision != null) {
+      builder.environment().put(Supervisor.FOLDER, attempt.folders().root().toString());
+    }
+    ProcessLimits limits = slot.node().processes();
+    // The margin lets a measurement see the excess, and report it.
+    int pids =
+        limits.pids() + limits.pids() / 8 + (supervision == null ? 0 : Supervisor.MAX_PROCESSES);
+    String group = node + "-attempt-" + PID + "-" + number;
     long ceilingBytes = LimitedProcess.ceilingBytes(slot.memoryBytes());
     Confinement confinement = slot.node().confinement();
     // A sandbox ends its own processes, and a move into a control group takes milliseconds.
@@ -143,9 +169,18 @@ String group = node + "-attempt-" + PID + "-" + number;
               // The program has not begun, so it has not redirected its standard output.
               stdout.set(Leftover.target(pid, "1"));
               return used.hold(group, pid, new Confinement.Limits(ceilingBytes, pids));
-}, supervision == null ? UnaryOperator.identity() : Supervisor::around);
-AttemptRecord.Marks marks = new AttemptRecord.Marks(mark, group, Objects.requireNonNull(stdout.get()));
-return new AttemptProcess(slot, supervision == null ? new ProgramProcess.Child(slot, limited) : new SupervisedProcess(supervision, marks, limited.process()), limited.held(), linger(slot, attempt), marks);
+            },
+            supervision == null ? UnaryOperator.identity() : Supervisor::around);
+    AttemptRecord.Marks marks =
+        new AttemptRecord.Marks(mark, group, Objects.requireNonNull(stdout.get()));
+    return new AttemptProcess(
+        slot,
+        supervision == null
+            ? new ProgramProcess.Child(slot, limited)
+            : new SupervisedProcess(supervision, marks, limited.process()),
+        limited.held(),
+        linger(slot, attempt),
+        marks);
   }
 
   /** The program's command line for an attempt. */
@@ -230,14 +265,26 @@ return new AttemptProcess(slot, supervision == null ? new ProgramProcess.Child(s
 
   /**
    * Waits at most this long, and returns the roots of the trees of processes that the attempt still
-   * waits for: the program's, or those that are left after its success. Empty once it waits for none.
+   * waits for: the program's, or those that are left after its success. Empty once it waits for
+   * none.
    */
-  Optional<List<ProcessHandle>> awaited(Duration time) throws AttemptException, InterruptedException {
-if (!process.awaitExit(time)) { return Optional.of(process.handle().stream().toList()); }
-if (slot.sandbox() != null || !hasSucceeded() || tree.living(Optional.empty()).isEmpty()) { return Optional.empty(); }
+  Optional<List<ProcessHandle>> awaited(Duration time)
+      throws AttemptException, InterruptedException {
+    if (!process.awaitExit(time)) {
+      return Optional.of(process.handle().stream().toList());
+    }
+    if (slot.sandbox() != null || !hasSucceeded() || tree.living(Optional.empty()).isEmpty()) {
+      return Optional.empty();
+    }
     Deadline.pauseUnlessInterrupted(time);
     Map<Long, ProcessHandle> left = tree.living(Optional.empty());
-    return Optional.of(left.values().stream().filter(each -> each.parent().filter(parent -> left.containsKey(parent.pid())).isEmpty()).toList()).filter(roots -> !roots.isEmpty());
+    return Optional.of(
+            left.values().stream()
+                .filter(
+                    each ->
+                        each.parent().filter(parent -> left.containsKey(parent.pid())).isEmpty())
+                .toList())
+        .filter(roots -> !roots.isEmpty());
   }
 
   /** Whether the program has succeeded, so that all processes that still run are leftovers. */
@@ -256,14 +303,19 @@ if (slot.sandbox() != null || !hasSucceeded() || tree.living(Optional.empty()).i
   List<Leftover> leftovers(Path outputs) {
     Path seen = slot.sandbox() == null ? outputs : ProgramFolders.SANDBOXED.outputs();
     // Bubblewrap and a supervisor have the attempt's mark too.
-Set<ProcessHandle> inside = init.stream().flatMap(ProcessHandle::descendants).collect(Collectors.toSet());
-return tree.living(init).values().stream().filter(each -> (slot.sandbox() == null || inside.contains(each)) && !Sandbox.awaitsOthers(each))
+    Set<ProcessHandle> inside =
+        init.stream().flatMap(ProcessHandle::descendants).collect(Collectors.toSet());
+    return tree.living(init).values().stream()
+        .filter(
+            each ->
+                (slot.sandbox() == null || inside.contains(each)) && !Sandbox.awaitsOthers(each))
         .flatMap(each -> Leftover.read(each.pid(), marks.stdout(), seen).stream())
         .toList();
   }
 
   /** Gives the other processes their limited time, as a sandbox has done by itself. */
-  void awaitOthers(TaskInvocation attempt, BooleanSupplier isCancelled) throws AttemptException, InterruptedException {
+  void awaitOthers(TaskInvocation attempt, BooleanSupplier isCancelled)
+      throws AttemptException, InterruptedException {
     if (slot.sandbox() != null || attempt.isCheck() || hasSucceeded()) {
       return;
     }
@@ -279,18 +331,26 @@ return tree.living(init).values().stream().filter(each -> (slot.sandbox() == nul
     }
   }
 
-  
-
   /** One command in this sandbox. Its end leaves the sandbox running unless it has to be killed. */
   AttemptProcess running(SandboxedCommand command) {
     return new AttemptProcess(
-        slot, new ProgramProcess.Child(slot, new LimitedProcess(command, held)), held, linger, marks);
+        slot,
+        new ProgramProcess.Child(slot, new LimitedProcess(command, held)),
+        held,
+        linger,
+        marks);
   }
 
-  ProgramProcess process() { return process; }
+  ProgramProcess process() {
+    return process;
+  }
 
-/** The process of a program without a supervisor. */
-Optional<Process> child() { return process instanceof ProgramProcess.Child child ? Optional.of(child.limited().process()) : Optional.empty(); }
+  /** The process of a program without a supervisor. */
+  Optional<Process> child() {
+    return process instanceof ProgramProcess.Child child
+        ? Optional.of(child.limited().process())
+        : Optional.empty();
+  }
 
   Confinement.Held held() {
     return held;
@@ -305,7 +365,10 @@ Optional<Process> child() { return process instanceof ProgramProcess.Child child
             ? List.copyOf(tree.living(root).values())
             : slot.isProcessOne()
                 ? root.stream().flatMap(ProcessHandle::descendants).toList()
-                : root.stream().flatMap(ProcessHandle::children).flatMap(ProcessHandle::descendants).toList();
+                : root.stream()
+                    .flatMap(ProcessHandle::children)
+                    .flatMap(ProcessHandle::descendants)
+                    .toList();
     // Parents first, so that a script does not run its next command when a child ends.
     own.stream()
         .sorted(Comparator.comparing(each -> !root.equals(Optional.of(each))))
@@ -316,7 +379,7 @@ Optional<Process> child() { return process instanceof ProgramProcess.Child child
   /** Kills the remaining processes, and returns the ids of the processes that outlast the limit. */
   List<Long> end() {
     try (Confinement.Held _ = child().orElse(null) instanceof SandboxedCommand ? null : held) {
-if (process.end()) {
+      if (process.end()) {
         return List.of();
       }
       held.kill();

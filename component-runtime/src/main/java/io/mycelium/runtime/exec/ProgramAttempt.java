@@ -1,6 +1,5 @@
 package io.mycelium.runtime.exec;
 
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FileTree;
@@ -11,6 +10,7 @@ import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.port.SecretPort;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,17 +33,18 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private static final Duration UNMEASURED = Duration.ofMillis(100);
 
   /** A process that a signal has ended has this status plus the signal's number. */
-static final int SIGNALS = 128;
+  static final int SIGNALS = 128;
+
   private static final int MAX_SIGNAL = 64;
   private static final int MAX_QUOTED_LENGTH = 300;
 
   private final ProgramSlot.Parts slot;
   private final TaskInvocation invocation;
   private final LongSupplier nanos;
-private final Optional<Supervision> supervision;
+  private final Optional<Supervision> supervision;
 
-/** Whether an earlier JVM has started the program; the node has reserved its room already. */
-private final boolean resumes;
+  /** Whether an earlier JVM has started the program; the node has reserved its room already. */
+  private final boolean resumes;
 
   private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
 
@@ -61,8 +62,8 @@ private final boolean resumes;
     this.slot = slot;
     this.invocation = invocation;
     this.nanos = slot.node().nanos();
-this.supervision = Supervision.of(slot, invocation);
-this.resumes = invocation.resumes();
+    this.supervision = Supervision.of(slot, invocation);
+    this.resumes = invocation.resumes();
   }
 
   /** Queues the attempt, which runs as soon as the node has room. */
@@ -101,28 +102,38 @@ this.resumes = invocation.resumes();
       result = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
-      if (!invocation.isCheck() && !resumes) { slot.queue().release(slot.memoryBytes());
+      if (!invocation.isCheck() && !resumes) {
+        slot.queue().release(slot.memoryBytes());
       }
       TaskOutcome end = killAtNanos == null ? result : new TaskOutcome.Cancelled();
-supervised().ifPresent(folder -> folder.store(end));
-outcome.complete(end); } }
+      supervised().ifPresent(folder -> folder.store(end));
+      outcome.complete(end);
+    }
+  }
 
-private Optional<SupervisedFolder> supervised() { return supervision.flatMap(Supervision::folder); }
+  private Optional<SupervisedFolder> supervised() {
+    return supervision.flatMap(Supervision::folder);
+  }
 
   private TaskOutcome execute() throws AttemptException, IOException, InterruptedException {
     String overQuota = slot.state().overQuota();
     if (resumes) {
-SupervisedFolder found = supervision.orElseThrow().find();
-if (found.hasOutcome()) { return found.outcome(); }
-hasSecrets = found.record().hasSecrets();
-} else if (overQuota != null) {
+      SupervisedFolder found = supervision.orElseThrow().find();
+      if (found.hasOutcome()) {
+        return found.outcome();
+      }
+      hasSecrets = found.record().hasSecrets();
+    } else if (overQuota != null) {
       throw new AttemptException(AttemptLimits.DISK, overQuota);
     }
     ProgramFolders folders =
         ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
     try (AttemptSettings _ = new AttemptSettings(slot.request().facilities(), folders.secrets())) {
-      if (resumes) { return supervise(AttemptProcess.adopt(slot, invocation, supervision.orElseThrow()), folders); }
-// Secrets come from the journal, whose outage must not fail a check.
+      if (resumes) {
+        return supervise(
+            AttemptProcess.adopt(slot, invocation, supervision.orElseThrow()), folders);
+      }
+      // Secrets come from the journal, whose outage must not fail a check.
       if (!invocation.isCheck()) {
         writeSecrets(folders.secrets());
       }
@@ -134,7 +145,7 @@ hasSecrets = found.record().hasSecrets();
           : supervise(AttemptProcess.start(slot, invocation, folders, supervision), folders);
     } catch (AttemptException e) {
       supervised().ifPresent(SupervisedFolder::dropExitStatus);
-// The output of a stopped program is incomplete, and may be the reason why the disk is full.
+      // The output of a stopped program is incomplete, and may be the reason why the disk is full.
       FileTree.delete(folders.outputs());
       Files.createDirectory(folders.outputs());
       throw e;
@@ -171,7 +182,7 @@ hasSecrets = found.record().hasSecrets();
         Optional<byte[]> value = secrets.read(name);
         if (value.isPresent()) {
           hasSecrets = true;
-supervision.ifPresent(Supervision::noteSecrets);
+          supervision.ifPresent(Supervision::noteSecrets);
           Files.write(folder.resolve(name), value.get());
         }
       }
@@ -196,7 +207,7 @@ supervision.ifPresent(Supervision::noteSecrets);
     boolean onlyHelpers;
     boolean mayBeIncomplete;
     try {
-      
+
       Path outputs = folders.outputs().toRealPath();
       child.process().begin(output);
       LeftoverWatch leftovers =
@@ -222,7 +233,7 @@ supervision.ifPresent(Supervision::noteSecrets);
           "a process of the program could not be ended: let it wait for the processes it starts");
     }
     child.process().requireWholeOutput(output);
-if (onlyHelpers) {
+    if (onlyHelpers) {
       invocation.listener().log(AttemptProcess.KILLED);
     }
     if (mayBeIncomplete) {
@@ -249,7 +260,8 @@ if (onlyHelpers) {
     long begun = nanos.getAsLong();
     boolean terminated = false;
     while (true) {
-      Optional<List<ProcessHandle>> running = child.awaited(checkInterval(nanos.getAsLong() - begun));
+      Optional<List<ProcessHandle>> running =
+          child.awaited(checkInterval(nanos.getAsLong() - begun));
       if (running.isEmpty()) {
         return false;
       }
@@ -323,7 +335,9 @@ if (onlyHelpers) {
 
   /** Cancels the attempt, with a grace period of at most this long. */
   void cancelWithin(Duration limit) {
-if (!outcome.isDone()) { supervision.ifPresent(Supervision::withdraw); }
+    if (!outcome.isDone()) {
+      supervision.ifPresent(Supervision::withdraw);
+    }
     long at =
         nanos.getAsLong() + Math.min(limit.toNanos(), slot.node().programs().stopGrace().toNanos());
     synchronized (this) {

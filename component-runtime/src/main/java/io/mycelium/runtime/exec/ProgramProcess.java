@@ -1,10 +1,13 @@
 package io.mycelium.runtime.exec;
 
-import java.util.Optional;
-import java.io.IOException;
 import io.mycelium.runtime.confinement.LimitedProcess;
+import java.io.IOException;
 import java.time.Duration;
-/** The outermost process of a program, or of its sandbox, with the way of its output to the node. */
+import java.util.Optional;
+
+/**
+ * The outermost process of a program, or of its sandbox, with the way of its output to the node.
+ */
 interface ProgramProcess {
 
   /** Lets the program run, or run on. */
@@ -30,20 +33,36 @@ interface ProgramProcess {
 
   /** A child that ends with this JVM, which reads its pipes. */
   record Child(ProgramSlot.Parts slot, LimitedProcess limited) implements ProgramProcess {
-    @Override public void begin(AttemptOutput output) throws IOException {
+    @Override
+    public void begin(AttemptOutput output) throws IOException {
       // The pipes need their readers first, or the exit would close them.
       output.read(limited.process(), slot.threads());
       limited.begin();
     }
 
-    @Override public boolean awaitExit(Duration time) throws InterruptedException { return limited.process().waitFor(time); }
+    @Override
+    public boolean awaitExit(Duration time) throws InterruptedException {
+      return limited.process().waitFor(time);
+    }
 
-    @Override public Optional<ProcessHandle> handle() { return Optional.of(limited.process()).filter(Process::isAlive).map(Process::toHandle); }
+    @Override
+    public Optional<ProcessHandle> handle() {
+      return Optional.of(limited.process()).filter(Process::isAlive).map(Process::toHandle);
+    }
 
-    @Override public boolean end() { return slot.sandbox() != null && !limited.process().isAlive(); }
+    @Override
+    public boolean end() {
+      return slot.sandbox() != null && !limited.process().isAlive();
+    }
 
-    @Override public int status() throws InterruptedException { return limited.process().waitFor(); }
+    @Override
+    public int status() throws InterruptedException {
+      return limited.process().waitFor();
+    }
 
-    @Override public boolean drain(AttemptOutput output, Duration limit) throws InterruptedException { return output.awaitEnd(limit); }
+    @Override
+    public boolean drain(AttemptOutput output, Duration limit) throws InterruptedException {
+      return output.awaitEnd(limit);
+    }
   }
 }

@@ -65,9 +65,12 @@ final class ProgramQueue {
   }
 
   /** Counts a program that exists already, until {@link #release}. */
-synchronized void reserve(long memoryBytes) { running++; reservedBytes += memoryBytes; }
+  synchronized void reserve(long memoryBytes) {
+    running++;
+    reservedBytes += memoryBytes;
+  }
 
-/** Removes an attempt; false if it has started. */
+  /** Removes an attempt; false if it has started. */
   synchronized boolean remove(Runnable attempt) {
     line.remove(attempt);
     return waiting.remove(attempt) != null;

@@ -27,13 +27,14 @@ public record ProgramSettings(
     Mode sandbox,
     String path,
     List<Path> visiblePaths,
-    List<HostOffer> offers, Duration maxPause) {
+    List<HostOffer> offers,
+    Duration maxPause) {
   /** Must end well before a task stops waiting for a cancelled attempt. */
   private static final Duration MAX_STOP_GRACE = Duration.ofSeconds(25);
 
   private static final Duration DEFAULT_MAX_PAUSE = Duration.ofHours(1);
-private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
-private static final long MIN_BYTES = 1L << 20;
+  private static final Duration LONGEST_PAUSE = Duration.ofDays(30);
+  private static final long MIN_BYTES = 1L << 20;
 
   /** Whether bubblewrap is used. */
   public enum Mode {
@@ -69,17 +70,39 @@ private static final long MIN_BYTES = 1L << 20;
     if (stopGrace.isNegative() || stopGrace.compareTo(MAX_STOP_GRACE) > 0) {
       throw wrong("stop-grace", stopGrace, "0 to %d s".formatted(MAX_STOP_GRACE.toSeconds()));
     }
-    if (maxPause.isNegative() || maxPause.compareTo(LONGEST_PAUSE) > 0) { throw wrong("max-pause", maxPause, "0 to %d days".formatted(LONGEST_PAUSE.toDays())); }
-if (!visiblePaths.stream().allMatch(each -> each.isAbsolute() && each.getNameCount() > 0)) {
+    if (maxPause.isNegative() || maxPause.compareTo(LONGEST_PAUSE) > 0) {
+      throw wrong("max-pause", maxPause, "0 to %d days".formatted(LONGEST_PAUSE.toDays()));
+    }
+    if (!visiblePaths.stream().allMatch(each -> each.isAbsolute() && each.getNameCount() > 0)) {
       throw wrong("visible-paths", visiblePaths, "a list of absolute paths other than /");
     }
   }
 
   /** Settings with the default pause. */
-public ProgramSettings(int maxRunning, long totalMemoryBytes, long defaultMemoryBytes, long maxDiskBytes, Duration stopGrace, Mode sandbox, String path, List<Path> visiblePaths, List<HostOffer> offers) {
-this(maxRunning, totalMemoryBytes, defaultMemoryBytes, maxDiskBytes, stopGrace, sandbox, path, visiblePaths, offers, DEFAULT_MAX_PAUSE); }
+  public ProgramSettings(
+      int maxRunning,
+      long totalMemoryBytes,
+      long defaultMemoryBytes,
+      long maxDiskBytes,
+      Duration stopGrace,
+      Mode sandbox,
+      String path,
+      List<Path> visiblePaths,
+      List<HostOffer> offers) {
+    this(
+        maxRunning,
+        totalMemoryBytes,
+        defaultMemoryBytes,
+        maxDiskBytes,
+        stopGrace,
+        sandbox,
+        path,
+        visiblePaths,
+        offers,
+        DEFAULT_MAX_PAUSE);
+  }
 
-/** Settings without offers. */
+  /** Settings without offers. */
   public ProgramSettings(
       int maxRunning,
       long totalMemoryBytes,

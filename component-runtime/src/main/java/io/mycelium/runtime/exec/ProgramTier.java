@@ -1,6 +1,5 @@
 package io.mycelium.runtime.exec;
 
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
 import io.mycelium.api.TaskId;
@@ -18,6 +17,7 @@ import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.context.QuotaWatch;
 import io.mycelium.runtime.context.SlotDirectory;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,19 +191,24 @@ public final class ProgramTier implements Tier {
   }
 
   /**
- * Reserves the memory and the place of a program that an earlier JVM has left.
- *
- * @return gives them back and removes its control group; to be run once, after its end
- */
-public Runnable reserve(SupervisedFolder found) {
-Confinement.Held group = settings.confinement().find(found.record().marks().group());
-if (!found.hasProcesses()) { return group::close; }
-long memoryBytes = found.record().resources().memoryBytes();
-queue.reserve(memoryBytes);
-return () -> { group.close(); queue.release(memoryBytes); };
-}
+   * Reserves the memory and the place of a program that an earlier JVM has left.
+   *
+   * @return gives them back and removes its control group; to be run once, after its end
+   */
+  public Runnable reserve(SupervisedFolder found) {
+    Confinement.Held group = settings.confinement().find(found.record().marks().group());
+    if (!found.hasProcesses()) {
+      return group::close;
+    }
+    long memoryBytes = found.record().resources().memoryBytes();
+    queue.reserve(memoryBytes);
+    return () -> {
+      group.close();
+      queue.release(memoryBytes);
+    };
+  }
 
-/** Changes how many attempts may run at once; none is stopped. */
+  /** Changes how many attempts may run at once; none is stopped. */
   public void limit(int maxRunning) {
     queue.limit(maxRunning);
   }

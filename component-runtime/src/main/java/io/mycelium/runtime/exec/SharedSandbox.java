@@ -1,6 +1,5 @@
 package io.mycelium.runtime.exec;
 
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.runtime.TaskInvocation;
@@ -17,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +67,12 @@ final class SharedSandbox implements AutoCloseable {
     AttemptProcess.Line shell =
         new AttemptProcess.Line(
             List.of(), Map.of(), AttemptProcess.line(slot, first, folders).declared(), Set.of());
-    this.sandbox = AttemptProcess.start(slot, first, folders, new AttemptProcess.Launch(shell, Path.of("/dev/stdin"), Optional.empty()));
+    this.sandbox =
+        AttemptProcess.start(
+            slot,
+            first,
+            folders,
+            new AttemptProcess.Launch(shell, Path.of("/dev/stdin"), Optional.empty()));
     this.modes = modes(folders);
     this.exit = sandbox.child().orElseThrow().onExit().thenApply(Process::exitValue);
   }

@@ -1,6 +1,5 @@
 package io.mycelium.runtime.exec;
 
-import java.util.List;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mycelium.api.TaskContext;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -76,10 +76,13 @@ public record StdoutFile(Path attemptFolder) {
   public Optional<String> addToOutputs() throws IOException {
     Path outputs = new AttemptFolders(attemptFolder).outputs();
     for (String name : List.of(NAME, OTHER_NAME)) {
-// An earlier JVM may have added it.
-if (Files.isRegularFile(outputs.resolve(name), NOFOLLOW_LINKS) && Files.isSameFile(outputs.resolve(name), path())) { return Optional.of(name); }
-}
-if (Files.exists(outputs.resolve(OTHER_NAME), NOFOLLOW_LINKS)) {
+      // An earlier JVM may have added it.
+      if (Files.isRegularFile(outputs.resolve(name), NOFOLLOW_LINKS)
+          && Files.isSameFile(outputs.resolve(name), path())) {
+        return Optional.of(name);
+      }
+    }
+    if (Files.exists(outputs.resolve(OTHER_NAME), NOFOLLOW_LINKS)) {
       return Optional.empty();
     }
     String name = Files.exists(outputs.resolve(NAME), NOFOLLOW_LINKS) ? OTHER_NAME : NAME;

@@ -1,19 +1,19 @@
 package io.mycelium.runtime.exec;
 
-import io.mycelium.runtime.supervisor.Supervisor;
-import io.mycelium.runtime.supervisor.AttemptRecord;
-import java.util.List;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.runtime.supervisor.AttemptRecord;
 import io.mycelium.runtime.supervisor.LogSpool;
-import java.time.Duration;
-import java.util.Objects;
-import java.io.IOException;
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.supervisor.ProcessId;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
+import io.mycelium.runtime.supervisor.Supervisor;
+import io.mycelium.runtime.supervisor.WatcherReport.Phase;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import java.io.InputStream;
-import io.mycelium.runtime.supervisor.WatcherReport.Phase;
 
 /**
  * A sandbox below a {@link Supervisor}. The output of a young program waits in its pipes. An older
@@ -45,7 +45,8 @@ final class SupervisedProcess implements ProgramProcess {
     this.child = child;
   }
 
-  @Override public void begin(AttemptOutput to) throws IOException {
+  @Override
+  public void begin(AttemptOutput to) throws IOException {
     output = to;
     if (child == null) {
       spools = to.spools(supervision.node()::loggedLines);
@@ -64,7 +65,8 @@ final class SupervisedProcess implements ProgramProcess {
     }
   }
 
-  @Override public boolean awaitExit(Duration time) throws AttemptException, InterruptedException {
+  @Override
+  public boolean awaitExit(Duration time) throws AttemptException, InterruptedException {
     Deadline end = Deadline.after(time);
     try {
       Duration idle = time;
@@ -77,24 +79,34 @@ final class SupervisedProcess implements ProgramProcess {
           wait = Duration.ZERO;
           idle = BUSY_POLL;
         }
-        if (awaitShell(wait)) { return true; }
+        if (awaitShell(wait)) {
+          return true;
+        }
       } while (!end.isOver());
     } catch (IOException e) {
       throw AttemptOutput.unstored(e.getMessage());
     }
-    if (supervisor().filter(Supervisor::isBroken).isPresent()) { throw supervision.lost("its supervisor was killed"); }
+    if (supervisor().filter(Supervisor::isBroken).isPresent()) {
+      throw supervision.lost("its supervisor was killed");
+    }
     return false;
   }
 
   private boolean awaitShell(Duration time) throws InterruptedException {
-    if (child != null) { return child.waitFor(time); }
+    if (child != null) {
+      return child.waitFor(time);
+    }
     ProcessId shell = supervisor().orElseThrow().shell();
-    if (time.isPositive() && shell.lives()) { Deadline.pauseUnlessInterrupted(time); }
+    if (time.isPositive() && shell.lives()) {
+      Deadline.pauseUnlessInterrupted(time);
+    }
     return !shell.lives();
   }
 
   private void handOverIfDue(Process shell) throws IOException {
-    if (!youth.isOver() && !isFull(shell.getInputStream()) && !isFull(shell.getErrorStream())) { return; }
+    if (!youth.isOver() && !isFull(shell.getInputStream()) && !isFull(shell.getErrorStream())) {
+      return;
+    }
     Optional<Supervisor> started = Supervisor.of(ProcessId.of(shell.pid()));
     if (started.isPresent()) {
       AttemptOutput to = Objects.requireNonNull(output);
@@ -106,45 +118,67 @@ final class SupervisedProcess implements ProgramProcess {
 
   private static boolean isFull(InputStream pipe) throws IOException {
     // The JDK replaces the pipe under this lock when the process exits.
-    synchronized (pipe) { return pipe.available() >= FULL_PIPE_BYTES; }
+    synchronized (pipe) {
+      return pipe.available() >= FULL_PIPE_BYTES;
+    }
   }
 
   private boolean pump() throws IOException {
     boolean hasRead = false;
-    for (LogSpool spool : spools) { hasRead |= spool.pump(); }
+    for (LogSpool spool : spools) {
+      hasRead |= spool.pump();
+    }
     return hasRead;
   }
 
-  private Optional<Supervisor> supervisor() { return supervision.folder().map(folder -> folder.record().supervisor()); }
+  private Optional<Supervisor> supervisor() {
+    return supervision.folder().map(folder -> folder.record().supervisor());
+  }
 
-  private Phase phase() { return supervision.folder().map(folder -> folder.report().phase()).orElse(Phase.STARTING); }
+  private Phase phase() {
+    return supervision.folder().map(folder -> folder.report().phase()).orElse(Phase.STARTING);
+  }
 
-  @Override public Optional<ProcessHandle> handle() { return supervisor().flatMap(started -> started.sandbox().handle()); }
+  @Override
+  public Optional<ProcessHandle> handle() {
+    return supervisor().flatMap(started -> started.sandbox().handle());
+  }
 
-  @Override public boolean end() {
+  @Override
+  public boolean end() {
     SupervisedFolder folder = supervision.folder().orElse(null);
     if (folder == null) {
       // A shell that was killed has not waited for its sandbox.
       return child != null && !child.isAlive() && child.exitValue() < ProgramAttempt.SIGNALS;
     }
-    if (folder.hasProcesses()) { folder.killSandbox(); }
+    if (folder.hasProcesses()) {
+      folder.killSandbox();
+    }
     return !folder.hasProcesses() && phase() == Phase.ENDED;
   }
 
   /** Whether the program has ended before the watcher began to copy its pipes. */
-  private boolean wasNeverWatched() { return supervision.folder().map(folder -> !folder.wasWatched()).orElse(true); }
+  private boolean wasNeverWatched() {
+    return supervision.folder().map(folder -> !folder.wasWatched()).orElse(true);
+  }
 
-  @Override public boolean drain(AttemptOutput to, Duration limit) throws IOException, InterruptedException {
+  @Override
+  public boolean drain(AttemptOutput to, Duration limit) throws IOException, InterruptedException {
     if (child != null && wasNeverWatched()) {
       to.read(child, supervision.threads());
-return to.awaitEnd(limit);
+      return to.awaitEnd(limit);
     }
-    for (LogSpool spool : spools) { spool.finish(); }
+    for (LogSpool spool : spools) {
+      spool.finish();
+    }
     return true;
   }
 
-  @Override public void requireWholeOutput(AttemptOutput to) throws AttemptException {
-    if (child != null && wasNeverWatched()) { return; }
+  @Override
+  public void requireWholeOutput(AttemptOutput to) throws AttemptException {
+    if (child != null && wasNeverWatched()) {
+      return;
+    }
     switch (phase()) {
       case ENDED -> {}
       case UNSTORED -> throw to.unstored();
@@ -153,8 +187,14 @@ return to.awaitEnd(limit);
     }
   }
 
-  @Override public int status() throws AttemptException, InterruptedException {
-    return child != null ? child.waitFor()
-        : supervision.folder().orElseThrow().exitStatus().orElseThrow(() -> supervision.lost("its exit status is unknown"));
+  @Override
+  public int status() throws AttemptException, InterruptedException {
+    return child != null
+        ? child.waitFor()
+        : supervision
+            .folder()
+            .orElseThrow()
+            .exitStatus()
+            .orElseThrow(() -> supervision.lost("its exit status is unknown"));
   }
 }

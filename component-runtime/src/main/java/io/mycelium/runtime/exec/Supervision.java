@@ -1,19 +1,20 @@
 package io.mycelium.runtime.exec;
 
-import java.nio.file.Files;
-import java.util.concurrent.Executor;
 import io.mycelium.runtime.Adoptable;
-import java.io.IOException;
-import io.mycelium.runtime.supervisor.Supervisor;
-import io.mycelium.runtime.supervisor.AttemptRecord;
-import java.util.Map;
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.confinement.LeaseFiles;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.UUID;
 import io.mycelium.runtime.confinement.Uptime;
+import io.mycelium.runtime.supervisor.AttemptRecord;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
+import io.mycelium.runtime.supervisor.Supervisor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
 /** Keeps the folder of one attempt in a state from which a later JVM can adopt it. */
 final class Supervision {
   private static final int ULIMIT_BLOCK_BYTES = 512;
@@ -31,29 +32,61 @@ final class Supervision {
     this.node = node;
   }
 
-  /** Empty for an attempt that ends with this JVM. Only a sandbox shows all processes of a program. */
+  /**
+   * Empty for an attempt that ends with this JVM. Only a sandbox shows all processes of a program.
+   */
   static Optional<Supervision> of(ProgramSlot.Parts slot, TaskInvocation attempt) {
-    return attempt.listener().adoptable()
-        .filter(node -> node.resumes() || (slot.sandbox() != null && Supervisor.IS_AVAILABLE
-            && new LeaseFiles(node.terms().leases()).servesSupervisors(ProcessHandle.current().pid())))
+    return attempt
+        .listener()
+        .adoptable()
+        .filter(
+            node ->
+                node.resumes()
+                    || (slot.sandbox() != null
+                        && Supervisor.IS_AVAILABLE
+                        && new LeaseFiles(node.terms().leases())
+                            .servesSupervisors(ProcessHandle.current().pid())))
         .map(node -> new Supervision(slot, attempt, node));
   }
 
-  Executor threads() { return slot.threads(); }
+  Executor threads() {
+    return slot.threads();
+  }
 
-Adoptable node() { return node; }
+  Adoptable node() {
+    return node;
+  }
 
   /** Empty until the attempt is declared or found. */
-  Optional<SupervisedFolder> folder() { return Optional.ofNullable(folder); }
+  Optional<SupervisedFolder> folder() {
+    return Optional.ofNullable(folder);
+  }
 
-  void noteSecrets() { hasSecrets = true; }
+  void noteSecrets() {
+    hasSecrets = true;
+  }
 
   /** Writes the folder of a program that this JVM has started, and tells the node its token. */
-  void declare(Supervisor supervisor, AttemptRecord.Marks marks, long maxStdoutBytes) throws IOException {
-    AttemptRecord record = new AttemptRecord(attempt.task(), attempt.attempt(), UUID.randomUUID().toString(),
-        slot.request().component(), slot.request().version(), hasSecrets, supervisor, marks,
-        new AttemptRecord.Resources(slot.memoryBytes(), node.terms().milliCpus(), attempt.port(), slot.files(), (Long) Files.getAttribute(slot.files(), "unix:ino"),
-            slot.images().stream().map(ImageTree::path).toList(), Sandbox.JAVA_HOME));
+  void declare(Supervisor supervisor, AttemptRecord.Marks marks, long maxStdoutBytes)
+      throws IOException {
+    AttemptRecord record =
+        new AttemptRecord(
+            attempt.task(),
+            attempt.attempt(),
+            UUID.randomUUID().toString(),
+            slot.request().component(),
+            slot.request().version(),
+            hasSecrets,
+            supervisor,
+            marks,
+            new AttemptRecord.Resources(
+                slot.memoryBytes(),
+                node.terms().milliCpus(),
+                attempt.port(),
+                slot.files(),
+                (Long) Files.getAttribute(slot.files(), "unix:ino"),
+                slot.images().stream().map(ImageTree::path).toList(),
+                Sandbox.JAVA_HOME));
     SupervisedFolder created = new SupervisedFolder(attempt.folders().root(), record);
     created.create(watcherVariables(maxStdoutBytes));
     use(created);
@@ -79,16 +112,24 @@ Adoptable node() { return node; }
   }
 
   private boolean mayHoldLocks() {
-    return slot.program().network() || attempt.port() != 0
-        || slot.node().programs().offers().stream().anyMatch(offer ->
-            (offer.writable() || offer.kind() == HostOffer.Kind.DEVICES) && offer.kind().askedIn(slot.program().sandbox()).contains(offer.name()));
+    return slot.program().network()
+        || attempt.port() != 0
+        || slot.node().programs().offers().stream()
+            .anyMatch(
+                offer ->
+                    (offer.writable() || offer.kind() == HostOffer.Kind.DEVICES)
+                        && offer.kind().askedIn(slot.program().sandbox()).contains(offer.name()));
   }
 
   /** Opens the folder that an earlier JVM has left. */
   SupervisedFolder find() throws AttemptException {
-    SupervisedFolder found = SupervisedFolder.open(attempt.folders().root()).orElseThrow(() -> lost("its record is gone"));
-    if (!found.isAdoptable() || (slot.sandbox() == null && !found.hasOutcome())
-        || !found.record().component().equals(slot.request().component()) || !found.record().version().equals(slot.request().version())) {
+    SupervisedFolder found =
+        SupervisedFolder.open(attempt.folders().root())
+            .orElseThrow(() -> lost("its record is gone"));
+    if (!found.isAdoptable()
+        || (slot.sandbox() == null && !found.hasOutcome())
+        || !found.record().component().equals(slot.request().component())
+        || !found.record().version().equals(slot.request().version())) {
       var _ = found.kill();
       throw lost("it was killed, or its release or the node's sandbox has changed");
     }
@@ -98,7 +139,9 @@ Adoptable node() { return node; }
 
   private void use(SupervisedFolder opened) {
     folder = opened;
-    if (withdrawn) { opened.withdraw(); }
+    if (withdrawn) {
+      opened.withdraw();
+    }
   }
 
   /** Lets the program that was found run on. */

@@ -49,9 +49,11 @@ public final class AttemptPorts {
   }
 
   /** Takes the port of a program that an earlier JVM has started; false if another has it. */
-public static boolean reserve(TaskId task, int port) { return GIVEN.putIfAbsent(port, task) == null; }
+  public static boolean reserve(TaskId task, int port) {
+    return GIVEN.putIfAbsent(port, task) == null;
+  }
 
-/** The port of a task's attempt that runs in this process; empty if there is none. */
+  /** The port of a task's attempt that runs in this process; empty if there is none. */
   public static OptionalInt of(TaskId task) {
     return GIVEN.entrySet().stream()
         .filter(each -> each.getValue().equals(task))

@@ -54,7 +54,11 @@ public final class CheckedAttempt implements RunningTask {
       TaskInvocation invocation,
       HealthCheck check,
       Consumer<Health> listener) {
-    TaskInvocation attempt = invocation.on(invocation.resumes() ? invocation.listener().adoptable().orElseThrow().port() : AttemptPorts.take(invocation.task(), invocation.port()));
+    TaskInvocation attempt =
+        invocation.on(
+            invocation.resumes()
+                ? invocation.listener().adoptable().orElseThrow().port()
+                : AttemptPorts.take(invocation.task(), invocation.port()));
     CheckedAttempt checked;
     try {
       checked =
@@ -63,15 +67,21 @@ public final class CheckedAttempt implements RunningTask {
       releasePort(attempt);
       throw e;
     }
-    if (!attempt.resumes()) { listener.accept(new Health(0, false, "it has not started")); }
+    if (!attempt.resumes()) {
+      listener.accept(new Health(0, false, "it has not started"));
+    }
     var _ = checked.running.outcome().thenAccept(checked::ended);
     Thread.ofVirtual().name("health-check").start(checked::watch);
     return checked;
   }
 
-  private static void releasePort(TaskInvocation attempt) { if (!attempt.resumes()) { AttemptPorts.release(attempt.port()); } }
+  private static void releasePort(TaskInvocation attempt) {
+    if (!attempt.resumes()) {
+      AttemptPorts.release(attempt.port());
+    }
+  }
 
-private void ended(TaskOutcome how) {
+  private void ended(TaskOutcome how) {
     stopping.countDown();
     releasePort(probe.attempt());
     outcome.complete(Objects.requireNonNullElse(unhealthy, how));
@@ -145,8 +155,8 @@ private void ended(TaskOutcome how) {
   private void report(String problem) {
     Health health = new Health(probe.attempt().port(), problem.isEmpty(), problem);
     // A resumed attempt may have been healthy, and its owner would replace it for this report.
-boolean isResuming = probe.attempt().resumes() && !health.healthy() && unhealthy == null;
-if (!isResuming && !health.equals(reported)) {
+    boolean isResuming = probe.attempt().resumes() && !health.healthy() && unhealthy == null;
+    if (!isResuming && !health.equals(reported)) {
       reported = health;
       listener.accept(health);
     }

@@ -1,16 +1,16 @@
 package io.mycelium.runtime.supervisor;
 
-import java.util.LinkedHashMap;
 import io.mycelium.api.ComponentId;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.List;
-import io.mycelium.api.Version;
 import io.mycelium.api.TaskId;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.function.UnaryOperator;
+import io.mycelium.api.Version;
 import io.mycelium.api.json.Json;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a later JVM must know about a supervised attempt. It never changes.
@@ -18,8 +18,16 @@ import io.mycelium.api.json.Json;
  * @param token random, since sealing and restores use ids again
  * @param hasSecrets whether its output might show a secret
  */
-public record AttemptRecord(TaskId task, long attempt, String token, ComponentId component, Version version,
-    boolean hasSecrets, Supervisor supervisor, Marks marks, Resources resources) {
+public record AttemptRecord(
+    TaskId task,
+    long attempt,
+    String token,
+    ComponentId component,
+    Version version,
+    boolean hasSecrets,
+    Supervisor supervisor,
+    Marks marks,
+    Resources resources) {
   /** The version of the whole folder's format. */
   private static final int FORMAT = 1;
 
@@ -38,10 +46,17 @@ public record AttemptRecord(TaskId task, long attempt, String token, ComponentId
    * @param port 0 for none
    * @param files the folder of its component's files when it started
    * @param filesInode tells that folder from a later one with the same name
-* @param images the trees of its images
+   * @param images the trees of its images
    * @param java the Java runtime that its sandbox shows
    */
-  public record Resources(long memoryBytes, int milliCpus, int port, Path files, long filesInode, List<Path> images, Path java) {}
+  public record Resources(
+      long memoryBytes,
+      int milliCpus,
+      int port,
+      Path files,
+      long filesInode,
+      List<Path> images,
+      Path java) {}
 
   /** The stored form, which is valid only at this place. */
   byte[] encode(String place) {
@@ -66,7 +81,7 @@ public record AttemptRecord(TaskId task, long attempt, String token, ComponentId
     json.put("port", resources.port());
     json.put("files", resources.files().toString());
     json.put("filesInode", resources.filesInode());
-json.put("images", resources.images().stream().map(Path::toString).toList());
+    json.put("images", resources.images().stream().map(Path::toString).toList());
     json.put("java", resources.java().toString());
     return Json.bytes(json);
   }
@@ -78,17 +93,36 @@ json.put("images", resources.images().stream().map(Path::toString).toList());
    */
   static AttemptRecord decode(byte[] stored, String place) {
     Map<String, @Nullable Object> json = Json.object(stored);
-    UnaryOperator<String> text = key -> Optional.ofNullable(json.get(key))
-        .orElseThrow(() -> new IllegalArgumentException("the record lacks " + key)).toString();
-    if (Integer.parseInt(text.apply("format")) != FORMAT || !text.apply("place").equals(place)
+    UnaryOperator<String> text =
+        key ->
+            Optional.ofNullable(json.get(key))
+                .orElseThrow(() -> new IllegalArgumentException("the record lacks " + key))
+                .toString();
+    if (Integer.parseInt(text.apply("format")) != FORMAT
+        || !text.apply("place").equals(place)
         || !(json.get("images") instanceof List<?> images)) {
       throw new IllegalArgumentException("the record is of another format, boot or folder");
     }
-    return new AttemptRecord(new TaskId(text.apply("task")), Long.parseLong(text.apply("attempt")), text.apply("token"),
-        new ComponentId(text.apply("component")), Version.parse(text.apply("version")), Boolean.parseBoolean(text.apply("hasSecrets")),
-        new Supervisor(ProcessId.parse(text.apply("shell")), ProcessId.parse(text.apply("watcher")), ProcessId.parse(text.apply("sandbox")), ProcessId.parse(text.apply("init"))),
+    return new AttemptRecord(
+        new TaskId(text.apply("task")),
+        Long.parseLong(text.apply("attempt")),
+        text.apply("token"),
+        new ComponentId(text.apply("component")),
+        Version.parse(text.apply("version")),
+        Boolean.parseBoolean(text.apply("hasSecrets")),
+        new Supervisor(
+            ProcessId.parse(text.apply("shell")),
+            ProcessId.parse(text.apply("watcher")),
+            ProcessId.parse(text.apply("sandbox")),
+            ProcessId.parse(text.apply("init"))),
         new Marks(text.apply("mark"), text.apply("group"), text.apply("stdout")),
-        new Resources(Long.parseLong(text.apply("memoryBytes")), Integer.parseInt(text.apply("milliCpus")), Integer.parseInt(text.apply("port")),
-            Path.of(text.apply("files")), Long.parseLong(text.apply("filesInode")), images.stream().map(each -> Path.of(String.valueOf(each))).toList(), Path.of(text.apply("java"))));
+        new Resources(
+            Long.parseLong(text.apply("memoryBytes")),
+            Integer.parseInt(text.apply("milliCpus")),
+            Integer.parseInt(text.apply("port")),
+            Path.of(text.apply("files")),
+            Long.parseLong(text.apply("filesInode")),
+            images.stream().map(each -> Path.of(String.valueOf(each))).toList(),
+            Path.of(text.apply("java"))));
   }
 }

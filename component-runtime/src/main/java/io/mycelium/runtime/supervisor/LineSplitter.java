@@ -1,8 +1,10 @@
 package io.mycelium.runtime.supervisor;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.util.function.Consumer;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Splits UTF-8 into lines. The lines do not depend on the parts in which the bytes arrive. */
 public final class LineSplitter {
   /** Longer lines are split, between two characters. */
@@ -16,14 +18,19 @@ public final class LineSplitter {
   private int missing;
 
   /** Passes each line on without its line end. */
-  public LineSplitter(Consumer<String> lines) { this.lines = lines; }
+  public LineSplitter(Consumer<String> lines) {
+    this.lines = lines;
+  }
 
   /** Takes the first {@code count} bytes. */
   public void add(byte[] bytes, int count) {
     int from = 0;
     for (int i = 0; i < count; i++) {
       int leadingOnes = Integer.numberOfLeadingZeros(~(bytes[i] << 24));
-      if (leadingOnes == 1 && missing > 0) { missing--; continue; }
+      if (leadingOnes == 1 && missing > 0) {
+        missing--;
+        continue;
+      }
       boolean isEnd = bytes[i] == '\n';
       int width = leadingOnes == 4 ? 2 : 1;
       if (isEnd || length + width > MAX_LINE_LENGTH) {
@@ -38,10 +45,16 @@ public final class LineSplitter {
   }
 
   /** Passes on a last line that has no line end. */
-  public void finish() { if (line.size() > 0) { flush(); } }
+  public void finish() {
+    if (line.size() > 0) {
+      flush();
+    }
+  }
 
   /** The bytes of the line that has not ended yet. */
-  int pendingBytes() { return line.size(); }
+  int pendingBytes() {
+    return line.size();
+  }
 
   private void flush() {
     String text = line.toString(UTF_8);

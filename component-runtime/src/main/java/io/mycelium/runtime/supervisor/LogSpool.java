@@ -1,17 +1,19 @@
 package io.mycelium.runtime.supervisor;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mycelium.runtime.confinement.ProcFile;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
-import java.util.List;
 import java.util.regex.Pattern;
-import java.util.function.Consumer;
-import java.io.File;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * Moves the lines of one stream from the watcher's numbered files into the attempt's log, each
  * exactly once, wherever a JVM dies. Before it logs a block, it stores its position with the length
@@ -30,7 +32,8 @@ public final class LogSpool {
 
   private static final int BLOCK_BYTES = 32 << 10;
   private static final long BETWEEN_BLOCKS = -1;
-  private static final Pattern POSITION = Pattern.compile("\\d+ (\\d{1,18}) (\\d{1,18}) (-1|\\d{1,18})\n");
+  private static final Pattern POSITION =
+      Pattern.compile("\\d+ (\\d{1,18}) (\\d{1,18}) (-1|\\d{1,18})\n");
 
   private record Position(long file, long offset) {}
 
@@ -44,19 +47,35 @@ public final class LogSpool {
   private LogSpool(Path positionFile, LongSupplier loggedLines, Consumer<String> log) {
     this.positionFile = positionFile;
     this.loggedLines = loggedLines;
-    this.splitter = new LineSplitter(line -> { if (skippedLines > 0) { skippedLines--; } else { log.accept(line); } });
+    this.splitter =
+        new LineSplitter(
+            line -> {
+              if (skippedLines > 0) {
+                skippedLines--;
+              } else {
+                log.accept(line);
+              }
+            });
   }
 
   static void create(Path attempt) throws IOException {
     Path folder = Files.createDirectory(attempt.resolve(FOLDER));
-    for (String stream : List.of(STDOUT, STDERR)) { Files.writeString(folder.resolve(stream), "0 0 0 -1\n"); }
+    for (String stream : List.of(STDOUT, STDERR)) {
+      Files.writeString(folder.resolve(stream), "0 0 0 -1\n");
+    }
   }
 
   /** Whether a watcher was started in this attempt's folder. */
-  public static boolean isIn(Path attempt) { return Files.isDirectory(attempt.resolve(FOLDER)); }
+  public static boolean isIn(Path attempt) {
+    return Files.isDirectory(attempt.resolve(FOLDER));
+  }
 
-  /** Continues a stream where the last JVM has stopped. Open both before anything else is logged. */
-  public static LogSpool open(Path attempt, String stream, LongSupplier loggedLines, Consumer<String> log) throws IOException {
+  /**
+   * Continues a stream where the last JVM has stopped. Open both before anything else is logged.
+   */
+  public static LogSpool open(
+      Path attempt, String stream, LongSupplier loggedLines, Consumer<String> log)
+      throws IOException {
     LogSpool spool = new LogSpool(attempt.resolve(FOLDER, stream), loggedLines, log);
     spool.recover();
     return spool;
@@ -64,11 +83,15 @@ public final class LogSpool {
 
   private void recover() throws IOException {
     Matcher stored = POSITION.matcher(ProcFile.read(positionFile));
-    if (!stored.lookingAt()) { return; }
+    if (!stored.lookingAt()) {
+      return;
+    }
     next = new Position(Long.parseLong(stored.group(1)), Long.parseLong(stored.group(2)));
     lineStart = next;
     long linesBefore = Long.parseLong(stored.group(3));
-    if (linesBefore == BETWEEN_BLOCKS) { return; }
+    if (linesBefore == BETWEEN_BLOCKS) {
+      return;
+    }
     skippedLines = Math.max(0, loggedLines.getAsLong() - linesBefore);
     while (skippedLines > 0) {
       if (!pump()) {
@@ -86,7 +109,9 @@ public final class LogSpool {
       next = new Position(next.file() + 1, 0);
     }
     byte[] block = new byte[Math.clamp(file(next.file()).length() - next.offset(), 0, BLOCK_BYTES)];
-    if (block.length == 0) { return false; }
+    if (block.length == 0) {
+      return false;
+    }
     try (RandomAccessFile file = new RandomAccessFile(file(next.file()), "r")) {
       file.seek(next.offset());
       file.readFully(block);
@@ -99,8 +124,12 @@ public final class LogSpool {
   /** Logs all the rest, once the watcher has exited. */
   public void finish() throws IOException {
     boolean hasMore = true;
-    while (hasMore) { hasMore = pump(); }
-    if (splitter.pendingBytes() > 0) { log(splitter::finish); }
+    while (hasMore) {
+      hasMore = pump();
+    }
+    if (splitter.pendingBytes() > 0) {
+      log(splitter::finish);
+    }
   }
 
   private void log(Runnable step) throws IOException {
@@ -111,14 +140,27 @@ public final class LogSpool {
       lineStart = new Position(next.file(), next.offset() - splitter.pendingBytes());
     }
     save(skippedLines > 0 ? loggedLines.getAsLong() - skippedLines : BETWEEN_BLOCKS);
-    for (long number = oldest; number < lineStart.file(); number++) { Files.deleteIfExists(file(number).toPath()); }
+    for (long number = oldest; number < lineStart.file(); number++) {
+      Files.deleteIfExists(file(number).toPath());
+    }
   }
 
   private void save(long linesBefore) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(positionFile.toFile(), "rw")) {
-      file.write((next.file() + " " + lineStart.file() + " " + lineStart.offset() + " " + linesBefore + "\n").getBytes(UTF_8));
+      file.write(
+          (next.file()
+                  + " "
+                  + lineStart.file()
+                  + " "
+                  + lineStart.offset()
+                  + " "
+                  + linesBefore
+                  + "\n")
+              .getBytes(UTF_8));
     }
   }
 
-  private File file(long number) { return new File(positionFile + "." + number); }
+  private File file(long number) {
+    return new File(positionFile + "." + number);
+  }
 }

@@ -1,10 +1,11 @@
 package io.mycelium.runtime.supervisor;
 
-import java.util.Optional;
 import io.mycelium.runtime.confinement.ProcFile;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
  * A process of this boot.
  *
@@ -25,18 +26,23 @@ public record ProcessId(long pid, String start) {
 
   static ProcessId parse(String text) {
     String[] words = text.strip().split(" ", -1);
-    return text.strip().matches("\\d{1,10} \\w+") ? new ProcessId(Long.parseLong(words[0]), words[1]) : of(0);
+    return text.strip().matches("\\d{1,10} \\w+")
+        ? new ProcessId(Long.parseLong(words[0]), words[1])
+        : of(0);
   }
 
   private static List<String> stat(long pid) {
     String text = ProcFile.read(Path.of("/proc/" + pid + "/stat"));
-    return text.isEmpty() ? List.of() : List.of(text.substring(text.lastIndexOf(')') + 2).split(" "));
+    return text.isEmpty()
+        ? List.of()
+        : List.of(text.substring(text.lastIndexOf(')') + 2).split(" "));
   }
 
   /** Whether it still runs or is stopped; a zombie does not. */
   public boolean lives() {
     List<String> stat = stat(pid);
-    return !stat.isEmpty() && stat.get(START).equals(start)
+    return !stat.isEmpty()
+        && stat.get(START).equals(start)
         && !(stat.get(STATE).matches("[ZX]") && stat.get(THREADS).matches("[01]"));
   }
 
@@ -48,8 +54,11 @@ public record ProcessId(long pid, String start) {
 
   /** The children of its first thread, the oldest first. */
   public List<ProcessId> children() {
-    return Stream.of(ProcFile.read(Path.of("/proc/" + pid + "/task/" + pid + "/children")).split(" "))
-        .filter(word -> !word.isBlank()).map(word -> of(Long.parseLong(word))).toList();
+    return Stream.of(
+            ProcFile.read(Path.of("/proc/" + pid + "/task/" + pid + "/children")).split(" "))
+        .filter(word -> !word.isBlank())
+        .map(word -> of(Long.parseLong(word)))
+        .toList();
   }
 
   boolean leadsSession() {
@@ -58,5 +67,7 @@ public record ProcessId(long pid, String start) {
   }
 
   @Override
-  public String toString() { return pid + " " + start; }
+  public String toString() {
+    return pid + " " + start;
+  }
 }

@@ -1,36 +1,39 @@
 package io.mycelium.runtime.supervisor;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.ProcFile;
+import io.mycelium.runtime.confinement.ProcessTree;
+import io.mycelium.runtime.supervisor.WatcherReport.Phase;
+import java.io.File;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.io.File;
-import org.slf4j.Logger;
-import java.util.List;
-import io.mycelium.distribution.Deadline;
-import java.time.Duration;
-import io.mycelium.distribution.FileTree;
-import java.util.Objects;
-import java.util.OptionalInt;
-import java.io.IOException;
 import java.nio.file.Path;
-import io.mycelium.runtime.TaskOutcome;
-import java.util.Map;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
-import io.mycelium.distribution.AtomicFile;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import io.mycelium.runtime.confinement.ProcessTree;
-import org.slf4j.LoggerFactory;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.mycelium.runtime.supervisor.WatcherReport.Phase;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The folder of a supervised attempt. Nothing in it is forced to disk, so it is valid only within one boot. All methods block.
+ * The folder of a supervised attempt. Nothing in it is forced to disk, so it is valid only within
+ * one boot. All methods block.
  */
 public record SupervisedFolder(Path path, AttemptRecord record) {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedFolder.class);
-  private static final String BOOT = ProcFile.read(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+  private static final String BOOT =
+      ProcFile.read(Path.of("/proc/sys/kernel/random/boot_id")).strip();
   private static final String RECORD = "attempt.json";
   private static final String OWNER = "owner";
   private static final String STATE = "state";
@@ -62,7 +65,10 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
   public static Optional<SupervisedFolder> open(Path folder) {
     try {
       return folder.resolve(RECORD).toFile().exists()
-          ? Optional.of(new SupervisedFolder(folder, AttemptRecord.decode(Files.readAllBytes(folder.resolve(RECORD)), place(folder))))
+          ? Optional.of(
+              new SupervisedFolder(
+                  folder,
+                  AttemptRecord.decode(Files.readAllBytes(folder.resolve(RECORD)), place(folder))))
           : Optional.empty();
     } catch (IOException | IllegalArgumentException e) {
       LOG.debug("{} can't be adopted: {}", folder, e.toString());
@@ -73,13 +79,17 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
   /** The supervised ones among the folders of a node's attempts. */
   public static List<SupervisedFolder> allIn(Path attempts) {
     return Stream.of(Objects.requireNonNullElse(attempts.toFile().listFiles(), new File[0]))
-        .sorted().flatMap(folder -> open(folder.toPath()).stream()).toList();
+        .sorted()
+        .flatMap(folder -> open(folder.toPath()).stream())
+        .toList();
   }
 
   /** The marks of their processes. */
-public static List<String> marksIn(Path attempts) { return allIn(attempts).stream().map(each -> each.record.marks().mark()).toList(); }
+  public static List<String> marksIn(Path attempts) {
+    return allIn(attempts).stream().map(each -> each.record.marks().mark()).toList();
+  }
 
-/**
+  /**
    * Has the programs of exited JVMs paused, unless they may continue, and kills those that can't be
    * shown to be. Returns the ids of the processes that outlast that.
    */
@@ -99,8 +109,11 @@ public static List<String> marksIn(Path attempts) { return allIn(attempts).strea
   private boolean isSettled() {
     ProcessId owner = ProcessId.parse(read(OWNER));
     WatcherReport report = report();
-    return owner.lives() || !record.supervisor().init().lives()
-        || (report.leftBy() == owner.pid() && (report.phase() == Phase.PAUSED || report.phase() == Phase.RUNNING) && !record.supervisor().isBroken());
+    return owner.lives()
+        || !record.supervisor().init().lives()
+        || (report.leftBy() == owner.pid()
+            && (report.phase() == Phase.PAUSED || report.phase() == Phase.RUNNING)
+            && !record.supervisor().isBroken());
   }
 
   private void wake() {
@@ -112,18 +125,26 @@ public static List<String> marksIn(Path attempts) { return allIn(attempts).strea
 
   /** Makes this JVM the owner. A paused program resumes as soon as this JVM has a lease. */
   public void own() throws IOException {
-    AtomicFile.replace(path.resolve(OWNER), draft -> Files.writeString(draft, ProcessId.of(ProcessHandle.current().pid()) + "\n"));
+    AtomicFile.replace(
+        path.resolve(OWNER),
+        draft -> Files.writeString(draft, ProcessId.of(ProcessHandle.current().pid()) + "\n"));
     wake();
   }
 
   /** Whether the watcher may have taken anything from the program's pipes. */
-public boolean wasWatched() { return report().phase() != Phase.STARTING; }
+  public boolean wasWatched() {
+    return report().phase() != Phase.STARTING;
+  }
 
-/** Whether the JVM that has started or adopted the attempt still runs. */
-public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
+  /** Whether the JVM that has started or adopted the attempt still runs. */
+  public boolean hasOwner() {
+    return ProcessId.parse(read(OWNER)).lives();
+  }
 
-/** What the watcher has last written. */
-  public WatcherReport report() { return WatcherReport.parse(read(STATE)); }
+  /** What the watcher has last written. */
+  public WatcherReport report() {
+    return WatcherReport.parse(read(STATE));
+  }
 
   /** The sandbox's exit status; empty while it runs, and after {@link #dropExitStatus}. */
   public OptionalInt exitStatus() {
@@ -132,16 +153,24 @@ public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
   }
 
   /** To be called before the node kills the program or deletes its outputs. */
-  public void dropExitStatus() { delete(path, EXIT); }
+  public void dropExitStatus() {
+    delete(path, EXIT);
+  }
 
   /** Whether the program or its supervisor still has processes. */
-  public boolean hasProcesses() { return record.supervisor().shell().lives() || record.supervisor().init().lives(); }
+  public boolean hasProcesses() {
+    return record.supervisor().shell().lives() || record.supervisor().init().lives();
+  }
 
   /** Whether the program can go on, or has left a whole result. */
   public boolean isAdoptable() {
-    if (!Files.exists(path.resolve(RECORD))) { return false; }
+    if (!Files.exists(path.resolve(RECORD))) {
+      return false;
+    }
     return hasProcesses()
-        ? !record.supervisor().isBroken() && report().phase() != Phase.KILLED && Files.exists(path.resolve(EXIT))
+        ? !record.supervisor().isBroken()
+            && report().phase() != Phase.KILLED
+            && Files.exists(path.resolve(EXIT))
         : hasOutcome() || (report().phase() == Phase.ENDED && exitStatus().isPresent());
   }
 
@@ -151,8 +180,11 @@ public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
     for (int i = 0; i < all.size(); i++) {
       all.addAll(all.get(i).children());
     }
-    return all.stream().flatMap(each -> each.handle().flatMap(handle -> handle.info().command()).stream())
-        .anyMatch(file -> file.startsWith(record.resources().java() + "/") && file.endsWith(" (deleted)"));
+    return all.stream()
+        .flatMap(each -> each.handle().flatMap(handle -> handle.info().command()).stream())
+        .anyMatch(
+            file ->
+                file.startsWith(record.resources().java() + "/") && file.endsWith(" (deleted)"));
   }
 
   /** Keeps a success or a failure for a later JVM. */
@@ -167,7 +199,11 @@ public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
   private void store(byte kind, byte[] content) {
     try {
       if (Files.exists(path.resolve(RECORD))) {
-        AtomicFile.replace(path.resolve(OUTCOME), draft -> Files.write(draft, ByteBuffer.allocate(content.length + 1).put(kind).put(content).array()));
+        AtomicFile.replace(
+            path.resolve(OUTCOME),
+            draft ->
+                Files.write(
+                    draft, ByteBuffer.allocate(content.length + 1).put(kind).put(content).array()));
       }
     } catch (IOException e) {
       LOG.warn("the outcome in {} would not survive a restart: {}", path, e.toString());
@@ -176,25 +212,37 @@ public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
   }
 
   /** Whether a JVM has seen the program end, and has logged all its output. */
-  public boolean hasOutcome() { return path.resolve(OUTCOME).toFile().length() > 0; }
+  public boolean hasOutcome() {
+    return path.resolve(OUTCOME).toFile().length() > 0;
+  }
 
   /** The stored outcome, if it {@link #hasOutcome has one}. */
   public TaskOutcome outcome() throws IOException {
     byte[] stored = Files.readAllBytes(path.resolve(OUTCOME));
     byte[] content = Arrays.copyOfRange(stored, 1, stored.length);
-    return stored[0] == SUCCEEDED ? new TaskOutcome.Succeeded(content) : new TaskOutcome.Failed(new String(content, UTF_8));
+    return stored[0] == SUCCEEDED
+        ? new TaskOutcome.Succeeded(content)
+        : new TaskOutcome.Failed(new String(content, UTF_8));
   }
 
   /** From now on nobody adopts the attempt, and its program ends with its owner's lease. */
-  public void withdraw() { delete(path, RECORD); }
+  public void withdraw() {
+    delete(path, RECORD);
+  }
 
-  /** Withdraws the attempt, kills it without resuming it, and deletes its secrets. Returns the processes that are left. */
+  /**
+   * Withdraws the attempt, kills it without resuming it, and deletes its secrets. Returns the
+   * processes that are left.
+   */
   public List<Long> kill() {
     withdraw();
     List<Long> left = List.of();
     if (hasProcesses() || record.supervisor().watcher().lives()) {
       killSandbox();
-      left = ProcessTree.of(record.marks().mark()).end(record.supervisor().init().handle(), KILL_LIMIT).join();
+      left =
+          ProcessTree.of(record.marks().mark())
+              .end(record.supervisor().init().handle(), KILL_LIMIT)
+              .join();
     }
     deleteSecrets();
     return left;
@@ -204,11 +252,16 @@ public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
   public void killSandbox() {
     dropExitStatus();
     record.supervisor().init().handle().ifPresent(ProcessHandle::destroyForcibly);
-    Deadline end = Deadline.after(PAUSE_LIMIT); while (hasProcesses() && !end.isOver()) { Deadline.pauseUnlessInterrupted(POLL); }
+    Deadline end = Deadline.after(PAUSE_LIMIT);
+    while (hasProcesses() && !end.isOver()) {
+      Deadline.pauseUnlessInterrupted(POLL);
+    }
   }
 
   /** Deletes the secrets of a program that has ended. */
-  public void deleteSecrets() { delete(path, "secrets"); }
+  public void deleteSecrets() {
+    delete(path, "secrets");
+  }
 
   /** Kills the program in a folder, if there is one, and deletes the output that it has left. */
   public static void erase(Path folder) throws IOException {
@@ -217,9 +270,15 @@ public boolean hasOwner() { return ProcessId.parse(read(OWNER)).lives(); }
     FileTree.delete(folder.resolve(LogSpool.FOLDER));
   }
 
-  private String read(String name) { return ProcFile.read(path.resolve(name)); }
+  private String read(String name) {
+    return ProcFile.read(path.resolve(name));
+  }
 
   private static void delete(Path folder, String name) {
-    try { FileTree.delete(folder.resolve(name)); } catch (IOException e) { LOG.warn("{} can't be deleted: {}", folder.resolve(name), e.toString()); }
+    try {
+      FileTree.delete(folder.resolve(name));
+    } catch (IOException e) {
+      LOG.warn("{} can't be deleted: {}", folder.resolve(name), e.toString());
+    }
   }
 }

@@ -1,17 +1,19 @@
 package io.mycelium.runtime.supervisor;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.List;
-import java.util.Optional;
-import java.io.InputStream;
-import java.util.Objects;
-import java.util.stream.Stream;
-import io.mycelium.runtime.confinement.Uptime;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.runtime.confinement.Uptime;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /**
  * The processes around a program that may outlive its node's JVM.
  *
@@ -29,16 +31,23 @@ public record Supervisor(ProcessId shell, ProcessId watcher, ProcessId sandbox, 
 
   /** Whether this machine has what the scripts need. */
   public static final boolean IS_AVAILABLE =
-      Files.exists(Path.of("/proc/thread-self/children")) && Uptime.now() > 0
+      Files.exists(Path.of("/proc/thread-self/children"))
+          && Uptime.now() > 0
           && Stream.of("cat", "dd", "df", "du", "rm", "sleep", "tail")
-              .allMatch(name -> Files.isExecutable(Path.of("/usr/bin", name)) || Files.isExecutable(Path.of("/bin", name)));
+              .allMatch(
+                  name ->
+                      Files.isExecutable(Path.of("/usr/bin", name))
+                          || Files.isExecutable(Path.of("/bin", name)));
 
   /**
-   * The watcher waits for a second line from the JVM, so a short program costs only two forks. Until
-   * then SIGUSR1 ends it, and the output stays in the JVM's pipes. The command is in the foreground,
-   * since it would ignore SIGINT in the background.
+   * The shell's script, around the commands that become the sandbox.
+   *
+   * <p>The watcher waits for a second line from the JVM, so a short program costs only two forks.
+   * Until then SIGUSR1 ends it, and the output stays in the JVM's pipes. The command is in the
+   * foreground, since it would ignore SIGINT in the background.
    */
-  private static final String SCRIPT = """
+  public static String around(String commands) { return
+      """
       folder=$%1$s; unset %1$s
       exec 5>&1 6>&2 7</proc/self/fd/1 8</proc/self/fd/2 9<&0; exec >/dev/null 2>&1
       { exec 5>&- 6>&-; if read -r go <&9; then . "$folder/watch.sh"; else kill -s KILL $$; fi; } &
@@ -46,26 +55,26 @@ public record Supervisor(ProcessId shell, ProcessId watcher, ProcessId sandbox, 
       (exec >&5 2>&6 5>&- 6>&-; %2$s)
       status=$?; exec 5>&- 6>&-
       [ ! -e "$folder/exit" ] || echo $status 1<>"$folder/exit"
-      kill -s USR1 $!; wait; exit $status""";
-
-  /** The shell's script, around the commands that become the sandbox. */
-  public static String around(String commands) { return SCRIPT.formatted(FOLDER, commands); }
-
-  
+      kill -s USR1 $!; wait; exit $status""".formatted(FOLDER, commands); }
 
   /**
-   * Empty until the sandbox has its own session. A stopped process in the node's process group could
-   * make the kernel send SIGHUP to that whole group.
+   * Empty until the sandbox has its own session. A stopped process in the node's process group
+   * could make the kernel send SIGHUP to that whole group.
    */
   public static Optional<Supervisor> of(ProcessId shell) {
     List<ProcessId> children = shell.children();
-    return children.size() < 2 ? Optional.empty()
-        : children.get(1).children().stream().filter(ProcessId::leadsSession).findFirst()
+    return children.size() < 2
+        ? Optional.empty()
+        : children.get(1).children().stream()
+            .filter(ProcessId::leadsSession)
+            .findFirst()
             .map(init -> new Supervisor(shell, children.get(0), children.get(1), init));
   }
 
   /** Whether the sandbox exists, although nothing would pause it. */
-  public boolean isBroken() { return !(watcher.lives() && shell.lives()) && init.lives(); }
+  public boolean isBroken() {
+    return !(watcher.lives() && shell.lives()) && init.lives();
+  }
 
   /** The watcher's script with these variables. */
   String watchScript(Map<String, Object> variables) throws IOException {
@@ -73,8 +82,10 @@ public record Supervisor(ProcessId shell, ProcessId watcher, ProcessId sandbox, 
     all.put("SUPERVISOR", shell);
     all.put("INIT", init);
     StringBuilder text = new StringBuilder();
-    all.forEach((name, value) -> text.append(name + "='" + value.toString().replace("'", "'\\''") + "'\n"));
-    try (InputStream script = Objects.requireNonNull(Supervisor.class.getResourceAsStream("watch.sh"))) {
+    all.forEach(
+        (name, value) -> text.append(name + "='" + value.toString().replace("'", "'\\''") + "'\n"));
+    try (InputStream script =
+        Objects.requireNonNull(Supervisor.class.getResourceAsStream("watch.sh"))) {
       return text + new String(script.readAllBytes(), UTF_8);
     }
   }

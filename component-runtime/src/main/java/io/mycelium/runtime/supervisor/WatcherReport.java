@@ -1,10 +1,11 @@
 package io.mycelium.runtime.supervisor;
 
+import io.mycelium.runtime.confinement.Uptime;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.time.Duration;
-import io.mycelium.runtime.confinement.Uptime;
+
 /**
  * The latest line of a watcher. Times are ticks of {@link Uptime}.
  *
@@ -13,7 +14,9 @@ import io.mycelium.runtime.confinement.Uptime;
  * @param sinceTicks when this phase began
  */
 public record WatcherReport(Phase phase, long leftBy, long ranTicks, long sinceTicks) {
-  private static final Pattern LINE = Pattern.compile("(running|paused|ended|unstored|killed) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})\n");
+  private static final Pattern LINE =
+      Pattern.compile(
+          "(running|paused|ended|unstored|killed) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})\n");
 
   /** The phases of a supervised program. */
   public enum Phase {
@@ -34,13 +37,21 @@ public record WatcherReport(Phase phase, long leftBy, long ranTicks, long sinceT
   static WatcherReport parse(String text) {
     Matcher line = LINE.matcher(text);
     return line.lookingAt()
-        ? new WatcherReport(Phase.valueOf(line.group(1).toUpperCase(Locale.ROOT)), Long.parseLong(line.group(2)), Long.parseLong(line.group(3)), Long.parseLong(line.group(4)))
+        ? new WatcherReport(
+            Phase.valueOf(line.group(1).toUpperCase(Locale.ROOT)),
+            Long.parseLong(line.group(2)),
+            Long.parseLong(line.group(3)),
+            Long.parseLong(line.group(4)))
         : new WatcherReport(Phase.STARTING, 0, 0, Uptime.now());
   }
 
   /** The time since this phase began. */
-  public Duration age() { return Uptime.TICK.multipliedBy(Uptime.now() - sinceTicks); }
+  public Duration age() {
+    return Uptime.TICK.multipliedBy(Uptime.now() - sinceTicks);
+  }
 
   /** How long the program has run, without its pauses. */
-  public Duration ran() { return Uptime.TICK.multipliedBy(ranTicks).plus(phase == Phase.RUNNING ? age() : Duration.ZERO); }
+  public Duration ran() {
+    return Uptime.TICK.multipliedBy(ranTicks).plus(phase == Phase.RUNNING ? age() : Duration.ZERO);
+  }
 }

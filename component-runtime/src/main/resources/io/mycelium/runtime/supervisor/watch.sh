@@ -75,12 +75,16 @@ copy_log() {
   done
 }
 
-# Runs a copy in a subshell. A program whose output is lost must not go on.
+# Runs the function $1 for the stream $2, in a subshell. A file marks its success, since bash can
+# lose an exit status when a signal interrupts `wait`.
 copy() {
   trap '' TERM XFSZ
-  trap 'kill_program; exit 1' EXIT
-  "$@" || exit
-  trap - EXIT
+  "$@" && true >"$folder/log/$2.done" || kill_program
+}
+
+# A program whose output is lost must not go on.
+check_copy() {
+  [ -e "/proc/$1" ] || [ -e "$folder/log/$2.done" ] || kill_program
 }
 
 # Lists the program's processes in $all, children first, and sends each the signal $1.
@@ -189,7 +193,7 @@ publish || exit
 if [ "$STDOUT_BLOCKS" = 0 ]; then
   copy copy_log stdout <&7 &
 else
-  copy copy_result <&7 &
+  copy copy_result stdout <&7 &
 fi
 stdout_copy=$!
 copy copy_log stderr <&8 &
@@ -199,14 +203,17 @@ while [ -z "$over" ]; do
   lives $SUPERVISOR || exit
   woken=''
   check
+  check_copy $stdout_copy stdout
+  check_copy $stderr_copy stderr
   if [ $((due - now)) -lt 110 ]; then sleep 0.1 & else sleep 1 & fi
   { [ -z "$over$woken" ] && wait $!; } || { kill -s KILL $!; wait $!; }
 done
 
 trap '' TERM USR1
+wait || wait
 clock
 if [ $phase != killed ]; then
-  if wait $stdout_copy && wait $stderr_copy; then enter ended; else enter unstored; fi
+  enter unstored
+  [ -e "$folder/log/stdout.done" ] && [ -e "$folder/log/stderr.done" ] && enter ended
 fi
-wait
 publish

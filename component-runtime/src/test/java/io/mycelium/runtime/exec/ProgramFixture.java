@@ -1,8 +1,5 @@
 package io.mycelium.runtime.exec;
 
-import java.util.function.Consumer;
-import io.mycelium.runtime.Adoptable;
-import io.mycelium.runtime.confinement.LeaseFiles;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.api.ComponentId;
@@ -17,6 +14,7 @@ import io.mycelium.distribution.bundle.Image;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -26,6 +24,7 @@ import io.mycelium.runtime.SlotStorage;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.port.SecretPort;
@@ -47,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,10 +69,11 @@ final class ProgramFixture implements AutoCloseable {
   volatile LongSupplier nanos = System::nanoTime;
 
   /** Null for attempts that end with this JVM. */
-private Adoptable.@Nullable Terms terms;
-volatile boolean lost;
-Consumer<String> alsoLog = _ -> {};
-private final NodeId node;
+  private Adoptable.@Nullable Terms terms;
+
+  volatile boolean lost;
+  Consumer<String> alsoLog = _ -> {};
+  private final NodeId node;
   final ProgramTier tier;
   private List<Dependency> images = List.of();
   private final AtomicLong numbers = new AtomicLong();
@@ -211,38 +212,55 @@ private final NodeId node;
     AttemptFolders folders =
         new AttemptFolders(root.resolve("fleet/attempt-" + numbers.incrementAndGet()));
     Files.writeString(folders.inputs().resolve("a book"), "read");
-    return start(slot, input, folders, null); }
+    return start(slot, input, folders, null);
+  }
 
-/** Lets further attempts outlive this JVM, which gets a long lease. */
-void supervise(Duration continuation, Duration maxPause) throws IOException {
-Adoptable.Pause pause = new Adoptable.Pause(maxPause, maxPause);
-terms = new Adoptable.Terms(Files.createDirectories(root.resolve("fleet/leases")), 0, continuation, pause, pause);
-lease(Duration.ofHours(1));
-}
+  /** Lets further attempts outlive this JVM, which gets a long lease. */
+  void supervise(Duration continuation, Duration maxPause) throws IOException {
+    Adoptable.Pause pause = new Adoptable.Pause(maxPause, maxPause);
+    terms =
+        new Adoptable.Terms(
+            Files.createDirectories(root.resolve("fleet/leases")), 0, continuation, pause, pause);
+    lease(Duration.ofHours(1));
+  }
 
-/** This JVM has just had contact, and its lease lasts this long. */
-void lease(Duration left) throws IOException {
-new LeaseFiles(root.resolve("fleet/leases")).writeForSupervisors(ProcessHandle.current().pid(), left, Duration.ZERO);
-}
+  /** This JVM has just had contact, and its lease lasts this long. */
+  void lease(Duration left) throws IOException {
+    new LeaseFiles(root.resolve("fleet/leases"))
+        .writeForSupervisors(ProcessHandle.current().pid(), left, Duration.ZERO);
+  }
 
-/** Adopts the attempt of another JVM, which has logged these lines. */
-Attempt resume(Path folder, List<String> logged) throws IOException {
-numbers.addAndGet(100);
-supervise(Duration.ZERO, SOON);
-return start(script("echo started anew"), "", new AttemptFolders(folder), logged);
-}
+  /** Adopts the attempt of another JVM, which has logged these lines. */
+  Attempt resume(Path folder, List<String> logged) throws IOException {
+    numbers.addAndGet(100);
+    supervise(Duration.ZERO, SOON);
+    return start(script("echo started anew"), "", new AttemptFolders(folder), logged);
+  }
 
-private record Supervised(Adoptable.Terms terms, boolean resumes, int port, List<String> log, ProgramFixture node) implements Adoptable {
-@Override public long loggedLines() { return log.size(); }
+  private record Supervised(
+      Adoptable.Terms terms, boolean resumes, int port, List<String> log, ProgramFixture node)
+      implements Adoptable {
+    @Override
+    public long loggedLines() {
+      return log.size();
+    }
 
-@Override public void declared(String token) {}
+    @Override
+    public void declared(String token) {}
 
-@Override public void lost() { node.lost = true; }
-}
+    @Override
+    public void lost() {
+      node.lost = true;
+    }
+  }
 
-private Attempt start(LoadedSlot slot, String input, AttemptFolders folders, @Nullable List<String> logged) {
-List<String> log = Collections.synchronizedList(new ArrayList<>(logged == null ? List.of() : logged));
-Optional<Adoptable> adoptable = Optional.ofNullable(terms).map(given -> new Supervised(given, logged != null, 0, log, this));
+  private Attempt start(
+      LoadedSlot slot, String input, AttemptFolders folders, @Nullable List<String> logged) {
+    List<String> log =
+        Collections.synchronizedList(new ArrayList<>(logged == null ? List.of() : logged));
+    Optional<Adoptable> adoptable =
+        Optional.ofNullable(terms)
+            .map(given -> new Supervised(given, logged != null, 0, log, this));
     List<String> progress = new CopyOnWriteArrayList<>();
     TaskInvocation.Listener listener =
         new TaskInvocation.Listener() {
@@ -253,9 +271,14 @@ Optional<Adoptable> adoptable = Optional.ofNullable(terms).map(given -> new Supe
 
           @Override
           public void log(String line) {
-            log.add(line); alsoLog.accept(line); }
+            log.add(line);
+            alsoLog.accept(line);
+          }
 
-@Override public Optional<Adoptable> adoptable() { return adoptable; }
+          @Override
+          public Optional<Adoptable> adoptable() {
+            return adoptable;
+          }
         };
     byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
     return new Attempt(

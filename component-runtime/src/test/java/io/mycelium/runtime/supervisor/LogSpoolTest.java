@@ -1,45 +1,59 @@
 package io.mycelium.runtime.supervisor;
 
-import java.util.function.Consumer;
-import java.util.List;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.concurrent.CancellationException;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 final class LogSpoolTest {
-@TempDir Path folder;
-private final List<String> log = new ArrayList<>();
+  @TempDir Path folder;
+  private final List<String> log = new ArrayList<>();
 
-/** Reads as a JVM that dies after this many lines; true if it has reached the end before. */
-private boolean read(int lines) throws IOException {
-int last = log.size() + lines;
-Consumer<String> dying = line -> { log.add(line); if (log.size() == last) { throw new CancellationException(); } };
-try {
-LogSpool printed = LogSpool.open(folder, LogSpool.STDOUT, log::size, dying);
-LogSpool errors = LogSpool.open(folder, LogSpool.STDERR, log::size, dying);
-printed.finish();
-errors.finish();
-return true;
-} catch (CancellationException died) { return false; }
-}
+  /** Reads as a JVM that dies after this many lines; true if it has reached the end before. */
+  private boolean read(int lines) throws IOException {
+    int last = log.size() + lines;
+    Consumer<String> dying =
+        line -> {
+          log.add(line);
+          if (log.size() == last) {
+            throw new CancellationException();
+          }
+        };
+    try {
+      LogSpool printed = LogSpool.open(folder, LogSpool.STDOUT, log::size, dying);
+      LogSpool errors = LogSpool.open(folder, LogSpool.STDERR, log::size, dying);
+      printed.finish();
+      errors.finish();
+      return true;
+    } catch (CancellationException died) {
+      return false;
+    }
+  }
 
-@ParameterizedTest
-@ValueSource(ints = {1, 2, 3, 100})
-void eachLine_isLoggedOnce_whereverItsReaderDies(int lines) throws IOException {
-String longest = "é".repeat(LineSplitter.MAX_LINE_LENGTH);
-LogSpool.create(folder);
-Files.writeString(folder.resolve("log/stdout.0"), "a\nb");
-List<String> parts = List.of("1\n2\nth", "r", "ee\n\n" + longest + "rest\n", "last", "");
-for (int i = 0; i < parts.size(); i++) { Files.writeString(folder.resolve("log/stderr." + i), parts.get(i)); }
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 100})
+  void eachLine_isLoggedOnce_whereverItsReaderDies(int lines) throws IOException {
+    String longest = "é".repeat(LineSplitter.MAX_LINE_LENGTH);
+    LogSpool.create(folder);
+    Files.writeString(folder.resolve("log/stdout.0"), "a\nb");
+    List<String> parts = List.of("1\n2\nth", "r", "ee\n\n" + longest + "rest\n", "last", "");
+    for (int i = 0; i < parts.size(); i++) {
+      Files.writeString(folder.resolve("log/stderr." + i), parts.get(i));
+    }
 
-for (int jvms = 1; !read(lines); jvms++) { assertThat(jvms).isLessThan(20); }
+    for (int jvms = 1; !read(lines); jvms++) {
+      assertThat(jvms).isLessThan(20);
+    }
 
-assertThat(log).containsExactly("a", "b", "1", "2", "three", "", longest, "rest", "last");
-assertThat(folder.resolve("log/stderr.2")).doesNotExist();
-}
+    assertThat(log).containsExactly("a", "b", "1", "2", "three", "", longest, "rest", "last");
+    assertThat(folder.resolve("log/stderr.2")).doesNotExist();
+  }
 }

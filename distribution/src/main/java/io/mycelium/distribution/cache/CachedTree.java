@@ -10,5 +10,8 @@ import java.nio.file.Path;
  */
 public record CachedTree(Path path, Runnable release) {
 
-/** The bundle that it was unpacked from. */
-public Digest root() { return Trees.rootOf(path); } }
+  /** The bundle that it was unpacked from. */
+  public Digest root() {
+    return Trees.rootOf(path);
+  }
+}

@@ -48,13 +48,22 @@ public final class ComponentDiskCache implements AutoCloseable {
     this(folder, limits, ports, DiskStep.NONE);
   }
 
-/** The same, but keeps these trees, which an earlier process has unpacked since the machine's boot. */
-public ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, Set<Path> keptTrees) { this(folder, limits, ports, DiskStep.NONE, keptTrees); }
+  /**
+   * The same, but keeps these trees, which an earlier process has unpacked since the machine's
+   * boot.
+   */
+  public ComponentDiskCache(
+      Path folder, CacheLimits limits, CachePorts ports, Set<Path> keptTrees) {
+    this(folder, limits, ports, DiskStep.NONE, keptTrees);
+  }
 
   /** Opens a cache with a hook that is called before each change to the disk. */
-  ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step) { this(folder, limits, ports, step, Set.of()); }
+  ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step) {
+    this(folder, limits, ports, step, Set.of());
+  }
 
-private ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, DiskStep step, Set<Path> keptTrees) {
+  private ComponentDiskCache(
+      Path folder, CacheLimits limits, CachePorts ports, DiskStep step, Set<Path> keptTrees) {
     this.directory = CacheDirectory.open(folder, step);
     this.limits = limits;
     this.ports = ports;
@@ -76,9 +85,11 @@ private ComponentDiskCache(Path folder, CacheLimits limits, CachePorts ports, Di
   }
 
   /** Begins a use of a tree that was kept from an earlier process; empty if it is gone. */
-public synchronized Optional<CachedTree> keptTree(Path tree) { return trees.use(Trees.rootOf(tree), Trees.keyOf(tree)); }
+  public synchronized Optional<CachedTree> keptTree(Path tree) {
+    return trees.use(Trees.rootOf(tree), Trees.keyOf(tree));
+  }
 
-/** Starts or resumes the download of a bundle. */
+  /** Starts or resumes the download of a bundle. */
   public Partial begin(VerifiedManifest manifest) {
     return begin(ContentLayout.of(manifest.manifest()), manifest.envelope());
   }
@@ -139,7 +150,11 @@ public synchronized Optional<CachedTree> keptTree(Path tree) { return trees.use(
     Digest root = layout.root();
     synchronized (this) {
       Optional<CachedTree> known = trees.use(root, key);
-      if (known.isPresent()) { trees.count(root, key, bytes); return known.get(); } trees.dropUnused(root);
+      if (known.isPresent()) {
+        trees.count(root, key, bytes);
+        return known.get();
+      }
+      trees.dropUnused(root);
     }
     trees.awaitDeletions();
     Runnable release;

@@ -40,26 +40,39 @@ final class Trees {
   private volatile CompletableFuture<Void> deletions = CompletableFuture.completedFuture(null);
 
   Trees(Path bundles, Executor behind, Set<Path> kept) {
-kept.stream().map(path -> new Tree(rootOf(path), keyOf(path), 0, ConcurrentHashMap.newKeySet())).forEach(trees::add);
+    kept.stream()
+        .map(path -> new Tree(rootOf(path), keyOf(path), 0, ConcurrentHashMap.newKeySet()))
+        .forEach(trees::add);
     this.bundles = bundles;
     this.behind = behind;
   }
 
-  static Digest rootOf(Path tree) { return new Digest(tree.getName(tree.getNameCount() - 2).toString().replace(SUFFIX, "")); }
+  static Digest rootOf(Path tree) {
+    return new Digest(tree.getName(tree.getNameCount() - 2).toString().replace(SUFFIX, ""));
+  }
 
-static Digest keyOf(Path tree) { return new Digest(String.valueOf(tree.getFileName())); }
+  static Digest keyOf(Path tree) {
+    return new Digest(String.valueOf(tree.getFileName()));
+  }
 
-/** Drops the trees of an earlier process unless they are kept: their files were not forced to disk. */
+  /**
+   * Drops the trees of an earlier process unless they are kept: their files were not forced to
+   * disk.
+   */
   void dropLeftovers() throws IOException {
     List<Path> left = new ArrayList<>();
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(bundles, "*" + SUFFIX)) {
       folders.forEach(left::add);
     }
     for (Tree kept : trees) {
-if (left.remove(folder(kept.root()))) { try (Stream<Path> beside = Files.list(folder(kept.root()))) { beside.forEach(left::add); } }
-left.remove(path(kept.root(), kept.key()));
-}
-for (Path folder : left) {
+      if (left.remove(folder(kept.root()))) {
+        try (Stream<Path> beside = Files.list(folder(kept.root()))) {
+          beside.forEach(left::add);
+        }
+      }
+      left.remove(path(kept.root(), kept.key()));
+    }
+    for (Path folder : left) {
       discard(folder, 0);
     }
   }
@@ -73,11 +86,15 @@ for (Path folder : left) {
   }
 
   /** Sets the size of a tree, which is unknown for one that was kept from an earlier process. */
-void count(Digest root, Digest key, long bytes) {
-trees.replaceAll(tree -> tree.root().equals(root) && tree.key().equals(key) ? new Tree(root, key, bytes, tree.users()) : tree);
-}
+  void count(Digest root, Digest key, long bytes) {
+    trees.replaceAll(
+        tree ->
+            tree.root().equals(root) && tree.key().equals(key)
+                ? new Tree(root, key, bytes, tree.users())
+                : tree);
+  }
 
-/** Begins a use of a tree; empty if it has to be unpacked. */
+  /** Begins a use of a tree; empty if it has to be unpacked. */
   Optional<CachedTree> use(Digest root, Digest key) {
     return of(root)
         .filter(tree -> tree.key().equals(key) && Files.isDirectory(path(root, key)))

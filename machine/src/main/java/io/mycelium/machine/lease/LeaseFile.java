@@ -57,8 +57,9 @@ public final class LeaseFile {
     try {
       written = null;
       files.write(lease);
-long now = System.nanoTime();
-files.writeForSupervisors(lease.pid(), Duration.ofNanos(untilNanos - now), Duration.ofNanos(now - contactNanos));
+      long now = System.nanoTime();
+      files.writeForSupervisors(
+          lease.pid(), Duration.ofNanos(untilNanos - now), Duration.ofNanos(now - contactNanos));
       written = lease;
       unwritten = false;
     } catch (IOException e) {

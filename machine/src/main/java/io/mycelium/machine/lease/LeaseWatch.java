@@ -1,10 +1,10 @@
 package io.mycelium.machine.lease;
 
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessTree;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,21 +93,35 @@ public final class LeaseWatch {
   private void endOverdue(Path directory, NodeLease lease, long now) {
     Integer continuing = lease.continuingAt(now).size();
     if (!continuing.equals(spared.put(lease, continuing))) {
-      var _ = lease.processes().sparing(withSupervised(directory, lease.keptMarks(now))).end(Optional.empty(), KILL_LIMIT);
+      var _ =
+          lease
+              .processes()
+              .sparing(withSupervised(directory, lease.keptMarks(now)))
+              .end(Optional.empty(), KILL_LIMIT);
       if (continuing > 0) {
         LOG.info("{} attempts of process {} continue for their time", continuing, lease.pid());
       }
     }
-    if (continuing == 0) { delete(files(directory), lease); } }
+    if (continuing == 0) {
+      delete(files(directory), lease);
+    }
+  }
 
-/** A supervisor enforces the lease for its program. */
-private static List<String> withSupervised(Path directory, List<String> marks) {
-return Stream.concat(marks.stream(), SupervisedFolder.marksIn(new NodeFolders(directory).attempts()).stream()).toList();
-}
+  /** A supervisor enforces the lease for its program. */
+  private static List<String> withSupervised(Path directory, List<String> marks) {
+    return Stream.concat(
+            marks.stream(),
+            SupervisedFolder.marksIn(new NodeFolders(directory).attempts()).stream())
+        .toList();
+  }
 
-private static List<SupervisedFolder> supervised(Path directory) { return SupervisedFolder.allIn(new NodeFolders(directory).attempts()); }
+  private static List<SupervisedFolder> supervised(Path directory) {
+    return SupervisedFolder.allIn(new NodeFolders(directory).attempts());
+  }
 
-private static List<Long> both(List<Long> some, List<Long> more) { return Stream.concat(some.stream(), more.stream()).toList(); }
+  private static List<Long> both(List<Long> some, List<Long> more) {
+    return Stream.concat(some.stream(), more.stream()).toList();
+  }
 
   private void delete(LeaseFiles files, NodeLease lease) {
     try {
@@ -119,8 +133,9 @@ private static List<Long> both(List<Long> some, List<Long> more) { return Stream
   }
 
   /**
-   * Ends the processes of a node whose JVM has exited, except those of continuing attempts, and has its supervised programs paused.
-   * Completes with the ids of the processes that still run after the limit.
+   * Ends the processes of a node whose JVM has exited, except those of continuing attempts, and has
+   * its supervised programs paused. Completes with the ids of the processes that still run after
+   * the limit.
    */
   public CompletableFuture<List<Long>> endProcesses(
       Path directory, String node, long pid, Duration limit) {
@@ -131,22 +146,23 @@ private static List<Long> both(List<Long> some, List<Long> more) { return Stream
     return ProcessTree.of(files.owner(node) + ":")
         .sparing(kept)
         .end(Optional.empty(), limit)
+        .thenCombine(ofOldVersion.sparing(kept).end(Optional.empty(), limit), LeaseWatch::both)
         .thenCombine(
-            ofOldVersion.sparing(kept).end(Optional.empty(), limit),
-            LeaseWatch::both)
-.thenCombine(CompletableFuture.supplyAsync(() -> SupervisedFolder.pauseAll(supervised(directory)), Thread::startVirtualThread), LeaseWatch::both);
+            CompletableFuture.supplyAsync(
+                () -> SupervisedFolder.pauseAll(supervised(directory)), Thread::startVirtualThread),
+            LeaseWatch::both);
   }
 
   /** Kills the supervised programs, and returns their number. Stored results stay. */
-public static int endPrograms(Path directory) {
-List<SupervisedFolder> all = supervised(directory);
-List<SupervisedFolder> living = all.stream().filter(SupervisedFolder::hasProcesses).toList();
-living.forEach(SupervisedFolder::kill);
-all.forEach(SupervisedFolder::deleteSecrets);
-return living.size();
-}
+  public static int endPrograms(Path directory) {
+    List<SupervisedFolder> all = supervised(directory);
+    List<SupervisedFolder> living = all.stream().filter(SupervisedFolder::hasProcesses).toList();
+    living.forEach(SupervisedFolder::kill);
+    all.forEach(SupervisedFolder::deleteSecrets);
+    return living.size();
+  }
 
-/** Ends all processes, including those of continuing attempts, when the warden stops. */
+  /** Ends all processes, including those of continuing attempts, when the warden stops. */
   public static void endAll(Path directory) {
     LeaseFiles files = files(directory);
     files.read().stream()

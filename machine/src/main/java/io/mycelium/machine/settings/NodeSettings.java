@@ -103,7 +103,8 @@ public record NodeSettings(
         ProgramSettings.Mode.parse(config.getString(PROGRAMS + ".sandbox")),
         config.getString(PROGRAMS + ".path"),
         config.getStringList(PROGRAMS + ".visible-paths").stream().map(Path::of).toList(),
-        HostOfferSettings.from(config), config.getDuration(PROGRAMS + ".max-pause"));
+        HostOfferSettings.from(config),
+        config.getDuration(PROGRAMS + ".max-pause"));
   }
 
   private static WasmLimits modules(Config config) {

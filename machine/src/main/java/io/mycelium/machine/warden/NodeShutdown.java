@@ -37,7 +37,7 @@ final class NodeShutdown {
               .ifPresent(report -> LOG.warn("{}: {}", name, report.warning()));
         });
     plan.names().forEach(name -> LeaseWatch.endPrograms(plan.fleet().node(name)));
-// A killed node could not end the processes that its components started.
+    // A killed node could not end the processes that its components started.
     ids.entrySet().stream()
         .map(id -> LeaseWatch.endAll(plan.fleet().node(id.getKey()), id.getValue()))
         .toList()

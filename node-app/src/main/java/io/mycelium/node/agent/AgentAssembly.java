@@ -1,7 +1,5 @@
 package io.mycelium.node.agent;
 
-import io.mycelium.node.attempt.FoundAttempts;
-import io.mycelium.node.attempt.KeptAttempts;
 import io.mycelium.actors.agent.DynamicComponentManager;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.file.FileNodes;
@@ -36,6 +34,8 @@ import io.mycelium.node.api.node.MemoryOrders;
 import io.mycelium.node.api.task.PolicyFacts;
 import io.mycelium.node.attempt.AttemptSlots;
 import io.mycelium.node.attempt.AttemptStore;
+import io.mycelium.node.attempt.FoundAttempts;
+import io.mycelium.node.attempt.KeptAttempts;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.attempt.LateStdouts;
 import io.mycelium.node.bundle.BundleWiring;
@@ -94,7 +94,7 @@ public final class AgentAssembly {
    * @param access decides whether this node may have a bundle
    * @param facilities the ports of a new slot that lead to the fleet, in a map that can be changed
    * @param tasks takes logs and standard outputs that are stored after their attempt
- * @param offers decides on the programs of earlier incarnations
+   * @param offers decides on the programs of earlier incarnations
    */
   public record Ports(
       Behavior<BasicSporeClient.Command> card,
@@ -103,7 +103,8 @@ public final class AgentAssembly {
       Function<Manifest, Map<Facility, Object>> facilities,
       PolicyGate policy,
       AttemptStore attempts,
-      LateLogs.Tasks tasks, KeptAttempts.Tasks offers) {}
+      LateLogs.Tasks tasks,
+      KeptAttempts.Tasks offers) {}
 
   /**
    * The timing and retention in which members and workers differ.
@@ -129,7 +130,7 @@ public final class AgentAssembly {
   private final RuntimeWiring runtime;
   private final DirectoryWatch directory;
   private final BundleWiring bundles;
-private final AdoptionWiring adoptions;
+  private final AdoptionWiring adoptions;
   private final ObservationSigner observations;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
   private final Latencies latencies = new Latencies();
@@ -161,7 +162,7 @@ private final AdoptionWiring adoptions;
             () -> WriteProbe.of(folders.root()),
             new SystemResources(folders.cache(), runtime::memory));
     this.bundles = new BundleWiring(context, sources.transport(), sources.copies(), found.images());
-this.adoptions = new AdoptionWiring(context, found, logs, runtime, bundles);
+    this.adoptions = new AdoptionWiring(context, found, logs, runtime, bundles);
     this.observations =
         new ObservationSigner(
             new ObservationSigner.Self(
@@ -238,7 +239,8 @@ this.adoptions = new AdoptionWiring(context, found, logs, runtime, bundles);
             runtime.slots(bundles.disk(), facilities::of),
             ports.attempts(),
             logs,
-            wanted -> context.manifest(wanted).filter(is -> is.manifest().runsSteps()).isPresent(), adoptions.start(ports.offers()));
+            wanted -> context.manifest(wanted).filter(is -> is.manifest().runsSteps()).isPresent(),
+            adoptions.start(ports.offers()));
     PolicyFacts facts = PolicyFacts.of(context);
     DeniedSlots denied = new DeniedSlots(ports.policy(), facts, context.node());
     context.repeatBlocking(

@@ -1,6 +1,5 @@
 package io.mycelium.node.agent;
 
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.actors.agent.slot.Tiers;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.machine.settings.NodeSettings;
@@ -11,6 +10,7 @@ import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.process.host.ProcessTier;
 import io.mycelium.runtime.services.ServiceEndpoint;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.wasm.WasmTier;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -4,7 +4,9 @@ import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeReply;
+import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,10 +32,15 @@ public final class OrderlyStop {
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "record the orderly stop",
-        () ->
-            isOrderly(shutdown)
-                ? record(context, incarnation, agent)
-                : CompletableFuture.completedFuture(Done.getInstance()));
+        () -> isOrderly(shutdown) ? record(context, incarnation, agent) : leavePrograms(context));
+  }
+
+  /** The further steps of a shutdown would end the programs that the next JVM can adopt. */
+  private static CompletionStage<Done> leavePrograms(NodeContext context) {
+    if (!SupervisedFolder.allIn(context.folders().attempts()).isEmpty()) {
+      LeaseKeeper.halt("it was not stopped on purpose, and leaves its programs to its next start");
+    }
+    return CompletableFuture.completedFuture(Done.getInstance());
   }
 
   /** A node that was downed, or whose JVM a component exits, shuts down through the same steps. */

@@ -1,6 +1,5 @@
 package io.mycelium.node.agent;
 
-import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.actors.agent.LastEnd;
 import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
@@ -32,6 +31,7 @@ import io.mycelium.runtime.leak.HeapDumps;
 import io.mycelium.runtime.leak.LeakLimits;
 import io.mycelium.runtime.leak.RetainedHeap;
 import io.mycelium.runtime.program.Programs;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -188,9 +188,11 @@ final class RuntimeWiring implements AutoCloseable {
   }
 
   /** See {@link ProgramTier#reserve}. */
-Runnable reserve(SupervisedFolder found) { return programTier.reserve(found); }
+  Runnable reserve(SupervisedFolder found) {
+    return programTier.reserve(found);
+  }
 
-/** Kills all programs; completes when they are gone, or their time is over. */
+  /** Kills all programs; completes when they are gone, or their time is over. */
   CompletableFuture<Void> endPrograms() {
     return CompletableFuture.allOf(programs.end(), programTier.end());
   }

@@ -1,14 +1,15 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.SlotTasks;
-import java.nio.file.Path;
 import io.mycelium.actors.instance.AdoptionTerms;
+import io.mycelium.runtime.Adoptable;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Collections;
 import java.util.function.UnaryOperator;
-import java.time.Duration;
-import io.mycelium.runtime.Adoptable;
+
 /**
  * What a node needs to let programs outlive its JVM.
  *
@@ -20,9 +21,19 @@ public record Adoptions(KeptAttempts kept, Path leases, Duration maxPause) {
   /** A program that may hold a lock is not paused for longer than the fleet waits for it. */
   Adoptable.Terms terms(SlotTasks.Adoption adoption) {
     AdoptionTerms fleet = adoption.terms();
-    Duration longest = Collections.max(List.of(maxPause, Objects.requireNonNullElse(fleet.lostAfter(), maxPause)));
-    UnaryOperator<Duration> locking = ran -> Collections.min(List.of(longest, Collections.max(List.of(AdoptionTerms.RESTART_WAIT, fleet.waitAfter(ran)))));
-    return new Adoptable.Terms(leases, adoption.milliCpus(), adoption.continuation(), new Adoptable.Pause(longest, longest),
+    Duration longest =
+        Collections.max(List.of(maxPause, Objects.requireNonNullElse(fleet.lostAfter(), maxPause)));
+    UnaryOperator<Duration> locking =
+        ran ->
+            Collections.min(
+                List.of(
+                    longest,
+                    Collections.max(List.of(AdoptionTerms.RESTART_WAIT, fleet.waitAfter(ran)))));
+    return new Adoptable.Terms(
+        leases,
+        adoption.milliCpus(),
+        adoption.continuation(),
+        new Adoptable.Pause(longest, longest),
         new Adoptable.Pause(locking.apply(Duration.ZERO), locking.apply(longest)));
   }
 }

@@ -1,14 +1,14 @@
 package io.mycelium.node.attempt;
 
-import io.mycelium.api.ComponentId;
-import io.mycelium.fleet.routes.Call;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.fleet.routes.Call;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
 import java.util.List;
@@ -24,12 +24,20 @@ import java.util.function.Predicate;
  * @param runsSteps whether the tasks of a release are runs, which pass files on by their digests
  */
 public record AttemptSlots(
-    Slots slots, AttemptStore store, AttemptLogs logs, Predicate<Wanted> runsSteps, Adoptions adoptions)
+    Slots slots,
+    AttemptStore store,
+    AttemptLogs logs,
+    Predicate<Wanted> runsSteps,
+    Adoptions adoptions)
     implements Slots {
   @Override
   public Loaded load(Wanted wanted) {
     return new Slot(
-        slots.load(wanted), this, wanted.component(), runsSteps.test(wanted), ConcurrentHashMap.newKeySet());
+        slots.load(wanted),
+        this,
+        wanted.component(),
+        runsSteps.test(wanted),
+        ConcurrentHashMap.newKeySet());
   }
 
   @Override
@@ -42,40 +50,69 @@ public record AttemptSlots(
     return slots.demand(wanted);
   }
 
-  private record Slot(Loaded slot, AttemptSlots node, ComponentId component, boolean runsSteps, Set<StoredAttempt> open)
+  private record Slot(
+      Loaded slot,
+      AttemptSlots node,
+      ComponentId component,
+      boolean runsSteps,
+      Set<StoredAttempt> open)
       implements Loaded, SlotTasks {
 
-@Override public SlotTasks tasks() { return this; }
+    @Override
+    public SlotTasks tasks() {
+      return this;
+    }
 
-@Override public Running run(Call call, Listener listener) {
-KeptAttempts kept = node.adoptions().kept();
-KeptAttempts.Resumed found = call.resumes() ? kept.resume(call.holder()).orElse(null) : null;
-if (call.resumes() && found == null) {
-listener.lost();
-listener.failed("the paused program is gone");
-return () -> {};
-}
-AttemptLogs.Log log = found == null ? node.logs().open(call.holder()) : found.log();
-StoredAttempt attempt = new StoredAttempt(call, listener, node.store(), log, open::remove);
-open.add(attempt);
-if (call.adoption() != null) {
-attempt.allow(new AdoptableAttempt(node.adoptions(), call.adoption(), listener, log, found == null ? null : found.folder()));
-}
-if (found == null) {
-var _ = kept.clearFor(call.holder().task(), component).thenRun(() -> start(attempt));
-} else { start(attempt); }
-return attempt;
-}
+    @Override
+    public Running run(Call call, Listener listener) {
+      KeptAttempts kept = node.adoptions().kept();
+      KeptAttempts.Resumed found = call.resumes() ? kept.resume(call.holder()).orElse(null) : null;
+      if (call.resumes() && found == null) {
+        listener.lost();
+        listener.failed("the paused program is gone");
+        return () -> {};
+      }
+      AttemptLogs.Log log = found == null ? node.logs().open(call.holder()) : found.log();
+      StoredAttempt attempt = new StoredAttempt(call, listener, node.store(), log, open::remove);
+      open.add(attempt);
+      if (call.adoption() != null) {
+        attempt.allow(
+            new AdoptableAttempt(
+                node.adoptions(),
+                call.adoption(),
+                listener,
+                log,
+                found == null ? null : found.folder()));
+      }
+      if (found == null) {
+        var _ = kept.clearFor(call.holder().task(), component).thenRun(() -> start(attempt));
+      } else {
+        start(attempt);
+      }
+      return attempt;
+    }
 
-private void start(StoredAttempt attempt) {
-try {
-if (runsSteps) { attempt.startRun(slot.tasks()); } else { attempt.start(slot.tasks(), slot.protectsInputs()); }
-} catch (RuntimeException e) { attempt.failed("the node could not start it: " + e); }
-}
+    private void start(StoredAttempt attempt) {
+      try {
+        if (runsSteps) {
+          attempt.startRun(slot.tasks());
+        } else {
+          attempt.start(slot.tasks(), slot.protectsInputs());
+        }
+      } catch (RuntimeException e) {
+        attempt.failed("the node could not start it: " + e);
+      }
+    }
 
-@Override public Optional<String> found(LeaseHolder attempt) { return node.adoptions().kept().token(attempt); }
+    @Override
+    public Optional<String> found(LeaseHolder attempt) {
+      return node.adoptions().kept().token(attempt);
+    }
 
-@Override public void forget(LeaseHolder attempt) { node.adoptions().kept().forget(attempt); }
+    @Override
+    public void forget(LeaseHolder attempt) {
+      node.adoptions().kept().forget(attempt);
+    }
 
     @Override
     public long memoryBytes() {

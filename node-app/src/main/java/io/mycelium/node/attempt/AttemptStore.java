@@ -1,8 +1,6 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.runtime.supervisor.SupervisedFolder;
-import io.mycelium.runtime.supervisor.LogSpool;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
@@ -19,6 +17,8 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.exec.KilledMarker;
 import io.mycelium.runtime.exec.StdoutFile;
+import io.mycelium.runtime.supervisor.LogSpool;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,15 +81,17 @@ public final class AttemptStore {
   /**
    * Deletes the folders that a crash has left, after copying the programs' output to their logs.
    * Call it before the first attempt.
- *
- * @param kept the folders of attempts that may be adopted
+   *
+   * @param kept the folders of attempts that may be adopted
    */
   public static void recover(Path root, LogFolder logs, Set<Path> kept) {
-for (File folder : Objects.requireNonNullElse(root.toFile().listFiles(), new File[0])) {
-if (kept.contains(folder.toPath())) { continue; }
-if (new StdoutFile(folder.toPath()).sizeBytes() > 0 || LogSpool.isIn(folder.toPath())) {
-logs.complete(folder.getName(), log -> logOutput(folder.toPath(), log));
-}
+    for (File folder : Objects.requireNonNullElse(root.toFile().listFiles(), new File[0])) {
+      if (kept.contains(folder.toPath())) {
+        continue;
+      }
+      if (new StdoutFile(folder.toPath()).sizeBytes() > 0 || LogSpool.isIn(folder.toPath())) {
+        logs.complete(folder.getName(), log -> logOutput(folder.toPath(), log));
+      }
       for (File item :
           Objects.requireNonNullElse(
               folder.listFiles((_, name) -> name.startsWith(BatchAttempt.FOLDER)), new File[0])) {
@@ -98,27 +100,34 @@ logs.complete(folder.getName(), log -> logOutput(folder.toPath(), log));
           logs.complete(folder.getName(), log -> StdoutExcerpt.log(ofItem, false, log));
         }
       }
-    delete(folder.toPath()); }
-if (kept.isEmpty()) { delete(root); }
-}
+      delete(folder.toPath());
+    }
+    if (kept.isEmpty()) {
+      delete(root);
+    }
+  }
 
-/** Logs the output that a program without an outcome has left in its folder. */
-static void logOutput(Path folder, AttemptLogs.Log log) {
-try {
-LogSpool printed = LogSpool.open(folder, LogSpool.STDOUT, log::lines, log::append);
-LogSpool errors = LogSpool.open(folder, LogSpool.STDERR, log::lines, log::append);
-printed.finish();
-errors.finish();
-} catch (IOException e) { LOG.warn("the log of {} lacks its last lines: {}", folder, e.toString()); }
-StdoutFile stdout = new StdoutFile(folder);
-if (stdout.sizeBytes() > 0) { StdoutExcerpt.keep(stdout, false, log); }
-}
+  /** Logs the output that a program without an outcome has left in its folder. */
+  static void logOutput(Path folder, AttemptLogs.Log log) {
+    try {
+      LogSpool printed = LogSpool.open(folder, LogSpool.STDOUT, log::lines, log::append);
+      LogSpool errors = LogSpool.open(folder, LogSpool.STDERR, log::lines, log::append);
+      printed.finish();
+      errors.finish();
+    } catch (IOException e) {
+      LOG.warn("the log of {} lacks its last lines: {}", folder, e.toString());
+    }
+    StdoutFile stdout = new StdoutFile(folder);
+    if (stdout.sizeBytes() > 0) {
+      StdoutExcerpt.keep(stdout, false, log);
+    }
+  }
 
   /** Deletes the output of an erased attempt, which {@link #recover} would log. */
   public static void erase(Path root, LeaseHolder attempt) {
     try {
       SupervisedFolder.erase(folderOf(root, attempt));
-Files.deleteIfExists(new StdoutFile(folderOf(root, attempt)).path());
+      Files.deleteIfExists(new StdoutFile(folderOf(root, attempt)).path());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,27 +1,27 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.distribution.AtomicFile;
-import java.util.ArrayList;
+import io.mycelium.node.log.LogFolder;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
-import org.slf4j.Logger;
-import java.io.IOException;
-import io.mycelium.runtime.supervisor.SupervisedFolder;
+import java.util.ArrayList;
 import java.util.HashSet;
-import org.slf4j.LoggerFactory;
-import java.util.stream.Collectors;
 import java.util.List;
-import io.mycelium.node.log.LogFolder;
-/**
- * The adoptable attempts that earlier JVMs of this node have left, as its start finds them.
- */
-public record FoundAttempts( List<SupervisedFolder> folders) {
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The adoptable attempts that earlier JVMs of this node have left, as its start finds them. */
+public record FoundAttempts(List<SupervisedFolder> folders) {
   private static final Logger LOG = LoggerFactory.getLogger(FoundAttempts.class);
 
   /**
-   * Makes sure that those are paused or may continue, and removes all other attempts. Call it before
-   * the node cleans any folder, and before it asks for an incarnation, which ends the last one.
+   * Makes sure that those are paused or may continue, and removes all other attempts. Call it
+   * before the node cleans any folder, and before it asks for an incarnation, which ends the last
+   * one.
    */
   public static FoundAttempts in(Path root, LogFolder logs) {
     List<SupervisedFolder> all = SupervisedFolder.allIn(root);
@@ -29,7 +29,9 @@ public record FoundAttempts( List<SupervisedFolder> folders) {
     List<SupervisedFolder> adoptable = new ArrayList<>();
     Set<Path> kept = new HashSet<>();
     for (SupervisedFolder folder : all) {
-      if (!folder.hasProcesses()) { folder.deleteSecrets(); }
+      if (!folder.hasProcesses()) {
+        folder.deleteSecrets();
+      }
       if (folder.isAdoptable() && !folder.usesDeletedJava() && keepFiles(folder)) {
         adoptable.add(folder);
         kept.addAll(List.of(folder.path(), filesOf(folder)));
@@ -39,7 +41,7 @@ public record FoundAttempts( List<SupervisedFolder> folders) {
       }
     }
     AttemptStore.recover(root, logs, kept);
-    return new FoundAttempts( List.copyOf(adoptable));
+    return new FoundAttempts(List.copyOf(adoptable));
   }
 
   /** The place of the component's files, which the attempts of one former slot share. */
@@ -64,6 +66,8 @@ public record FoundAttempts( List<SupervisedFolder> folders) {
 
   /** The trees of their images. */
   public Set<Path> images() {
-    return folders.stream().flatMap(folder -> folder.record().resources().images().stream()).collect(Collectors.toSet());
+    return folders.stream()
+        .flatMap(folder -> folder.record().resources().images().stream())
+        .collect(Collectors.toSet());
   }
 }

@@ -1,36 +1,37 @@
 package io.mycelium.node.attempt;
 
-import java.util.concurrent.TimeUnit;
-import java.nio.file.Path;
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import java.util.concurrent.CompletionStage;
-import org.slf4j.LoggerFactory;
-import java.util.HashMap;
-import java.util.concurrent.Executor;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import io.mycelium.node.log.LogFolder;
-import java.util.ArrayList;
+import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
-import java.io.IOException;
-import org.slf4j.Logger;
-import java.util.Optional;
-import io.mycelium.actors.instance.LeaseHolder;
-import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.distribution.Deadline;
-import java.util.Map;
+import io.mycelium.node.log.LogFolder;
 import io.mycelium.runtime.supervisor.AttemptRecord;
-import java.util.function.Function;
-import java.util.List;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * The supervised attempts whose folders wait for their tasks: those that were {@linkplain FoundAttempts found},
- * and those whose outcome may not be stored yet. Each is offered until it is resumed or refused. Thread-safe.
+ * The supervised attempts whose folders wait for their tasks: those that were {@linkplain
+ * FoundAttempts found}, and those whose outcome may not be stored yet. Each is offered until it is
+ * resumed or refused. Thread-safe.
  */
 public final class KeptAttempts {
   private static final Logger LOG = LoggerFactory.getLogger(KeptAttempts.class);
-  
 
   /** A task confirms an outcome by itself, so only a lost confirmation needs an offer. */
   private static final Duration ENDED_OFFER_EVERY = Duration.ofSeconds(10);
@@ -73,9 +74,12 @@ public final class KeptAttempts {
     CompletableFuture<Void> inUse = CompletableFuture.completedFuture(null);
 
     /** Whether no slot of this JVM has had it. */
-volatile boolean isUnclaimed;
+    volatile boolean isUnclaimed;
 
-Kept(SupervisedFolder folder, AttemptLogs.Log log) { this.folder = folder; this.log = log; }
+    Kept(SupervisedFolder folder, AttemptLogs.Log log) {
+      this.folder = folder;
+      this.log = log;
+    }
   }
 
   private final Map<LeaseHolder, Kept> kept = new HashMap<>();
@@ -86,13 +90,17 @@ Kept(SupervisedFolder folder, AttemptLogs.Log log) { this.folder = folder; this.
    *
    * @param reserve reserves what a found attempt uses, and returns what gives that back
    */
-  public KeptAttempts(FoundAttempts found, LogFolder logs, Function<SupervisedFolder, Runnable> reserve, Executor blocking) {
+  public KeptAttempts(
+      FoundAttempts found,
+      LogFolder logs,
+      Function<SupervisedFolder, Runnable> reserve,
+      Executor blocking) {
     this.blocking = blocking;
     for (SupervisedFolder folder : found.folders()) {
       try {
         Kept attempt = new Kept(folder, logs.resume(holder(folder), folder.hasOutcome()));
         attempt.isUnclaimed = true;
-attempt.release = reserve.apply(folder);
+        attempt.release = reserve.apply(folder);
         kept.put(holder(folder), attempt);
         LOG.info("found the program of {}, and offers it to its task", folder.path().getFileName());
       } catch (IOException e) {
@@ -103,19 +111,28 @@ attempt.release = reserve.apply(folder);
     }
   }
 
-  private static LeaseHolder holder(SupervisedFolder folder) { return new LeaseHolder(folder.record().task(), folder.record().attempt()); }
+  private static LeaseHolder holder(SupervisedFolder folder) {
+    return new LeaseHolder(folder.record().task(), folder.record().attempt());
+  }
 
   private synchronized Optional<Kept> waiting(LeaseHolder attempt) {
     return Optional.ofNullable(kept.get(attempt)).filter(each -> each.stage == Stage.FOUND);
   }
 
   /** The token of a found attempt that is neither resumed nor dropped. */
-  Optional<String> token(LeaseHolder attempt) { return waiting(attempt).map(each -> each.folder.record().token()); }
+  Optional<String> token(LeaseHolder attempt) {
+    return waiting(attempt).map(each -> each.folder.record().token());
+  }
 
   /** Hands a found attempt to its slot, which must call {@link #ended}. */
   synchronized Optional<Resumed> resume(LeaseHolder attempt) {
     Optional<Kept> found = waiting(attempt);
-    found.ifPresent(each -> { each.stage = Stage.RESUMED; each.isUnclaimed = false; each.answered.complete(null); });
+    found.ifPresent(
+        each -> {
+          each.stage = Stage.RESUMED;
+          each.isUnclaimed = false;
+          each.answered.complete(null);
+        });
     return found.map(each -> new Resumed(each.folder, each.log));
   }
 
@@ -133,15 +150,19 @@ attempt.release = reserve.apply(folder);
       attempt.nextOffer = Deadline.after(ENDED_OFFER_EVERY);
     }
     release(attempt);
-    if (!folder.hasOutcome()) { drop(attempt); }
+    if (!folder.hasOutcome()) {
+      drop(attempt);
+    }
   }
 
   /** Kills and deletes an attempt, unless a slot runs it. */
-  synchronized void forget(LeaseHolder attempt) { Optional.ofNullable(kept.get(attempt)).ifPresent(this::drop); }
+  synchronized void forget(LeaseHolder attempt) {
+    Optional.ofNullable(kept.get(attempt)).ifPresent(this::drop);
+  }
 
   /**
-   * Drops the earlier attempts of a task. Completes when those are gone, and the component's refused
-   * ones too, which may hold a port or a lock in its state folder.
+   * Drops the earlier attempts of a task. Completes when those are gone, and the component's
+   * refused ones too, which may hold a port or a lock in its state folder.
    */
   synchronized CompletableFuture<Void> clearFor(TaskId task, ComponentId component) {
     List<CompletableFuture<Void>> awaited = new ArrayList<>();
@@ -151,19 +172,28 @@ attempt.release = reserve.apply(folder);
         drop(each);
         awaited.add(each.gone);
       } else if (record.component().equals(component) && each.isUnclaimed) {
-        awaited.add(each.stage == Stage.DROPPED ? each.gone : each.answered.completeOnTimeout(null, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+        awaited.add(
+            each.stage == Stage.DROPPED
+                ? each.gone
+                : each.answered.completeOnTimeout(
+                    null, ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
       }
     }
     return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new));
   }
 
-  private synchronized List<Kept> all() { return List.copyOf(kept.values()); }
+  private synchronized List<Kept> all() {
+    return List.copyOf(kept.values());
+  }
 
   /** Drops the attempts that were killed meanwhile, and old outcomes. Blocks. */
   public void expire() {
     for (Kept each : all()) {
       SupervisedFolder folder = each.folder;
-      if (!folder.isAdoptable() || (!folder.hasProcesses() && folder.report().age().compareTo(MAX_OUTCOME_AGE) > 0)) { drop(each); }
+      if (!folder.isAdoptable()
+          || (!folder.hasProcesses() && folder.report().age().compareTo(MAX_OUTCOME_AGE) > 0)) {
+        drop(each);
+      }
     }
   }
 
@@ -172,8 +202,24 @@ attempt.release = reserve.apply(folder);
     for (Kept each : all()) {
       if (takeTurn(each)) {
         AttemptRecord record = each.folder.record();
-        var _ = tasks.offer(new AttemptOffer(record.task(), record.attempt(), record.token(), incarnation, each.folder.report().ran(), false))
-            .thenAccept(wanted -> { if (wanted) { each.answered.complete(null); } else { drop(each); } });
+        var _ =
+            tasks
+                .offer(
+                    new AttemptOffer(
+                        record.task(),
+                        record.attempt(),
+                        record.token(),
+                        incarnation,
+                        each.folder.report().ran(),
+                        false))
+                .thenAccept(
+                    wanted -> {
+                      if (wanted) {
+                        each.answered.complete(null);
+                      } else {
+                        drop(each);
+                      }
+                    });
       }
     }
   }
@@ -197,7 +243,9 @@ attempt.release = reserve.apply(folder);
     SupervisedFolder folder = attempt.folder;
     try {
       List<Long> left = folder.kill();
-      if (!left.isEmpty()) { LOG.warn("the processes {} of {} do not exit", left, folder.path()); }
+      if (!left.isEmpty()) {
+        LOG.warn("the processes {} of {} do not exit", left, folder.path());
+      }
       if (attempt.isUnclaimed) {
         LOG.info("{} is not adopted, and is removed", folder.path().getFileName());
         AttemptStore.logOutput(folder.path(), attempt.log);
@@ -206,7 +254,9 @@ attempt.release = reserve.apply(folder);
       AttemptStore.delete(folder.path());
     } finally {
       release(attempt);
-      if (removeAsLastOfItsFiles(attempt)) { AttemptStore.delete(FoundAttempts.filesOf(folder)); }
+      if (removeAsLastOfItsFiles(attempt)) {
+        AttemptStore.delete(FoundAttempts.filesOf(folder));
+      }
       attempt.gone.complete(null);
       attempt.answered.complete(null);
     }
@@ -215,12 +265,16 @@ attempt.release = reserve.apply(folder);
   private synchronized boolean removeAsLastOfItsFiles(Kept attempt) {
     kept.remove(holder(attempt.folder), attempt);
     Path files = FoundAttempts.filesOf(attempt.folder);
-    return kept.values().stream().noneMatch(other -> FoundAttempts.filesOf(other.folder).equals(files));
+    return kept.values().stream()
+        .noneMatch(other -> FoundAttempts.filesOf(other.folder).equals(files));
   }
 
   private void release(Kept attempt) {
     Runnable once;
-    synchronized (this) { once = attempt.release; attempt.release = () -> {}; }
+    synchronized (this) {
+      once = attempt.release;
+      attempt.release = () -> {};
+    }
     once.run();
   }
 }

@@ -1,12 +1,12 @@
 package io.mycelium.node.attempt;
 
-import io.mycelium.runtime.Adoptable;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskOutcome;
@@ -50,7 +50,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private volatile SlotTasks.Running running = () -> {};
   private volatile @Nullable BatchAttempt batch;
   private volatile boolean isRun;
-private volatile @Nullable AdoptableAttempt adoptable;
+  private volatile @Nullable AdoptableAttempt adoptable;
   private boolean cancelled;
   private boolean ended;
 
@@ -74,11 +74,16 @@ private volatile @Nullable AdoptableAttempt adoptable;
   }
 
   /** Lets its program outlive this JVM; to be called before its start. */
-void allow(AdoptableAttempt adoption) { adoptable = adoption; }
+  void allow(AdoptableAttempt adoption) {
+    adoptable = adoption;
+  }
 
-@Override public Optional<Adoptable> adoptable() { return Optional.ofNullable(adoptable); }
+  @Override
+  public Optional<Adoptable> adoptable() {
+    return Optional.ofNullable(adoptable);
+  }
 
-/** Starts the attempt of a run, whose steps get and store its files. Returns at once. */
+  /** Starts the attempt of a run, whose steps get and store its files. Returns at once. */
   void startRun(SlotTasks slot) {
     isRun = true;
     run(slot);
@@ -86,7 +91,9 @@ void allow(AdoptableAttempt adoption) { adoptable = adoption; }
 
   /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
   void start(SlotTasks slot, boolean link) {
-    if (isCancelled()) { cancelled(); } else if (call.batch()) {
+    if (isCancelled()) {
+      cancelled();
+    } else if (call.batch()) {
       BatchAttempt items = new BatchAttempt(call.in(folder), this, store, log, link);
       batch = items;
       running = items;
@@ -233,8 +240,10 @@ void allow(AdoptableAttempt adoption) { adoptable = adoption; }
   }
 
   private void storeAndReport(TaskOutcome how) {
-AdoptableAttempt adoption = adoptable;
-if (adoption != null) { adoption.endProcesses(); }
+    AdoptableAttempt adoption = adoptable;
+    if (adoption != null) {
+      adoption.endProcesses();
+    }
     StdoutFile stdout = new StdoutFile(folder);
     // The log stays open while it may still have to take the standard output.
     CompletableFuture<Void> logged = CompletableFuture.completedFuture(null);
@@ -262,9 +271,12 @@ if (adoption != null) { adoption.endProcesses(); }
       logged = logSoon(stdout, isOutput);
     }
     TaskFile keptLog = (kept == null ? keepLogSoon(logged) : kept).join().orElse(null);
-boolean waitsForTask = adoption != null && adoption.keep(folder, logged);
-report(result, outputs, keptLog);
-if (!waitsForTask) { logged.join(); AttemptStore.delete(folder); }
+    boolean waitsForTask = adoption != null && adoption.keep(folder, logged);
+    report(result, outputs, keptLog);
+    if (!waitsForTask) {
+      logged.join();
+      AttemptStore.delete(folder);
+    }
   }
 
   private CompletableFuture<Void> logSoon(StdoutFile stdout, boolean isOutput) {

@@ -122,7 +122,7 @@ final class EntityWiring {
   private AdoptionPorts adoption() {
     long startedNanos = System.nanoTime();
     return new AdoptionPorts(
-        failureCodes,
+        () -> allows(Feature.ADOPTION),
         context.live().reading(LostAfter::from),
         () -> Duration.ofNanos(System.nanoTime() - startedNanos),
         context.self().expulsion().revoked()::has);

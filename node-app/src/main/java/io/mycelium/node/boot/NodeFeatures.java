@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.agent.memory.MemoryReading;
@@ -19,6 +18,7 @@ import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.task.SubmissionPace;
+import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.bundle.DataPlane;
 import io.mycelium.node.bundle.HealingWiring;
@@ -153,7 +153,8 @@ final class NodeFeatures implements AutoCloseable {
                 this::facilities,
                 security.policy(),
                 files.attempts(),
-                new LateLogs.OfEntities(context.entities()), new EntityOffers(context.node(), context.entities())),
+                new LateLogs.OfEntities(context.entities()),
+                new EntityOffers(context.node(), context.entities())),
             UPKEEP);
     dataPlane.start(started.bundles());
     files.start();

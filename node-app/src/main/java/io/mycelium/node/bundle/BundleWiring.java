@@ -1,8 +1,5 @@
 package io.mycelium.node.bundle;
 
-import java.nio.file.Path;
-import java.util.Set;
-import io.mycelium.distribution.cache.CachedTree;
 import io.mycelium.actors.agent.fetch.PeerFirstBundles;
 import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.fetch.Wanted;
@@ -18,6 +15,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.cache.CachedTree;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.cache.Copies;
@@ -35,11 +33,13 @@ import io.mycelium.node.api.bundle.CacheOrders;
 import io.mycelium.node.metrics.Latencies;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.wiring.NodeContext;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,7 +59,8 @@ public final class BundleWiring implements AutoCloseable {
   private final ZoneBudgets zones;
 
   /** Opens the cache and the sources, without connecting to any. */
-  public BundleWiring(NodeContext context, Transport transport, Copies copies, Set<Path> keptTrees) {
+  public BundleWiring(
+      NodeContext context, Transport transport, Copies copies, Set<Path> keptTrees) {
     InstantSource clock = InstantSource.system();
     this.context = context;
     this.transport = transport;
@@ -67,7 +68,9 @@ public final class BundleWiring implements AutoCloseable {
         new NodeCache(
             context.folders().cache(),
             context.settings().cache(),
-            context.registry()::releases, copies, keptTrees);
+            context.registry()::releases,
+            copies,
+            keptTrees);
     this.opinions = new Reputation(context.node(), clock, new SecureRandom());
     this.reputation =
         new PeerReputation(
@@ -187,13 +190,18 @@ public final class BundleWiring implements AutoCloseable {
   }
 
   /** Keeps one of the kept trees and its bundle on disk, until the result is run. */
-public Runnable keep(Path tree) {
-Optional<CachedTree> kept = disk().keptTree(tree);
-kept.ifPresent(used -> cache.uses().begin(used.root()));
-return () -> kept.ifPresent(used -> { used.release().run(); cache.uses().end(used.root()); });
-}
+  public Runnable keep(Path tree) {
+    Optional<CachedTree> kept = disk().keptTree(tree);
+    kept.ifPresent(used -> cache.uses().begin(used.root()));
+    return () ->
+        kept.ifPresent(
+            used -> {
+              used.release().run();
+              cache.uses().end(used.root());
+            });
+  }
 
-/** The bundles on disk. */
+  /** The bundles on disk. */
   public ComponentDiskCache disk() {
     return cache.disk();
   }

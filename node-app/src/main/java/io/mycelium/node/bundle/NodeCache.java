@@ -1,6 +1,5 @@
 package io.mycelium.node.bundle;
 
-import java.util.Set;
 import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheLimits;
@@ -16,6 +15,7 @@ import io.mycelium.machine.settings.CacheSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -47,13 +47,14 @@ final class NodeCache implements AutoCloseable {
    *
    * @param releases the releases that have a given content
    * @param copies the other holders of a bundle
- * @param keptTrees the images in which programs of an earlier JVM still run
+   * @param keptTrees the images in which programs of an earlier JVM still run
    */
   NodeCache(
       Path folder,
       CacheSettings settings,
       Function<Digest, List<ContentRelease>> releases,
-      Copies copies, Set<Path> keptTrees) {
+      Copies copies,
+      Set<Path> keptTrees) {
     this.settings = settings;
     scrubbing.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     CacheLimits limits = CacheLimits.defaults();
@@ -73,7 +74,8 @@ final class NodeCache implements AutoCloseable {
                     releases,
                     uses::holds,
                     copies,
-                    eviction -> evicted.accept(eviction))), keptTrees);
+                    eviction -> evicted.accept(eviction))),
+            keptTrees);
     this.usage = new DiskUsageTracker(disk);
   }
 

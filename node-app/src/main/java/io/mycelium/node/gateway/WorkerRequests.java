@@ -1,7 +1,5 @@
 package io.mycelium.node.gateway;
 
-import io.mycelium.actors.instance.AttemptOffer;
-import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
@@ -11,6 +9,7 @@ import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.RoleReply;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
@@ -41,6 +40,7 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.machine.join.RateLimit;
 import io.mycelium.node.api.PolicyGate;
+import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
@@ -248,8 +248,13 @@ public final class WorkerRequests implements AutoCloseable {
                           to -> new ResidentCommand.RecordOffline(worker, run, to)))
               .map(_ -> true)
               .or(() -> Optional.of(false));
-      case AttemptOffer offer -> Optional.of(new EntityOffers(worker, ports.entities()).offer(offer.from(session.incarnation())).toCompletableFuture().join());
-case LateLog late ->
+      case AttemptOffer offer ->
+          Optional.of(
+              new EntityOffers(worker, ports.entities())
+                  .offer(offer.from(session.incarnation()))
+                  .toCompletableFuture()
+                  .join());
+      case LateLog late ->
           Optional.of(keep(new LeaseHolder(new TaskId(id), late.attempt()), late.log()));
       case Object other -> throw forbidden(other);
     };

@@ -1,9 +1,9 @@
 package io.mycelium.node.link;
 
-import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.actors.fleet.RoleReply;
+import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
@@ -55,8 +55,8 @@ public enum Recipient {
   RESIDENT(OfflineRun.class, Boolean.class),
   /** The API of a worker; the only recipient on that side. */
   RELAY(RelayEndpoint.Request.class, RelayEndpoint.Answer.class),
-/** The task that the offer names, which answers whether it wants the attempt. */
-OFFER(AttemptOffer.class, Boolean.class);
+  /** The task that the offer names, which answers whether it wants the attempt. */
+  OFFER(AttemptOffer.class, Boolean.class);
 
   /** One of the replies of a {@link PeerEndpoint}. */
   public record PeerReply(

@@ -97,23 +97,29 @@ public final class LogFolder implements AttemptLogs {
     return log;
   }
 
-  
+  /**
+   * Continues a log of an earlier process; {@link #recover} leaves it alone until it is closed.
+   *
+   * @param mayBeFinished whether that process has seen the attempt end
+   */
+  public Log resume(LeaseHolder attempt, boolean mayBeFinished) throws IOException {
+    LogWriter log = new LogWriter(this, attempt, settings.attemptBytes(), clock);
+    Path finished = ended.resolve(name(attempt));
+    if (mayBeFinished && Files.exists(finished)) {
+      log.finishedAs(finished);
+    } else {
+      log.continueIn(list(running.resolve(name(attempt))));
+    }
+    writing.add(attempt);
+    open.put(attempt, log);
+    return log;
+  }
 
-/**
- * Continues a log of an earlier process; {@link #recover} leaves it alone until it is closed.
- *
- * @param mayBeFinished whether that process has seen the attempt end
- */
-public Log resume(LeaseHolder attempt, boolean mayBeFinished) throws IOException {
-LogWriter log = new LogWriter(this, attempt, settings.attemptBytes(), clock);
-Path finished = ended.resolve(name(attempt));
-if (mayBeFinished && Files.exists(finished)) { log.finishedAs(finished); } else { log.continueIn(list(running.resolve(name(attempt)))); }
-writing.add(attempt);
-open.put(attempt, log); return log; }
-
-/** Forgets a writer that takes no more lines. */
+  /** Forgets a writer that takes no more lines. */
   void closed(LeaseHolder attempt, LogWriter log) {
-    if (open.remove(attempt, log)) { writing.remove(attempt); }
+    if (open.remove(attempt, log)) {
+      writing.remove(attempt);
+    }
   }
 
   @Override

@@ -73,23 +73,31 @@ final class LogWriter implements AttemptLogs.Log {
     }
   }
 
-  /** The same, and fills the last segment, since each new one brings the log nearer to its limit. */
-synchronized void continueIn(List<Path> earlier) throws IOException {
-continueAfter(earlier);
-if (!segments.isEmpty()) {
-RandomAccessFile last = new RandomAccessFile(segments.getLast().toFile(), "rw");
-segment = last;
-writtenBytes = last.length();
-last.seek(writtenBytes);
-}
-}
+  /**
+   * The same, and fills the last segment, since each new one brings the log nearer to its limit.
+   */
+  synchronized void continueIn(List<Path> earlier) throws IOException {
+    continueAfter(earlier);
+    if (!segments.isEmpty()) {
+      RandomAccessFile last = new RandomAccessFile(segments.getLast().toFile(), "rw");
+      segment = last;
+      writtenBytes = last.length();
+      last.seek(writtenBytes);
+    }
+  }
 
-/** Stands for a log that an earlier process has finished. */
-synchronized void finishedAs(Path file) { closed = true; finished = Optional.of(file); }
+  /** Stands for a log that an earlier process has finished. */
+  synchronized void finishedAs(Path file) {
+    closed = true;
+    finished = Optional.of(file);
+  }
 
-@Override public synchronized long lines() { return lines; }
+  @Override
+  public synchronized long lines() {
+    return lines;
+  }
 
-@Override
+  @Override
   public synchronized void append(String written) {
     String text = TerminalLine.shown(written);
     int from = 0;

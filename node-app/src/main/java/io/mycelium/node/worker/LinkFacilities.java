@@ -1,8 +1,6 @@
 package io.mycelium.node.worker;
 
 import io.mycelium.actors.instance.AttemptOffer;
-import java.util.concurrent.CompletionStage;
-import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.ComponentId;
@@ -11,6 +9,7 @@ import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.PolicyGate;
+import io.mycelium.node.attempt.EntityOffers;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.link.Recipient;
 import io.mycelium.node.offline.StandingOrders;
@@ -22,6 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The facilities that a worker's gateway runs for it. Calls block. */
@@ -101,11 +101,13 @@ public record LinkFacilities(LinkCalls calls, StandingOrders standing)
   }
 
   /** Offers an attempt to its task, and completes with whether that wants it. */
-CompletionStage<Boolean> offer(AttemptOffer offer) {
-return calls.ask(Recipient.OFFER, "", offer, EntityOffers.ANSWER_LIMIT).thenApply(Boolean.class::cast);
-}
+  CompletionStage<Boolean> offer(AttemptOffer offer) {
+    return calls
+        .ask(Recipient.OFFER, "", offer, EntityOffers.ANSWER_LIMIT)
+        .thenApply(Boolean.class::cast);
+  }
 
-private LateLogs.Need log(LeaseHolder attempt, @Nullable TaskFile log) {
+  private LateLogs.Need log(LeaseHolder attempt, @Nullable TaskFile log) {
     return (LateLogs.Need)
         calls.call(
             Recipient.LOG,

@@ -165,7 +165,9 @@ final class WorkerFeatures implements AutoCloseable {
             streams.exchange(),
             remote::ports,
             remote,
-            attempts, remote, remote::offer);
+            attempts,
+            remote,
+            remote::offer);
     agent.observations().begin(incarnation);
     ActorRef<NodeAgent.Command> started = agent.start(ports, UPKEEP).agent();
     OrderlyStop.install(context, incarnation, started);

@@ -31,9 +31,9 @@ public interface AttemptLogs {
     void attach(Path stdout);
 
     /** How many lines it has got. */
-long lines();
+    long lines();
 
-/** Whether no line was appended; then {@link #close} does not block. */
+    /** Whether no line was appended; then {@link #close} does not block. */
     boolean isEmpty();
 
     /**

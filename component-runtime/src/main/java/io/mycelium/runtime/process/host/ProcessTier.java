@@ -1,6 +1,5 @@
 package io.mycelium.runtime.process.host;
 
-import java.util.ArrayList;
 import io.mycelium.runtime.BoundedLog;
 import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.LoadException;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,11 +67,12 @@ public final class ProcessTier implements Tier {
 
   /**
    * Kills the slot processes that survived an earlier process of this node, except those of
-   * continuing attempts and those with the given marks. Completes with the ids of any that are left.
+   * continuing attempts and those with the given marks. Completes with the ids of any that are
+   * left.
    */
   public CompletableFuture<List<Long>> endLeftovers(List<String> spared) {
-List<String> kept = new ArrayList<>(spared);
-kept.addAll(new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong()));
+    List<String> kept = new ArrayList<>(spared);
+    kept.addAll(new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong()));
     if (kept.isEmpty()) {
       settings.confinement().endLeftovers(settings.owner() + "-");
     }
