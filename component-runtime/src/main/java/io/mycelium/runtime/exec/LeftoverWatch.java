@@ -54,6 +54,10 @@ final class LeftoverWatch {
       }
       return false;
     }
+    if (now.all().isEmpty() && !before.all().isEmpty()) {
+      // The work has just ended, and a sandbox needs a moment to notice that.
+      return false;
+    }
     if (now.workedSince(before, period)) {
       announce(now);
       return onlyLoopsRemain(before, now, nowNanos);

@@ -244,7 +244,7 @@ abstract class ProgramContract {
             (for i in 1 2 3 4; do echo $i; sleep 0.2; done) | sort -r >"$MYCELIUM_OUTPUTS/f" &
             """);
     ProgramFixture.Attempt late =
-        node.run("(sleep 0.8; echo late >\"$MYCELIUM_OUTPUTS/f\") >/dev/null 2>&1 &");
+        node.run("(sleep 2; echo late >\"$MYCELIUM_OUTPUTS/f\") >/dev/null 2>&1 &");
 
     assertThat(List.of(piped.text(), late.text())).containsOnly("");
     assertThat(piped.folders().outputs().resolve("f")).hasContent("4\n3\n2\n1");

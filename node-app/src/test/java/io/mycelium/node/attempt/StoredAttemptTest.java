@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
-import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
@@ -38,8 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -456,46 +453,6 @@ class StoredAttemptTest {
     @Override
     public Map<NodeId, Long> holders(Collection<StoredFile> sought) {
       return Map.of();
-    }
-  }
-
-  private static final class Heard implements SlotTasks.Listener {
-    final CompletableFuture<String> end = new CompletableFuture<>();
-    final List<AttemptFiles> stored = new CopyOnWriteArrayList<>();
-    volatile String message = "";
-    volatile boolean outOfRoom;
-
-    @Override
-    public void outOfRoom() {
-      outOfRoom = true;
-    }
-
-    @Override
-    public void progress(double fraction, String text) {
-      message = text;
-    }
-
-    @Override
-    public void log(String line) {}
-
-    @Override
-    public void stored(AttemptFiles left) {
-      stored.add(left);
-    }
-
-    @Override
-    public void succeeded(byte[] result) {
-      end.complete("succeeded");
-    }
-
-    @Override
-    public void failed(String reason) {
-      end.complete(reason);
-    }
-
-    @Override
-    public void cancelled() {
-      end.complete("cancelled");
     }
   }
 }

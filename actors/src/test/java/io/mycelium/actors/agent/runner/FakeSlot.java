@@ -1,0 +1,46 @@
+package io.mycelium.actors.agent.runner;
+
+import io.mycelium.actors.instance.LeaseHolder;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A slot whose attempts end when the test says so. */
+final class FakeSlot implements SlotTasks {
+  final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
+  final Map<Long, CompletableFuture<Boolean>> cancelled = new ConcurrentHashMap<>();
+  final AtomicInteger started = new AtomicInteger();
+  final Map<LeaseHolder, String> found = new ConcurrentHashMap<>();
+
+  @Override
+  public Optional<String> found(LeaseHolder attempt) {
+    return Optional.ofNullable(found.get(attempt));
+  }
+
+  @Override
+  public void forget(LeaseHolder attempt) {
+    found.remove(attempt);
+  }
+
+  @Override
+  public Running run(Call call, Listener listener) {
+    long attempt = call.holder().attempt();
+    started.incrementAndGet();
+    CompletableFuture<Boolean> cancel = new CompletableFuture<>();
+    cancelled.put(attempt, cancel);
+    listeners.put(attempt, listener);
+    return () -> cancel.complete(true);
+  }
+
+  Listener listener(long attempt) {
+    return Objects.requireNonNull(listeners.get(attempt));
+  }
+
+  boolean awaitCancel(long attempt) {
+    return Objects.requireNonNull(cancelled.get(attempt)).orTimeout(10, TimeUnit.SECONDS).join();
+  }
+}
