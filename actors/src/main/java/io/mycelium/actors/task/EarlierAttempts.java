@@ -43,9 +43,9 @@ final class EarlierAttempts {
   void applied(Envelope event, TaskState after) {
     Lease before = running;
     running = after instanceof TaskState.Running now ? now.leases().getFirst() : null;
-    if (running != null && before == null) {
+    if (before == null && after instanceof TaskState.Running now && now.program() != null) {
       // An adopted attempt runs again.
-      stopped.remove(running.attempt());
+      stopped.remove(now.attempt());
     }
     if (running != null || event.sequenceNr() == 1) {
       givenUp = null;

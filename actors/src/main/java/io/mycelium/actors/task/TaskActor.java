@@ -7,7 +7,6 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.event.Payload;
-import io.mycelium.actors.instance.AttemptOffer;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
@@ -198,7 +197,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           earlier.ranOn(state, report.attempt(), node)
               ? fromRunner(state, report)
               : Decision.none();
-      case TaskCommand.Offer offer -> offered(state, offer);
+      case TaskCommand.Offer offer -> offers().offered(state, offer);
       case TaskCommand.TryPlace() -> tryPlace(state);
       case TaskCommand.Tick() -> tick(state);
       case TaskCommand.Idle() -> {
@@ -282,41 +281,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     return state instanceof TaskState.Paused paused && adoption != null && adoption.mayRun(paused);
   }
 
-  private Decision<TaskEvent, TaskState> offered(TaskState state, TaskCommand.Offer command) {
-    AttemptOffer offer = command.offer();
-    if (!AdoptionDecisions.wants(state, command.node(), offer)
-        || ports.adoption().removed().test(command.node())) {
-      return Decision.reply(command.replyTo()::tell, new TaskReply.Unknown(task));
-    }
-    List<TaskEvent> events = List.of();
-    if (state instanceof TaskState.Running running) {
-      if (offer.incarnation() > running.incarnation()) {
-        events = ports.adoptionRules().paused(running, false);
-      } else if (offer.incarnation() == running.incarnation()) {
-        events = declared(running, offer.token(), offer.restarting());
-        runner.resumeAgain(running, memory);
-      }
-    }
-    return carry(state, events)
-        .thenRun(
-            after -> {
-              if (after instanceof TaskState.Paused paused && adoption != null) {
-                adoption.offered(paused, offer);
-                context.getSelf().tell(new TaskCommand.Tick());
-              }
-            })
-        .thenReply(command.replyTo()::tell, this::accepted);
-  }
-
-  private List<TaskEvent> declared(TaskState.Running running, String token, boolean restarting) {
-    List<TaskEvent> events = ports.adoptionRules().declared(running, token, restarting);
-    if (events.isEmpty()
-        || running.program() != null
-        || ports.adoption().allowed().getAsBoolean()) {
-      return events;
-    }
-    alarms.gateClosed();
-    return List.of();
+  private OfferReplies offers() {
+    return new OfferReplies(
+        task, ports, runner, alarms, memory, () -> Optional.ofNullable(adoption), this::carry);
   }
 
   private LeaseReplies replies() {
@@ -349,7 +316,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           awaiting.inform(() -> described(state));
         }
         if (progress.token() != null && state instanceof TaskState.Running running) {
-          return Decision.persistAll(declared(running, progress.token(), false));
+          return Decision.persistAll(offers().declared(running, progress.token(), false));
         }
       }
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);

@@ -15,11 +15,9 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.Lane;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -136,65 +134,6 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
   /** One incarnation of a node. */
   record NodeStart(NodeId node, long incarnation) {}
-
-  /**
-   * The attempts that were lost since the task was submitted or retried.
-   *
-   * @param counted how many count towards the limit
-   * @param unstarted how many in a row were lost before they ran, and do not count
-   * @param on the nodes of the counted and the failed attempts, and those that were drained or
-   *     stopped before an attempt ran there; they are reused only as a last resort
-   * @param suspicion why the task is suspected of crashing its node; empty if it is not
-   * @param stopped the node of the last lost attempt, if that ran and was ended on purpose; the
-   *     node's card may still be in the view
-   * @param held whether the last lost attempt may still run, so that the next one must wait
-   */
-  record Losses(
-      int counted,
-      int unstarted,
-      Set<NodeId> on,
-      String suspicion,
-      @Nullable NodeStart stopped,
-      boolean held) {
-    static final Losses NONE = new Losses(0, 0, Set.of(), "", null, false);
-
-    /** Copies the set. */
-    public Losses {
-      on = Set.copyOf(on);
-    }
-
-    /** How many steps of backoff precede the next attempt. */
-    int backoffSteps() {
-      return on.isEmpty() ? 0 : Math.max(1, counted + unstarted);
-    }
-
-    private Losses and(Attempting lost, boolean orderly) {
-      if (orderly && lost instanceof Running) {
-        return new Losses(
-            counted, 0, on, suspicion, new NodeStart(lost.node(), lost.incarnation()), false);
-      }
-      Set<NodeId> more = new HashSet<>(on);
-      more.add(lost.node());
-      return orderly
-          ? new Losses(counted, unstarted + 1, more, suspicion, null, false)
-          : new Losses(
-              counted + 1, lost instanceof Running ? 0 : unstarted, more, suspicion, null, false);
-    }
-
-    private Losses suspecting(String evidence) {
-      return new Losses(counted, unstarted, on, evidence, stopped, held);
-    }
-
-    private Losses afterFailure(NodeId node) {
-      Set<NodeId> more = new HashSet<>(on);
-      more.add(node);
-      return new Losses(counted, 0, more, suspicion, null, false);
-    }
-
-    private Losses holding() {
-      return new Losses(counted, unstarted, on, suspicion, stopped, true);
-    }
-  }
 
   /** The task has not been submitted. */
   record Absent() implements TaskState {
