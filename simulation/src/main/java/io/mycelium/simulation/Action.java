@@ -65,7 +65,8 @@ enum Action {
   ROTATE_ROOT(Subject.NONE, 0.3),
   CANARY(Subject.NONE, 1),
   COPIED_TOKEN(Subject.NONE, 3),
-  SWAP(Subject.COMPONENT, 3);
+  SWAP(Subject.COMPONENT, 3),
+  PROGRAM(Subject.COMPONENT, 8);
 
   /** The kind of name that a step has. */
   enum Subject {

@@ -63,7 +63,13 @@ final class Faults {
       case DESTROY -> {
         return world.cluster.destroy(process);
       }
-      case RESTART -> process.stopOrderly();
+      case RESTART -> {
+        if (step.number() > 1 && !machine.programs.attempts().isEmpty()) {
+          process.restart();
+        } else {
+          process.stopOrderly();
+        }
+      }
       case PAUSE -> process.pause(step.forMs());
       case PARTITION -> machine.cutUntilMs = Math.max(machine.cutUntilMs, step.endMs());
       case CLOCK_AHEAD, CLOCK_BEHIND -> {

@@ -251,6 +251,11 @@ final class Liveness {
 
   private void slots() {
     for (NodeProcess node : world.cluster.agents()) {
+      require(
+          node.machine.programs.attempts().isEmpty(),
+          "ATTEMPTS_STOP",
+          "%s keeps the programs of %s"
+              .formatted(node.machine.name, node.machine.programs.attempts()));
       node.slots
           .running()
           .forEach(

@@ -43,6 +43,7 @@ final class Machine implements LedgerStore {
   final CardSigner key;
   final NodeId id;
   final Map<Digest, Wanted> bundles = new LinkedHashMap<>();
+  final SimulatedPrograms programs = new SimulatedPrograms();
   long clockOffsetMs;
   long cutUntilMs;
   long offUntilMs;

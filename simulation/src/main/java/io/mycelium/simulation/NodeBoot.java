@@ -178,7 +178,9 @@ final class NodeBoot implements AgentPort {
         () -> process.tell(NodeActor.KEY, machine.id.value(), new NodeCommand.Describe(answers)));
     process.onOrderlyStop =
         () -> {
-          agent.tell(new NodeAgent.Command.Stopping());
+          if (process.endsPrograms) {
+            agent.tell(new NodeAgent.Command.Stopping());
+          }
           process.tell(
               NodeActor.KEY,
               machine.id.value(),

@@ -58,10 +58,16 @@ final class NodeProcess implements Entities {
   boolean dead;
   boolean deathIsProven;
   boolean leaving;
+  boolean endsPrograms;
+
+/** An attempt that starts after the announcement of a restart is not adoptable. */
+boolean restarting;
+
   boolean removed;
 
   private final List<Runnable> suspended = new ArrayList<>();
   private boolean paused;
+
   private long originNanos;
   private int actors;
 
@@ -133,19 +139,42 @@ final class NodeProcess implements Entities {
   void exit(String why) {
     if (!dead) {
       world.story.note(machine.name + " " + why);
+      machine.programs.pause(this);
+      if (endsPrograms) {
+        machine.programs.endAll();
+      }
       dead = true;
       deathIsProven = true;
     }
   }
 
   void powerOff(long untilMs) {
+    machine.programs.endAll();
     dead = true;
     machine.offUntilMs = Math.max(machine.offUntilMs, untilMs);
   }
 
   /** Records the stop, hands the shards over and exits. */
   void stopOrderly() {
-    afterMs(0, onOrderlyStop);
+    endsPrograms = true;
+    leave(onOrderlyStop);
+  }
+
+  /** The same for a planned restart, which records the stop only if all programs' tasks know. */
+  void restart() {
+    restarting = true;
+machine.programs.offer(this, true);
+    afterMs(
+        500,
+        () ->
+            leave(
+                machine.programs.attempts().stream().allMatch(world.keptWork::isAnnounced)
+                    ? onOrderlyStop
+                    : () -> {}));
+  }
+
+  private void leave(Runnable recordStop) {
+    afterMs(0, recordStop);
     afterMs(500, () -> leaving = true);
     afterMs(3_000, () -> exit("has stopped"));
   }

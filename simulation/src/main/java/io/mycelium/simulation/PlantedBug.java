@@ -39,6 +39,15 @@ enum PlantedBug {
       "actors/task/TaskWaker",
       "if (own < 0 || isOf(own, members.size(), rounds, task))",
       "if (members.isEmpty())"),
+  RUNNING_ATTEMPT_COUNTS_AS_PAUSED(
+      "actors/task/OfferReplies",
+      "offer.incarnation() > running.incarnation()",
+      "offer.incarnation() >= running.incarnation()"),
+  RUNNER_DENIES_A_FOUND_PROGRAM(
+      "actors/agent/runner/TaskRunner",
+      "attempt == null && slot.found(holder).isPresent()",
+      "false"),
+  PAUSE_IS_NOT_AWAITED("actors/task/AdoptionDecisions", "now.plus(wait)", "now"),
   REMOVED_WORKER_STAYS_LISTED(
       "node/gateway/WorkerDepartures", "ended.forEach(ports.supervisor()::forget);", ""),
   FAILED_COPY_COUNTS("actors/agent/file/FileGroups", "failed.add(node);", "kept.addAll(group);"),

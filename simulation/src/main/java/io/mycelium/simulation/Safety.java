@@ -62,6 +62,15 @@ final class Safety {
   void starts(LeaseHolder attempt, NodeProcess process) {
     world.story.note(name(attempt) + " runs on " + process.machine.name);
     require(started.add(attempt), "RUNS_ONCE", () -> name(attempt) + " runs again");
+    runsAlone(attempt, process);
+  }
+
+  void resumes(LeaseHolder attempt, NodeProcess process) {
+    world.story.note(name(attempt) + " resumes on " + process.machine.name);
+    runsAlone(attempt, process);
+  }
+
+  private void runsAlone(LeaseHolder attempt, NodeProcess process) {
     if (process.removed) {
       return;
     }
@@ -123,10 +132,14 @@ final class Safety {
     String id = event.entity().substring(event.entity().indexOf('|') + 1);
     if (event.type().startsWith("task.") && event.number("attempt") > 0) {
       ofAttempt(new LeaseHolder(new TaskId(id), event.number("attempt")), event, writer);
-    } else if (event.type().equals("component.lease-expired")) {
+    } else if (Set.of("component.lease-expired", "component.lease-voided").contains(event.type())) {
       JsonNode lease = event.fields().path("lease");
-      expired.add(
-          new LeaseHolder(new TaskId(lease.path("task").asText()), lease.path("attempt").asLong()));
+      LeaseHolder holder =
+          new LeaseHolder(new TaskId(lease.path("task").asText()), lease.path("attempt").asLong());
+      world.keptWork.leaseEnded(holder, lease.path("incarnation").asLong());
+      if (event.type().equals("component.lease-expired")) {
+        expired.add(holder);
+      }
     } else if (event.type().startsWith("fleet.witnesses-")) {
       witnessed("the supervisor", world.journal.fleet.of(id).roles().witnesses().current());
     } else if (event.type().startsWith("schedule.")) {
@@ -136,7 +149,9 @@ final class Safety {
 
   private void ofAttempt(LeaseHolder attempt, LoggedEvent event, long writer) {
     String reason = event.text("reason");
-    if (!(world.journal.tasks.of(attempt.task().value()) instanceof TaskState.Running)
+    world.keptWork.stored(attempt, event);
+    TaskState state = world.journal.tasks.of(attempt.task().value());
+    if (!(state instanceof TaskState.Running || state instanceof TaskState.Paused)
         && startedByWriter.containsKey(attempt)) {
       givenUpAtMs.putIfAbsent(attempt, world.time.millis());
     }

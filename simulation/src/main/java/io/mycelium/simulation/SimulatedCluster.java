@@ -13,6 +13,7 @@ final class SimulatedCluster {
   static final long UNREACHABLE_MS = 7_000;
 
   private static final long TICK_MS = 500;
+  private static final int OFFER_TICKS = 3;
   static final long LEASE_MS = 13_000;
   private static final long REMOVAL_MS = 15_000;
   private static final long RESTART_MS = 2_000;
@@ -61,6 +62,12 @@ final class SimulatedCluster {
               .forEach(member -> member.afterMs(0, member.view::gossip));
           processes.forEach(process -> process.routing.updateListing());
           world.sharding.rebalance();
+          if (world.time.millis() / TICK_MS % OFFER_TICKS == 0) {
+            agents().stream()
+                .filter(agent -> agent.runs() && !agent.machine.programs.attempts().isEmpty())
+                .forEach(
+                    agent -> agent.afterMs(0, () -> agent.machine.programs.offer(agent, false)));
+          }
         });
   }
 

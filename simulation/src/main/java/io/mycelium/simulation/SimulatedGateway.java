@@ -169,6 +169,10 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
       this.hello = hello;
     }
 
+    NodeProcess member() {
+      return process;
+    }
+
     void up(Frame frame) {
       // A status is sent once, and a socket can't lose it and go on.
       long before = statusesSent;

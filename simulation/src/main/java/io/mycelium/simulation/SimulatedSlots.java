@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +67,7 @@ final class SimulatedSlots implements Slots {
   }
 
   /** One load of a release. */
-  final class LoadedSlot implements Slots.Loaded {
+  final class LoadedSlot implements Slots.Loaded, SlotTasks {
     final Wanted wanted;
     private final Map<LeaseHolder, SlotTasks.Listener> attempts = new LinkedHashMap<>();
     private final CompletableFuture<String> died = new CompletableFuture<>();
@@ -77,8 +78,25 @@ final class SimulatedSlots implements Slots {
 
     @Override
     public SlotTasks tasks() {
-      return (call, listener) ->
-          busyStep().isPresent() ? new Queued(call, listener) : run(call, listener);
+      return this;
+    }
+
+    @Override
+    public SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
+      if (call.resumes()) {
+        return resume(call, listener);
+      }
+      return busyStep().isPresent() ? new Queued(call, listener) : start(call, listener);
+    }
+
+    @Override
+    public Optional<String> found(LeaseHolder attempt) {
+      return process.machine.programs.found(attempt).map(program -> program.token);
+    }
+
+    @Override
+    public void forget(LeaseHolder attempt) {
+      process.machine.programs.forget(attempt);
     }
 
     private Optional<Step> busyStep() {
@@ -100,7 +118,7 @@ final class SimulatedSlots implements Slots {
               if (waits) {
                 waits = false;
                 listener.progress(0, "");
-                started = run(call, listener);
+                started = start(call, listener);
               }
             });
       }
@@ -128,59 +146,80 @@ final class SimulatedSlots implements Slots {
       }
     }
 
-    private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
+    private SlotTasks.Running start(SlotTasks.Call call, SlotTasks.Listener listener) {
+      process.world.safety.starts(call.holder(), process);
+      if (call.adoption() != null && !process.restarting
+          && process.world.keptWork.components.contains(wanted.component().value())) {
+        listener.declared(
+            process.machine.programs.start(call.holder(), process, call.adoption().terms()));
+      }
+      return work(call, listener, 0);
+    }
+
+    private SlotTasks.Running resume(SlotTasks.Call call, SlotTasks.Listener listener) {
+      SimulatedPrograms.Program program =
+          process.machine.programs.found(call.holder()).orElseThrow();
+      program.resumeIn(process);
+      if (program.outcome != null) {
+        program.outcome.accept(listener);
+        return () -> {};
+      }
+      process.world.safety.resumes(call.holder(), process);
+      return work(call, listener, program.ranMs());
+    }
+
+    private SlotTasks.Running work(SlotTasks.Call call, SlotTasks.Listener listener, long ranMs) {
       LeaseHolder holder = call.holder();
       String operation = call.operation();
-      process.world.safety.starts(holder, process);
       attempts.put(holder, listener);
       if (!loaded.contains(this)) {
         failAll();
       } else if (holder.task().value().startsWith("service.")) {
-        listener.health(new Health(PORT, false, "it starts"));
+        if (!call.resumes()) {
+          listener.health(new Health(PORT, false, "it starts"));
+        }
         process.afterMs(1_000, () -> listener.health(new Health(PORT, true, "")));
       } else if (!operation.equals(ENDLESS)) {
-        boolean fails = operation.startsWith("fail") && holder.attempt() <= 2;
-        process.afterMs(
-            Long.parseLong(operation.substring(operation.indexOf('-') + 1)),
-            () -> {
-              if (fails) {
-                end(holder, "fails", () -> listener.failed("as planned"));
-              } else if (process
-                  .world
-                  .faults
-                  .hit(Action.FULL_DISK, process.machine.name)
-                  .isPresent()) {
-                end(
-                    holder,
-                    Safety.NO_ROOM,
-                    () -> {
-                      listener.outOfRoom();
-                      listener.failed(Safety.NO_ROOM);
-                    });
-              } else {
-                end(holder, Safety.SUCCEEDS, () -> listener.succeeded(call.input()));
-              }
-            });
+        long totalMs = Long.parseLong(operation.substring(operation.indexOf('-') + 1));
+        process.afterMs(Math.max(0, totalMs - ranMs), () -> finish(call));
       }
-      return () ->
-          end(
-              holder,
-              "stops",
-              () -> process.afterMs(process.world.time.draw(0, 500), listener::cancelled));
+      return () -> {
+        process.machine.programs.forget(holder);
+        end(holder, "stops", to -> process.afterMs(process.world.time.draw(0, 500), to::cancelled));
+      };
     }
 
-    private void end(LeaseHolder holder, String how, Runnable report) {
-      if (attempts.remove(holder) != null) {
+    private void finish(SlotTasks.Call call) {
+      LeaseHolder holder = call.holder();
+      if (call.operation().startsWith("fail") && holder.attempt() <= 2) {
+        end(holder, "fails", to -> to.failed("as planned"));
+      } else if (process.world.faults.hit(Action.FULL_DISK, process.machine.name).isPresent()) {
+        end(
+            holder,
+            Safety.NO_ROOM,
+            to -> {
+              to.outOfRoom();
+              to.failed(Safety.NO_ROOM);
+            });
+      } else {
+        end(holder, Safety.SUCCEEDS, to -> to.succeeded(call.input()));
+      }
+    }
+
+    private void end(LeaseHolder holder, String how, Consumer<SlotTasks.Listener> report) {
+      SlotTasks.Listener listener = attempts.remove(holder);
+      if (listener != null) {
         process.world.safety.ends(holder, how);
-        report.run();
+        process.machine.programs.of(holder).ifPresent(program -> program.outcome = report);
+        report.accept(listener);
       }
     }
 
     private void failAll() {
-      new LinkedHashMap<>(attempts)
-          .forEach(
-              (holder, listener) ->
-                  end(holder, "ends with its slot", () -> listener.failed("its slot has ended")));
+      for (LeaseHolder holder : List.copyOf(attempts.keySet())) {
+        process.machine.programs.forget(holder);
+        end(holder, "ends with its slot", to -> to.failed("its slot has ended"));
+      }
     }
 
     @Override

@@ -72,7 +72,9 @@ final class SimulatedWorker {
     process.leaseHasExpired = () -> lease != null && lease.hasExpired(world.time.nanos());
     process.onOrderlyStop =
         () -> {
-          agent.tell(new NodeAgent.Command.Stopping());
+          if (process.endsPrograms) {
+            agent.tell(new NodeAgent.Command.Stopping());
+          }
           calls.tell(
               Recipient.NODE, "", new NodeCommand.Stopping(incarnation, CallbackRef.nobody()));
         };
@@ -106,6 +108,13 @@ final class SimulatedWorker {
       session.closeFrom(process);
     }
     return true;
+  }
+
+  /** The member at the other end of a working link. */
+  Optional<NodeProcess> gateway() {
+    return open && session != null && !session.closed && !session.dropped
+        ? Optional.of(session.member())
+        : Optional.empty();
   }
 
   private void dial() {

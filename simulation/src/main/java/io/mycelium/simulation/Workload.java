@@ -179,8 +179,20 @@ final class Workload {
       case CANARY -> new Rollouts(world).startSigned(step, () -> useWeb(step, 0));
       case COPIED_TOKEN -> world.tokens.request(step);
       case SWAP -> stores.swap(step);
+      case PROGRAM -> submitProgram(step);
       default -> throw new IllegalArgumentException(step + " is no request");
     }
+  }
+
+  /** Submits a long task, and makes all later attempts of its component programs. */
+  private void submitProgram(Step step) {
+    world.keptWork.components.add(step.subject());
+    Map<String, String> options =
+        step.number() == 1 ? Map.of() : Map.of("lost-after", step.number() % 4 * 20 + "s");
+    Work work =
+        work("run-" + step.forMs() * 3, Work.MAX_TIME_LIMIT)
+            .with(TaskOptionTable.scheduling(options));
+    submit(idOf(step), step, work, () -> awaitEnd(idOf(step)));
   }
 
   /** Gives the id of a removed task to a new one, which must run. */

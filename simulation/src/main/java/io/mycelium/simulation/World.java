@@ -25,6 +25,7 @@ final class World {
   final Faults faults = new Faults(this);
   final Clients clients = new Clients(this);
   final Safety safety = new Safety(this);
+  final KeptWork keptWork = new KeptWork(this);
   final StoreChecks stores = new StoreChecks(this);
   final SimulatedThreads threads = new SimulatedThreads(this);
   final ScratchFolders folders = new ScratchFolders();

@@ -61,6 +61,35 @@ final class SimulationTest {
         .anyMatch(line -> line.matches(".*attempt [2-9] of job.* runs on n3"));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "crash n1 for 1",
+        "crash n2 for 1",
+        "restart n2 for 1",
+        "partition n2 for 30000",
+        "partition n1 for 600000"
+      })
+  @Tag("slow")
+  void programs_ofTasksAndResidents_outliveAFaultInTheirFirstAttempts(String fault) {
+    Simulation.Result result =
+        Simulation.run(
+            Scenario.parse(
+                """
+                seed 1 nodes 1 workers 1
+                at 10000 program app for 40000 x1
+                at 11000 program app for 40000 x1
+                at 12000 resident app for 1 x1
+                at 70000 %s x2
+                """
+                    .formatted(fault)));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(String.join("\n", result.story().lines()))
+        .contains("task.adopted", " resumes on ")
+        .doesNotContain("task.attempt-lost", "resident.app.3");
+  }
+
   /** Each once left a bundle on a disk, with the kinds of steps that there were then. */
   @ParameterizedTest
   @ValueSource(longs = {2650, 2727})

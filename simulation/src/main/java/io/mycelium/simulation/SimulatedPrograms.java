@@ -1,0 +1,128 @@
+package io.mycelium.simulation;
+
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.instance.AdoptionTerms;
+import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The programs of one machine, which outlive its processes but not a loss of power. */
+final class SimulatedPrograms {
+  private final Map<LeaseHolder, Program> kept = new LinkedHashMap<>();
+
+  /** One adoptable attempt. It is paused while its process is dead. */
+  static final class Program {
+    final String token;
+    final AdoptionTerms terms;
+    NodeProcess process;
+
+    /** When it was last started, resumed or paused. */
+    long sinceMs;
+
+    /** Reports its outcome; null until it has ended. */
+    @Nullable Consumer<SlotTasks.Listener> outcome;
+
+    private long ranBeforeMs;
+
+    private Program(NodeProcess process, AdoptionTerms terms) {
+      this.process = process;
+      this.terms = terms;
+      this.sinceMs = process.world.time.millis();
+      this.token = process.uid + "-" + sinceMs;
+    }
+
+    long ranMs() {
+      return ranBeforeMs + (process.dead ? 0 : process.world.time.millis() - sinceMs);
+    }
+
+    void resumeIn(NodeProcess next) {
+      process = next;
+      sinceMs = next.world.time.millis();
+    }
+  }
+
+  Set<LeaseHolder> attempts() {
+    return kept.keySet();
+  }
+
+  Optional<Program> of(LeaseHolder attempt) {
+    return Optional.ofNullable(kept.get(attempt));
+  }
+
+  /** The program of an attempt, if an earlier process has left it. */
+  Optional<Program> found(LeaseHolder attempt) {
+    return of(attempt).filter(program -> program.process.dead);
+  }
+
+  /** Keeps a new program, and returns its token. */
+  String start(LeaseHolder attempt, NodeProcess process, AdoptionTerms terms) {
+    Program program = new Program(process, terms);
+    kept.put(attempt, program);
+    return program.token;
+  }
+
+  void forget(LeaseHolder attempt) {
+    kept.remove(attempt);
+  }
+
+  void endAll() {
+    kept.clear();
+  }
+
+  /** Pauses the programs of a process that is about to exit. */
+  void pause(NodeProcess ending) {
+    for (Program program : kept.values()) {
+      if (program.process.equals(ending)) {
+        program.ranBeforeMs = program.ranMs();
+        program.sinceMs = ending.world.time.millis();
+      }
+    }
+  }
+
+  /** Offers the programs that were found or have ended, or announces a restart for the others. */
+  void offer(NodeProcess process, boolean restarting) {
+    kept.forEach(
+        (attempt, program) -> {
+          if (restarting || program.process.dead || program.outcome != null) {
+            send(
+                process,
+                new AttemptOffer(
+                    attempt.task(),
+                    attempt.attempt(),
+                    program.token,
+                    process.incarnation.get(),
+                    Duration.ofMillis(program.ranMs()),
+                    restarting),
+                reply -> {
+                  if (!(reply instanceof TaskReply.Accepted)) {
+                    kept.remove(attempt, program);
+                  }
+                });
+          }
+        });
+  }
+
+  private static void send(NodeProcess from, AttemptOffer offer, Consumer<TaskReply> answered) {
+    if (offer.incarnation() == 0) {
+      return;
+    }
+    TaskCommand command = new TaskCommand.Offer(from.machine.id, offer, from.receiver(answered));
+    Optional<NodeProcess> gateway = from.worker == null ? Optional.of(from) : from.worker.gateway();
+    gateway.ifPresent(
+        member ->
+            from.world.network.send(
+                from,
+                member,
+                offer,
+                () -> member.tell(TaskActor.KEY, offer.task().value(), command)));
+  }
+}
