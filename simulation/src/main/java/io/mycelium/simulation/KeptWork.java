@@ -90,11 +90,6 @@ final class KeptWork {
     }
   }
 
-  /** Whether the journal has the announcement of a restart for an attempt. */
-  boolean isAnnounced(LeaseHolder attempt) {
-    return declared.containsKey(attempt) && declared.get(attempt).restarting;
-  }
-
   private boolean mayBeLost(Declared known, SimulatedPrograms.Program program, String reason) {
     if (known.excused
         || reason.startsWith("moved off")

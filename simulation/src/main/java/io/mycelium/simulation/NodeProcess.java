@@ -60,8 +60,8 @@ final class NodeProcess implements Entities {
   boolean leaving;
   boolean endsPrograms;
 
-/** An attempt that starts after the announcement of a restart is not adoptable. */
-boolean restarting;
+  /** An attempt that starts after the announcement of a restart is not adoptable. */
+  boolean restarting;
 
   boolean removed;
 
@@ -163,14 +163,8 @@ boolean restarting;
   /** The same for a planned restart, which records the stop only if all programs' tasks know. */
   void restart() {
     restarting = true;
-machine.programs.offer(this, true);
-    afterMs(
-        500,
-        () ->
-            leave(
-                machine.programs.attempts().stream().allMatch(world.keptWork::isAnnounced)
-                    ? onOrderlyStop
-                    : () -> {}));
+    machine.programs.offer(this, true);
+    afterMs(500, () -> leave(machine.programs.areAnnouncedBy(this) ? onOrderlyStop : () -> {}));
   }
 
   private void leave(Runnable recordStop) {

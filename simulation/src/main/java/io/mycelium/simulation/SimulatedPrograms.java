@@ -32,6 +32,7 @@ final class SimulatedPrograms {
     @Nullable Consumer<SlotTasks.Listener> outcome;
 
     private long ranBeforeMs;
+    private int announcedByUid;
 
     private Program(NodeProcess process, AdoptionTerms terms) {
       this.process = process;
@@ -74,6 +75,11 @@ final class SimulatedPrograms {
     kept.remove(attempt);
   }
 
+  /** Whether every task has answered the process's announcement of its restart. */
+  boolean areAnnouncedBy(NodeProcess process) {
+    return kept.values().stream().allMatch(program -> program.announcedByUid == process.uid);
+  }
+
   void endAll() {
     kept.clear();
   }
@@ -103,6 +109,9 @@ final class SimulatedPrograms {
                     Duration.ofMillis(program.ranMs()),
                     restarting),
                 reply -> {
+                  if (restarting) {
+                    program.announcedByUid = process.uid;
+                  }
                   if (!(reply instanceof TaskReply.Accepted)) {
                     kept.remove(attempt, program);
                   }

@@ -148,7 +148,8 @@ final class SimulatedSlots implements Slots {
 
     private SlotTasks.Running start(SlotTasks.Call call, SlotTasks.Listener listener) {
       process.world.safety.starts(call.holder(), process);
-      if (call.adoption() != null && !process.restarting
+      if (call.adoption() != null
+          && !process.restarting
           && process.world.keptWork.components.contains(wanted.component().value())) {
         listener.declared(
             process.machine.programs.start(call.holder(), process, call.adoption().terms()));

@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation finds a bug that was planted in the product. */
 @Tag("slow")
@@ -27,6 +29,21 @@ final class PlantedBugTest {
     Path file = Files.writeString(classes.resolve("scenario.txt"), printed);
     assertThat(ChildSimulation.run(classes, "--replay=" + file))
         .isEqualTo(output.subList(2, output.size()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RUNNING_ATTEMPT_COUNTS_AS_PAUSED, planned-restart, NO_OVERLAP",
+    "RUNNER_DENIES_A_FOUND_PROGRAM, lost-offers, NO_REPEATED_WORK"
+  })
+  void bugOfAdoption_breaksItsInvariant(
+      PlantedBug bug, String scenario, String invariant, @TempDir Path classes) throws Exception {
+    bug.compile(Path.of(".."), classes);
+
+    assertThat(
+            ChildSimulation.run(
+                classes, "--replay=src/test/resources/scenarios/%s.txt".formatted(scenario)))
+        .anyMatch(line -> line.startsWith("# " + invariant));
   }
 
   @Test

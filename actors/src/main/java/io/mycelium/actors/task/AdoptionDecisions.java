@@ -173,11 +173,24 @@ record AdoptionDecisions(Optional<Duration> setting, Instant now, Duration uptim
   }
 
   /** Whether a message about this incarnation is from before the attempt's pause or adoption. */
-  static boolean isSuperseded(TaskState state, long incarnation) {
+  private static boolean isSuperseded(TaskState state, long incarnation) {
     return state instanceof TaskState.Paused
         || (state instanceof TaskState.Running running
             && running.program() != null
             && incarnation < running.incarnation());
+  }
+
+  /** Whether an adoptable attempt has replaced this lease by one on a later slot. */
+  static boolean isSuperseded(TaskState state, Lease lease) {
+    return isSuperseded(state, lease.incarnation())
+        || (state instanceof TaskState.Running running
+            && running.program() != null
+            && running.names(lease.component())
+            && running.leases().stream()
+                .anyMatch(
+                    held ->
+                        held.component().equals(lease.component())
+                            && held.generation() > lease.generation()));
   }
 
   /** The version that the paused attempt had for a need; null while it was replacing that one. */

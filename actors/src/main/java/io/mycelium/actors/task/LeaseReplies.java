@@ -91,7 +91,7 @@ record LeaseReplies(
   private Decision<TaskEvent, TaskState> granted(
       TaskState.Attempting current, LeaseReply.Granted granted) {
     Lease lease = granted.lease();
-    if (AdoptionDecisions.isSuperseded(current, lease.incarnation())) {
+    if (AdoptionDecisions.isSuperseded(current, lease)) {
       return Decision.none();
     }
     boolean isNeeded = current.needs().stream().anyMatch(need -> need.isMetBy(lease));
@@ -140,7 +140,7 @@ record LeaseReplies(
 
   Decision<TaskEvent, TaskState> leaseLost(TaskState state, TaskCommand.LeaseLost lost) {
     Lease lease = lost.lease();
-    if (AdoptionDecisions.isSuperseded(state, lease.incarnation())) {
+    if (AdoptionDecisions.isSuperseded(state, lease)) {
       return Decision.none();
     }
     if (!Rebinding.isHeld(state, lease)) {

@@ -29,6 +29,11 @@ record OfferReplies(
         || ports.adoption().removed().test(command.node())) {
       return Decision.reply(command.replyTo()::tell, new TaskReply.Unknown(task));
     }
+    if (offer.restarting()
+        && !(state instanceof TaskState.Running own && own.incarnation() == offer.incarnation())) {
+      // An answer would let the node record its stop, which ends an attempt that is adopted first.
+      return Decision.none();
+    }
     List<TaskEvent> events = List.of();
     if (state instanceof TaskState.Running running) {
       if (offer.incarnation() > running.incarnation()) {

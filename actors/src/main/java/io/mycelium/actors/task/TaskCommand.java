@@ -111,7 +111,8 @@ public sealed interface TaskCommand extends WireMessage {
 
   /**
    * A node offers an attempt for adoption; repeatable. On {@link TaskReply.Accepted} the node keeps
-   * the program as it is, and on any other reply it kills it. Only a runner's order resumes it.
+   * the program as it is, and on any other reply it kills it. Only a runner's order resumes it. The
+   * announcement of a restart gets no reply while the attempt awaits its adoption.
    */
   record Offer(NodeId node, AttemptOffer offer, ActorRef<TaskReply> replyTo)
       implements TaskCommand {}

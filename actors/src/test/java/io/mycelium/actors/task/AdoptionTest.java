@@ -172,6 +172,8 @@ final class AdoptionTest {
 
     grant(1);
     task.runCommand(new TaskCommand.LeaseLost(lease(1), "late"));
+    Lease onEarlierSlot = new Lease(TASK, 1, OWN, SEARCH, Tasks.ONE, 1, 2, 7);
+    task.runCommand(new TaskCommand.LeaseLost(onEarlierSlot, "late"));
     endNode(1, false);
     report(new RunnerReport.Succeeded(TASK, 1, new byte[0]));
     assertThat(runner.getAllReceived()).endsWith(new RunnerCommand.Cancel(TASK, 1));
@@ -195,6 +197,18 @@ final class AdoptionTest {
     keeps(3);
 
     assertThat(starts()).extracting(RunnerCommand.Start::lease).containsOnly(lease(3));
+  }
+
+  @Test
+  void restart_thatIsAnnouncedBeforeTheAdoption_isNotConfirmed() {
+    pauseAfter(60);
+    TestInbox<TaskReply> node = TestInbox.create();
+
+    task.runCommand(
+        new TaskCommand.Offer(
+            OWN, new AttemptOffer(TASK, 1, TOKEN, 2, Duration.ZERO, true), node.getRef()));
+
+    assertThat(node.getAllReceived()).isEmpty();
   }
 
   @Test
