@@ -35,6 +35,8 @@ public final class RestoreCommand extends FleetCommand {
       "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
   private static final String UNDONE_REVOCATIONS =
       "; revocations and erasures since the backup are undone, so repeat them before you let clients in";
+  private static final String NEW_CHECKPOINTS =
+      "; this machine's earlier checkpoints are not restored, so 'audit verify' shows a change before now only by the checkpoints of other members, an earlier export or a witness";
   private static final String ONE_COPY =
       "; never run it beside the original, since it runs the same schedules and posts to the same webhooks";
   private static final String RETURNING_WORKERS =
@@ -144,7 +146,8 @@ public final class RestoreCommand extends FleetCommand {
         target.finish();
         return result(
             "%s; it uses the fleet's journal at %s, which is unchanged"
-                .formatted(restored, location),
+                    .formatted(restored, location)
+                + NEW_CHECKPOINTS,
             true,
             status);
       }
@@ -182,6 +185,7 @@ public final class RestoreCommand extends FleetCommand {
   private static String consequences(Path data) {
     return REPEATED_WORK
         + UNDONE_REVOCATIONS
+        + NEW_CHECKPOINTS
         + (Machine.of(data).isPresent() ? RETURNING_WORKERS : "");
   }
 

@@ -104,6 +104,11 @@ final class RestoreCommandTest {
     assertThat(restored(fleet, temp.resolve("with"))).doesNotContain("sealed");
   }
 
+  @Test
+  void restore_saysThatEarlierCheckpointsAreGone(@TempDir Path temp) {
+    assertThat(restored(found(temp), temp.resolve("new"))).contains("checkpoints", "audit verify");
+  }
+
   private static String restored(FleetDirectory fleet, Path target) {
     Path backup = Path.of(target + ".backup");
     FleetBackup.ofStopped(fleet.root(), backup, _ -> {});
