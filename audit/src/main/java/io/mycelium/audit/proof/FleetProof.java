@@ -20,7 +20,7 @@ public interface FleetProof {
   enum FileUse {
     /** All of them; a missing one is refused. */
     ALL,
-    /** Those that can be had; the result names the others. */
+    /** The available files; the result names the missing ones. */
     AVAILABLE,
     /** None; their events are checked by their digests alone. */
     NONE;

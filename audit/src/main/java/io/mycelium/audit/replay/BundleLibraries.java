@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 final class BundleLibraries {
   private static final List<String> DISTRIBUTION_TYPES = List.of("apk", "deb");
 
+  private static final String NOT_COMPARED =
+      "its SBOM was not compared with its files: ask, or export again, on a member from 0.4.0 on that has the whole bundle";
+
   private final Map<Digest, List<String>> sboms = new HashMap<>();
   private final List<Manifest> searchedImages;
 
@@ -34,16 +37,20 @@ final class BundleLibraries {
   Stream<String> of(Manifest bundle) {
     return describing(bundle)
         .flatMap(each -> sboms.getOrDefault(each.root(), List.of()).stream())
+        .filter(purl -> !purl.equals(Sboms.COMPARED))
         .distinct();
   }
 
-  /** Why a bundle may have more libraries; empty if its author has listed them. */
+  /** Why a bundle may have more libraries; empty if its SBOM was compared with its files. */
   Optional<UnknownBundleFacts> unknown(Manifest bundle) {
     boolean isListed = describing(bundle).findAny().isPresent();
     if (bundle.image().isEmpty() || (!isListed && Sboms.isIn(bundle))) {
-      return isListed
+      if (!isListed) {
+        return Optional.of(new UnknownBundleFacts(name(bundle), whyUnlisted(bundle)));
+      }
+      return Sboms.isCompared(bundle, sboms.getOrDefault(bundle.root(), List.of()))
           ? Optional.empty()
-          : Optional.of(new UnknownBundleFacts(name(bundle), whyUnlisted(bundle)));
+          : Optional.of(new UnknownBundleFacts(name(bundle), NOT_COMPARED));
     }
     Image image = bundle.image().orElseThrow();
     Set<String> searched = new TreeSet<>(isListed ? Sboms.ALWAYS_SEARCHED : List.of());

@@ -2,22 +2,24 @@ package io.mycelium.audit.replay;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.distribution.Digest;
+import io.mycelium.audit.packages.OmittedPackages;
+import io.mycelium.audit.packages.Unidentified;
+import io.mycelium.distribution.bundle.BundleFiles;
 import io.mycelium.distribution.bundle.ContentLayout;
-import io.mycelium.distribution.bundle.Entry;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.fleet.api.Json;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reads SBOMs from the chunks of bundles, which it checks against the signed manifests. */
@@ -49,38 +51,40 @@ public record BundleSboms(Chunks chunks) implements Sboms {
 
   @Override
   public Optional<List<String>> libraries(Manifest bundle) {
-    return Sboms.isOpenIn(bundle)
-        ? file(bundle, FILE).flatMap(BundleSboms::purls)
-        : Optional.empty();
+    if (!Sboms.isOpenIn(bundle)) {
+      return Optional.empty();
+    }
+    Optional<List<String>> listed = file(bundle, FILE).flatMap(BundleSboms::purls);
+    // The SBOM of an image is already the result of a search.
+    return bundle.image().isPresent() ? listed : listed.map(purls -> completed(bundle, purls));
+  }
+
+  /** Adds the packages in the bundle's files and {@link #COMPARED}, if those can be read. */
+  private List<String> completed(Manifest bundle, List<String> listed) {
+    OmittedPackages omitted = new OmittedPackages(listed);
+    try {
+      filesOf(bundle).forEach(omitted);
+    } catch (IOException unreadable) {
+      return listed;
+    }
+    Set<String> all = new LinkedHashSet<>(listed);
+    omitted.found().forEach(found -> all.add(found.purl("")));
+    all.add(COMPARED);
+    return List.copyOf(all);
   }
 
   /** One file of a bundle; empty if it is missing, damaged or larger than an SBOM may be. */
   public Optional<byte[]> file(Manifest bundle, String path) {
-    long start = 0;
-    for (Entry entry : bundle.entries()) {
-      if (entry.path().equals(path) && entry.lengthBytes() <= MAX_BYTES) {
-        return read(ContentLayout.of(bundle), start, start + entry.lengthBytes());
-      }
-      start += entry.lengthBytes();
+    try {
+      return Optional.of(filesOf(bundle).entry(path, MAX_BYTES));
+    } catch (IOException unreadable) {
+      return Optional.empty();
     }
-    return Optional.empty();
   }
 
-  private Optional<byte[]> read(ContentLayout bundle, long start, long end) {
-    ByteArrayOutputStream file = new ByteArrayOutputStream();
-    for (int index = 0; index < bundle.chunkCount(); index++) {
-      ContentLayout.Span span = bundle.span(index);
-      long from = Math.max(start, span.offset());
-      long to = Math.min(end, span.offset() + span.lengthBytes());
-      if (from < to) {
-        byte[] chunk = chunks.read(bundle, index).orElse(new byte[0]);
-        if (!Digest.of(chunk).equals(span.digest())) {
-          return Optional.empty();
-        }
-        file.write(chunk, (int) (from - span.offset()), (int) (to - from));
-      }
-    }
-    return Optional.of(file.toByteArray());
+  private BundleFiles filesOf(Manifest bundle) {
+    ContentLayout layout = ContentLayout.of(bundle);
+    return new BundleFiles(bundle, index -> chunks.read(layout, index));
   }
 
   /** The package URLs of a CycloneDX document, also those of nested components. */
@@ -98,7 +102,7 @@ public record BundleSboms(Chunks chunks) implements Sboms {
       Stream<String> listed =
           Stream.of(sbom.at("/metadata/component"), sbom.path("components"))
               .flatMap(part -> Stream.concat(part.findValuesAsText("purl").stream(), generic(part)))
-              .filter(purl -> purl.matches(PURL));
+              .filter(purl -> purl.matches(PURL) && !purl.equals(COMPARED));
       Stream<String> omitted =
           sbom.path("compositions").findValuesAsText("aggregate").stream()
               .filter(aggregate -> aggregate.startsWith("incomplete"))

@@ -27,6 +27,12 @@ public interface Sboms {
   /** The folder of an image's bundle with an entry for each type that was searched for. */
   String SEARCHED_FOLDER = "searched/";
 
+  /**
+   * Is among the libraries of a bundle whose files were searched for those that its SBOM omits. As
+   * a package URL, it passes through exports and members of any version.
+   */
+  String COMPARED = "pkg:generic/mycelium-sbom-compared";
+
   /** Knows none. */
   Sboms NONE = _ -> Optional.empty();
 
@@ -48,6 +54,14 @@ public interface Sboms {
         .filter(entry -> entry.path().startsWith(SEARCHED_FOLDER))
         .map(entry -> entry.path().substring(SEARCHED_FOLDER.length()))
         .toList();
+  }
+
+  /**
+   * Whether these libraries of a bundle come from a search of its files, and not only from its
+   * author.
+   */
+  static boolean isCompared(Manifest bundle, List<String> libraries) {
+    return bundle.image().isPresent() || libraries.contains(COMPARED);
   }
 
   /** Whether a bundle has an SBOM that every viewer may read. */

@@ -2,7 +2,6 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
-import io.mycelium.audit.replay.Sboms;
 import io.mycelium.cli.client.Answers;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
@@ -80,12 +79,12 @@ record Advisory(
         bundles.add(bundle);
       }
     }
-    if (known.searchable().isEmpty() && !Sboms.ALWAYS_SEARCHED.containsAll(types)) {
-      UnknownBundleFacts images =
+    if (known.searchable().isEmpty()) {
+      UnknownBundleFacts all =
           new UnknownBundleFacts(
-              "any image",
-              "a node before 0.4.0 does not say what images were searched for: upgrade it, or pass an export with --file");
-      bundles.add(Resource.of(images.bundle(), images));
+              "any bundle",
+              "a node before 0.4.0 does not compare SBOMs with the files of bundles: upgrade it");
+      bundles.add(Resource.of(all.bundle(), all));
     }
     return bundles;
   }

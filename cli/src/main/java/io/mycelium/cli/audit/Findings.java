@@ -2,7 +2,7 @@ package io.mycelium.cli.audit;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.audit.replay.Unidentified;
+import io.mycelium.audit.packages.Unidentified;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

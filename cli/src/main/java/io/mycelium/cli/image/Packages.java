@@ -2,6 +2,8 @@ package io.mycelium.cli.image;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.audit.packages.FoundPackage;
+import io.mycelium.audit.packages.PackageFiles;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.util.ArrayList;

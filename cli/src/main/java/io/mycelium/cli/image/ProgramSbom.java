@@ -1,19 +1,17 @@
 package io.mycelium.cli.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.audit.packages.FoundPackage;
+import io.mycelium.audit.packages.OmittedPackages;
 import io.mycelium.audit.replay.BundleSboms;
 import io.mycelium.audit.replay.Sboms;
 import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -54,27 +52,11 @@ public final class ProgramSbom {
 
   private static List<FoundPackage> missing(Map<String, Path> files, List<String> listed)
       throws IOException {
-    Set<String> known = new HashSet<>();
-    for (String purl : listed) {
-      String plain = normalized(purl.replaceFirst("[?#].*", ""));
-      known.add(plain);
-      // The name of a jar shows no group.
-      known.add(plain.replaceFirst("^pkg:maven/[^/]+/", "pkg:maven/"));
-    }
-    PackageFiles reader = new PackageFiles();
-    List<FoundPackage> missing = new ArrayList<>();
+    OmittedPackages omitted = new OmittedPackages(listed);
     for (Map.Entry<String, Path> each : new TreeMap<>(files).entrySet()) {
       Path file = each.getValue();
-      reader
-          .read(each.getKey(), Files.size(file), out -> Files.copy(file, out))
-          .filter(found -> !known.contains(normalized(found.purl(""))))
-          .forEach(missing::add);
+      omitted.visit(each.getKey(), Files.size(file), out -> Files.copy(file, out));
     }
-    return missing.stream().distinct().toList();
-  }
-
-  private static String normalized(String purl) {
-    String lower = purl.toLowerCase(Locale.ROOT).replace("%40", "@");
-    return lower.startsWith("pkg:pypi/") ? lower.replace('_', '-') : lower;
+    return omitted.found();
   }
 }

@@ -2,6 +2,7 @@ package io.mycelium.audit.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.audit.packages.Unidentified;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

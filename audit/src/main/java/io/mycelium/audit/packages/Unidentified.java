@@ -1,4 +1,4 @@
-package io.mycelium.audit.replay;
+package io.mycelium.audit.packages;
 
 import java.util.Optional;
 

@@ -1,14 +1,14 @@
-package io.mycelium.cli.image;
+package io.mycelium.audit.packages;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.cli.image.FoundPackage.Named;
-import io.mycelium.cli.image.FoundPackage.Unknown;
+import io.mycelium.audit.packages.FoundPackage.Named;
+import io.mycelium.audit.packages.FoundPackage.Unknown;
 import io.mycelium.distribution.TextFile;
+import io.mycelium.distribution.bundle.BundleFiles.Content;
 import io.mycelium.fleet.api.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -17,8 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the files that describe installed packages, for one image or folder. */
-final class PackageFiles {
-  static final int MAX_TEXT_BYTES = 64 << 20;
+public final class PackageFiles {
+  /** The size of the largest text file that is read. */
+  public static final int MAX_TEXT_BYTES = 64 << 20;
+
   private static final int MAX_JSON_BYTES = 4 << 20;
 
   private static final Pattern FIELD =
@@ -28,7 +30,7 @@ final class PackageFiles {
       Pattern.compile("(?:.*/)?node_modules/((?:@[^/]+/)?[^/.][^/]*)/package\\.json");
 
   /** The kinds of such files, by their paths. */
-  enum Kind {
+  public enum Kind {
     DPKG("deb", "var/lib/dpkg/status(\\.d/[^/]+(?<!\\.md5sums))?"),
     APK("apk", "(usr/)?lib/apk/db/installed"),
     CONDA("conda", "(?:.*/)?conda-meta/([^/]+)-([^/-]+)-[^/-]+\\.json"),
@@ -46,7 +48,8 @@ final class PackageFiles {
       this.paths = Pattern.compile(paths);
     }
 
-    static Optional<Kind> of(String path) {
+    /** The kind of the file at a path. */
+    public static Optional<Kind> of(String path) {
       return Stream.of(values()).filter(kind -> kind.matches(path)).findFirst();
     }
 
@@ -55,16 +58,10 @@ final class PackageFiles {
     }
   }
 
-  /** The bytes of a file, which can be read once. */
-  @FunctionalInterface
-  interface Content {
-    void copyTo(OutputStream out) throws IOException;
-  }
-
   private final JarPackages jars = new JarPackages();
 
   /** The packages in a file; none if it is of no known kind. */
-  Stream<FoundPackage> read(String path, long bytes, Content content) throws IOException {
+  public Stream<FoundPackage> read(String path, long bytes, Content content) throws IOException {
     Kind kind = Kind.of(path).orElse(null);
     if (kind != Kind.JAR && bytes > (kind == Kind.NPM ? MAX_JSON_BYTES : MAX_TEXT_BYTES)) {
       return unread(path);
@@ -91,7 +88,7 @@ final class PackageFiles {
   }
 
   /** The packages that the path of a file shows without its content. */
-  static Stream<FoundPackage> unread(String path) {
+  public static Stream<FoundPackage> unread(String path) {
     return Kind.of(path).stream().flatMap(kind -> unread(kind, path));
   }
 
@@ -135,7 +132,7 @@ final class PackageFiles {
   }
 
   /** The fields of each paragraph. */
-  static Stream<Map<String, String>> records(Content content) throws IOException {
+  public static Stream<Map<String, String>> records(Content content) throws IOException {
     return EMPTY_LINE
         .splitAsStream(text(content))
         .filter(paragraph -> !paragraph.isBlank())

@@ -1,13 +1,12 @@
-package io.mycelium.cli.image;
+package io.mycelium.audit.packages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.mycelium.audit.replay.Unidentified;
 import java.net.URLEncoder;
 
 /** An entry for an SBOM. */
-sealed interface FoundPackage {
+public sealed interface FoundPackage {
   /** The name of the package or the file. */
   String name();
 

@@ -1,10 +1,11 @@
-package io.mycelium.cli.image;
+package io.mycelium.audit.packages;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.mycelium.cli.image.FoundPackage.Named;
-import io.mycelium.cli.image.FoundPackage.Unknown;
+import io.mycelium.audit.packages.FoundPackage.Named;
+import io.mycelium.audit.packages.FoundPackage.Unknown;
 import io.mycelium.distribution.TextFile;
+import io.mycelium.distribution.bundle.BundleFiles.Content;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ final class JarPackages {
   private static final int MAX_PACKAGES = 200_000;
   private static final int MAX_ENTRIES = 500_000;
   private static final int MAX_POM_BYTES = 4 << 10;
+  private static final int BUFFER_BYTES = 64 << 10;
   private static final String ANY = "maven/";
 
   private static final Pattern POM =
@@ -54,13 +56,12 @@ final class JarPackages {
   private int jarsLeft = MAX_JARS;
   private int packagesLeft = MAX_PACKAGES;
 
-  List<FoundPackage> read(String path, long bytes, PackageFiles.Content content)
-      throws IOException {
+  List<FoundPackage> read(String path, long bytes, Content content) throws IOException {
     return read(path, bytes, content, 1);
   }
 
   /** Only the directory at a jar's end lists its entries reliably, so the jar needs a file. */
-  private List<FoundPackage> read(String path, long bytes, PackageFiles.Content content, int depth)
+  private List<FoundPackage> read(String path, long bytes, Content content, int depth)
       throws IOException {
     List<FoundPackage> unknown = List.of(new Unknown(path, ANY));
     if (--jarsLeft < 0 || depth > MAX_DEPTH || bytes > bytesLeft) {
@@ -154,7 +155,7 @@ final class JarPackages {
 
   private static void copy(ZipFile jar, ZipEntry entry, OutputStream out) throws IOException {
     try (InputStream in = jar.getInputStream(entry)) {
-      byte[] buffer = new byte[Compression.BUFFER_BYTES];
+      byte[] buffer = new byte[BUFFER_BYTES];
       long left = entry.getSize();
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         left -= count;
