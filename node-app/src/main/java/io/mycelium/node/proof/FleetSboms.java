@@ -39,15 +39,23 @@ public final class FleetSboms implements Sboms {
 
   @Override
   public Optional<List<String>> libraries(Manifest bundle) {
-    Optional<List<String>> found =
-        Optional.ofNullable(read.get(bundle.root()))
-            .or(
-                () ->
-                    own.libraries(bundle)
-                        .or(() -> ofOthers(bundle))
-                        .map(purls -> purls.stream().map(String::intern).toList()));
-    found.ifPresent(purls -> read.put(bundle.root(), purls));
-    return found;
+    Optional<List<String>> here = ofThisMember(bundle);
+    return here.filter(purls -> Sboms.isCompared(bundle, purls))
+        .or(() -> ofOthers(bundle).map(purls -> remember(bundle, purls)))
+        .or(() -> here);
+  }
+
+  private Optional<List<String>> ofThisMember(Manifest bundle) {
+    return Optional.ofNullable(read.get(bundle.root()))
+        .or(() -> own.libraries(bundle).map(purls -> remember(bundle, purls)));
+  }
+
+  /** A list that was not compared with the files may be completed later. */
+  private List<String> remember(Manifest bundle, List<String> purls) {
+    if (Sboms.isCompared(bundle, purls)) {
+      read.put(bundle.root(), purls.stream().map(String::intern).toList());
+    }
+    return purls;
   }
 
   private Optional<List<String>> ofOthers(Manifest bundle) {
@@ -69,7 +77,7 @@ public final class FleetSboms implements Sboms {
         .filter(bundle -> bundle.publication().root().hex().equals(request.query().get("root")))
         .findFirst()
         .map(bundle -> bundle.verified().manifest())
-        .flatMap(own::libraries)
+        .flatMap(this::ofThisMember)
         .map(purls -> String.join("\n", purls))
         .filter(text -> text.length() <= MAX_ANSWER_CHARACTERS)
         .map(text -> new RelayEndpoint.Answer(FOUND, text))

@@ -65,6 +65,25 @@ final class BundleLibrariesTest {
         .isEmpty();
   }
 
+  @Test
+  void bundle_isUnknown_untilItsSbomWasComparedWithItsFiles() throws IOException {
+    Declaration declared =
+        Declaration.of(new ComponentId("app"), Version.parse("1.0.0"), "a.A", "a");
+    Map<String, Path> files = Map.of(Sboms.FILE, Files.writeString(temp.resolve("file"), "{}"));
+    Manifest bundle =
+        new Manifest(
+            declared,
+            KeyId.of(Digest.of(new byte[0])),
+            new PreparedBundle(declared, files).layout());
+
+    published.put(bundle, List.of(LODASH));
+    assertThat(unknown(bundle).reason()).contains("not compared");
+
+    published.put(bundle, List.of(LODASH, Sboms.COMPARED));
+    assertThat(libraries().unknown(bundle)).isEmpty();
+    assertThat(libraries().of(bundle)).containsExactly(LODASH);
+  }
+
   private UnknownBundleFacts unknown(Manifest image) {
     return libraries().unknown(image).orElseThrow();
   }
