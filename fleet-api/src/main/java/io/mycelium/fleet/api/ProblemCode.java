@@ -43,6 +43,8 @@ public enum ProblemCode {
   CLOCK_WRONG,
   /** A node can't confine programs. */
   SANDBOX_MISSING,
+  /** A program has a conda environment whose installation may have failed unnoticed. */
+  ENVIRONMENT_UNCHECKED,
   /** The nodes do not use the newest statements of the release log. */
   RELEASE_LOG_WAITS,
   /** Old events can't be sealed, or can't leave the journal. */

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.problem.EnvironmentProblems;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -115,7 +116,8 @@ final class ProblemWiring {
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
     board.add("ports", Duration.ofMinutes(1), this::ports);
-    new CopyChecks(context, features).addTo(board);
+    board.add("conda environments", Duration.ofSeconds(15), () -> EnvironmentProblems.of(context.registry().verified()));
+new CopyChecks(context, features).addTo(board);
     roster
         .map(known -> known.admission().tokens())
         .ifPresent(all -> board.add("join tokens", ProblemBoard.FRESH, () -> joinTokens(all)));
