@@ -10,7 +10,8 @@ import java.time.format.DateTimeParseException;
  * The settings that say when the problems of work begin and end.
  *
  * @param heldUpAfter how long work may make no progress without being a problem
- * @param acceptUntil failed jobs and repairs of volumes up to this time are not listed
+ * @param acceptUntil failed jobs, expired tokens and repairs of volumes up to this time are not
+ *     listed
  */
 public record ProblemTimes(Duration heldUpAfter, Instant acceptUntil) {
   private static final String HELD_UP_AFTER = "mycelium.problems.held-up-after";
@@ -40,7 +41,7 @@ public record ProblemTimes(Duration heldUpAfter, Instant acceptUntil) {
 
   /** The remedy for a failure at this time that the operator has dealt with. */
   public static String accepting(Instant failure) {
-    return "accept it, with all earlier failed jobs and repairs: 'mycelium config set problems.accept-until %s'"
+    return "accept it, with all earlier failed jobs, expired tokens and repairs: 'mycelium config set problems.accept-until %s'"
         .formatted(failure);
   }
 }

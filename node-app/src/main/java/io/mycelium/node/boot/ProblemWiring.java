@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.problem.EnvironmentProblems;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.fleet.FleetSupervisor;
@@ -28,6 +27,7 @@ import io.mycelium.node.outage.WriteProbe;
 import io.mycelium.node.problem.BackupProblems;
 import io.mycelium.node.problem.Caps;
 import io.mycelium.node.problem.CopyProblems;
+import io.mycelium.node.problem.EnvironmentProblems;
 import io.mycelium.node.problem.Expiries;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.MemberFacts;
@@ -116,8 +116,11 @@ final class ProblemWiring {
     board.add("members", ProblemBoard.FRESH, this::members);
     board.add("live settings", ProblemBoard.FRESH, this::liveSettings);
     board.add("ports", Duration.ofMinutes(1), this::ports);
-    board.add("conda environments", Duration.ofSeconds(15), () -> EnvironmentProblems.of(context.registry().verified()));
-new CopyChecks(context, features).addTo(board);
+    board.add(
+        "conda environments",
+        Duration.ofSeconds(15),
+        () -> EnvironmentProblems.of(context.registry().verified()));
+    new CopyChecks(context, features).addTo(board);
     roster
         .map(known -> known.admission().tokens())
         .ifPresent(all -> board.add("join tokens", ProblemBoard.FRESH, () -> joinTokens(all)));
@@ -256,12 +259,11 @@ new CopyChecks(context, features).addTo(board);
 
   private List<Finding> joinTokens(JoinTokens tokens) {
     Instant now = clock.instant();
-    List<JoinTokens.Entry> valid =
-        tokens.all().stream().filter(each -> now.isBefore(Instant.parse(each.expires()))).toList();
-    long usable = valid.stream().filter(each -> !each.isSpent(now)).count();
+    List<JoinTokens.Entry> all = tokens.all();
+    long usable = all.stream().filter(each -> !each.isSpent(now)).count();
     String remedy = "delete some with 'mycelium join-token revoke'";
     return Stream.concat(
-            valid.stream().flatMap(each -> Expiries.ofJoinToken(each, now).stream()),
+            all.stream().flatMap(each -> Expiries.ofJoinToken(each, now).stream()),
             Caps.of("join-tokens", usable, JoinTokens.MAX_TOKENS, "join tokens", remedy).stream())
         .toList();
   }

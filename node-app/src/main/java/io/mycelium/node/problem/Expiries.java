@@ -44,7 +44,7 @@ public final class Expiries {
             "the worker can't renew it, and its node.log says why; it must reach the API of a running member that has authority/authority.key");
   }
 
-  /** The problem of an API token. The login of a person is meant to end, and has none. */
+  /** The problem of a valid API token. The login of a person is meant to end, and has none. */
   public static Optional<Finding> ofToken(
       Principal token, Instant now, Supplier<Optional<Instant>> made) {
     String name = token.name();
@@ -65,7 +65,6 @@ public final class Expiries {
     String made = token.created();
     return made == null
             || !Instant.parse(made).plus(AHEAD).isBefore(end)
-            || !now.isBefore(end)
             || token.usedBy().size() >= token.uses()
         ? Optional.empty()
         : of(

@@ -98,6 +98,7 @@ final class FleetProblemsTest {
   @Test
   void joinToken_isListed_onlyIfItWasMadeToLastAndHasUsesLeft() {
     assertThat(start(joinToken(-300, 20, 100))).contains(days(-10));
+    assertThat(start(joinToken(-300, -1, 100))).as("until it is revoked").contains(days(-31));
     assertThat(joinToken(-300, 20, 1)).isEmpty();
     assertThat(joinToken(-1, 6, 100)).isEmpty();
   }

@@ -45,6 +45,7 @@ import io.mycelium.node.api.view.VolumeList;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.problem.Caps;
+import io.mycelium.node.problem.ExpiredTokens;
 import io.mycelium.node.problem.Expiries;
 import io.mycelium.node.problem.Finding;
 import io.mycelium.node.problem.History;
@@ -89,6 +90,7 @@ public final class EntityChecks {
   private final Onsets onsets;
   private final InstantSource clock;
   private final FailedJobs failedJobs;
+  private final ExpiredTokens expiredTokens;
   private final StatementTimes statements;
 
   /** The sources of the facts; {@code reachable} has members and workers. */
@@ -121,6 +123,7 @@ public final class EntityChecks {
     this.asking = new EntityClient(parts.entities(), parts.journal());
     this.onsets = new Onsets(parts.journal());
     this.statements = new StatementTimes(parts.journal());
+    this.expiredTokens = new ExpiredTokens(parts.journal());
     this.failedJobs =
         new FailedJobs(
             parts.journal(),
@@ -326,6 +329,7 @@ public final class EntityChecks {
       Expiries.ofToken(token.principal(), clock.instant(), () -> created(token))
           .ifPresent(found::add);
     }
+    found.addAll(expiredTokens.find(parts.settings().get().acceptUntil(), clock.instant()));
     long logins =
         tokens.stream().filter(is -> is.principal().name().startsWith(Principal.PERSON)).count();
     Caps.of(

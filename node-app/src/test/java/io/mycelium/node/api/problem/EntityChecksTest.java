@@ -18,6 +18,8 @@ import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenEvent;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
@@ -119,6 +121,35 @@ final class EntityChecksTest {
         .filter(problem -> problem.code().equals(code.text()))
         .map(problem -> problem.subject() + ": " + problem.says())
         .toList();
+  }
+
+  @Test
+  void expiredToken_isListed_untilItIsReplacedOrAccepted() {
+    Instant end = now.minusSeconds(1);
+    for (String name : List.of("ci", "old", "revoked", Principal.PERSON + "ada")) {
+      store(new TokenEvent.Created(name, "VIEWER", hash(name), List.of(), end));
+    }
+    store(new TokenEvent.Revoked("revoked", hash("revoked")));
+    store(new TokenEvent.Expired("ci", hash("ci")));
+    ProblemBoard board = board();
+    String says = ": it expired at " + end;
+
+    assertThat(listed(board, ProblemCode.EXPIRES))
+        .containsExactly("token/ci" + says, "token/old" + says);
+    store(new TokenEvent.Created("ci", "VIEWER", hash("new")));
+    now = now.plusSeconds(60);
+    assertThat(listed(board, ProblemCode.EXPIRES)).containsExactly("token/old" + says);
+    accepted = end;
+    now = now.plusSeconds(60);
+    assertThat(listed(board, ProblemCode.EXPIRES)).isEmpty();
+  }
+
+  private static String hash(String token) {
+    return ApiToken.hash(token);
+  }
+
+  private void store(TokenEvent event) {
+    journal.write(TokenActor.KEY.name() + "|" + TokenActor.ID, 0, TokenActor.EVENTS.encode(event));
   }
 
   private static KeyValueEntry volume(String name, NodeId primary, NodeId... others) {
