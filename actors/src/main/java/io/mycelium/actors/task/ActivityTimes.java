@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
+import io.mycelium.actors.placement.TaskMemory;
 import io.mycelium.actors.task.TaskActivity.Kind;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
@@ -61,6 +62,14 @@ final class ActivityTimes {
 
   /** The activity now; also notes the progress of a download. */
   TaskActivity of(TaskState.Open state, AttemptProgress memory, FleetView view, Instant now) {
+    TaskActivity activity = progress(state, memory, view, now);
+    return state instanceof TaskState.Running running
+        ? activity.with(TaskMemory.heldBy(running.leases(), state.order().body(), view))
+        : activity;
+  }
+
+  private TaskActivity progress(
+      TaskState.Open state, AttemptProgress memory, FleetView view, Instant now) {
     List<NodeId> own =
         state instanceof TaskState.Attempting current ? List.of(current.node()) : List.of();
     boolean steady =
@@ -108,7 +117,8 @@ final class ActivityTimes {
     // A pipeline queues behind other pipelines, whose steps may run on any node.
     return runsSteps(waiting, view)
         ? activity(waiting, Kind.PASSIVE, ready, List.of())
-        : activity(waiting, Kind.QUEUED, ready, eligible);
+        : activity(waiting, Kind.QUEUED, ready, eligible)
+            .with(TaskMemory.missingOn(Set.copyOf(eligible), waiting.order().body(), view));
   }
 
   /** The other eligible nodes count, because a waiting attempt moves to one that gets room. */

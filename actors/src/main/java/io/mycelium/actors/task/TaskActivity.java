@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.placement.TaskMemory;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.time.Instant;
@@ -10,15 +11,28 @@ import java.util.List;
  *
  * @param since when it last made progress, or became ready to run
  * @param nodes where it waits for room if it is queued; else the node of its attempt, if any
+ * @param memory its share of the memory for components, or its lack of it
  */
-public record TaskActivity(Kind kind, ComponentId component, Instant since, List<NodeId> nodes) {
-  /** What the task does. */
+public record TaskActivity(
+    Kind kind, ComponentId component, Instant since, List<NodeId> nodes, TaskMemory memory) {
+  /** An activity that neither holds nor lacks memory for components. */
+  public TaskActivity(Kind kind, ComponentId component, Instant since, List<NodeId> nodes) {
+    this(kind, component, since, nodes, TaskMemory.NONE);
+  }
+
+  TaskActivity with(TaskMemory other) {
+    return new TaskActivity(kind, component, since, nodes, other);
+  }
+
+  /** The state of a task's progress. */
   public enum Kind {
-    /** It waits for a time or for other tasks, as a pipeline does, or runs a virtual machine. */
+    /**
+     * The task waits for a time or for other tasks, as a pipeline does, or runs a virtual machine.
+     */
     PASSIVE,
     /** Its operation runs. */
     WORKING,
-    /** It waits for room that other tasks hold. */
+    /** The task waits for room that other tasks hold. */
     QUEUED,
     /** Services and residents leave too little memory for its program on every eligible node. */
     NO_ROOM,

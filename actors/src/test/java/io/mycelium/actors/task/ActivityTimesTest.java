@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.placement.FleetView;
+import io.mycelium.actors.placement.TaskMemory;
 import io.mycelium.actors.task.TaskActivity.Kind;
 import io.mycelium.actors.task.body.BodyDigest;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -15,6 +16,7 @@ import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class ActivityTimesTest {
@@ -91,6 +93,16 @@ final class ActivityTimesTest {
     expect(9, Kind.QUEUED, 0);
     view = Tasks.fleet(view.nodes());
     expect(9, Kind.NO_NODE, 0);
+  }
+
+  @Test
+  void memory_isMissingWhileTheTaskWaits_andHeldWhileItRuns() {
+    submit(Tasks.search(Tasks.demanding(new Work.Requirements(Tasks.GIB, null, null))));
+    assertThat(times.of((TaskState.Open) state, memory, view, minute(1)).memory())
+        .isEqualTo(new TaskMemory(Map.of(), 0, Map.of(NODE, Tasks.GIB / 4)));
+    start(2, 1);
+    assertThat(times.of((TaskState.Open) state, memory, view, minute(2)).memory())
+        .isEqualTo(new TaskMemory(Map.of(Tasks.SEARCH, Tasks.GIB / 4), Tasks.GIB, Map.of()));
   }
 
   @Test

@@ -7,10 +7,13 @@ import io.mycelium.node.problem.TaskProblems.Report;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +31,9 @@ public record TaskFindings(
   /** A running task is in no report while its entity moves to another member. */
   private static final Duration MOVE_GRACE = Duration.ofMinutes(1);
 
+  /** A node reports freed memory some time after the end of a task. */
+  private static final Duration MEMORY_GRACE = Duration.ofMinutes(1);
+
   /** The state after a round, which has at most one report of each reachable member. */
   public TaskFindings after(
       List<Report> reports, Set<NodeId> reachable, Duration limit, Instant now) {
@@ -35,6 +41,7 @@ public record TaskFindings(
     boolean moving = Duration.between(since, now).abs().compareTo(MOVE_GRACE) < 0;
     Set<String> busy =
         reports.stream().flatMap(report -> report.busy().stream()).collect(Collectors.toSet());
+    Predicate<HeldUp> neverFits = neverFits(reports, reachable);
     List<Finding> next = new ArrayList<>();
     Set<String> stillWithoutRoom = new HashSet<>();
     for (HeldUp each : reports.stream().flatMap(report -> report.heldUp().stream()).toList()) {
@@ -46,6 +53,10 @@ public record TaskFindings(
             && each.queuedOn().stream().noneMatch(busy::contains)) {
           next.add(moving ? new Finding(each.problem(), false, MOVE_GRACE) : finding);
           stillWithoutRoom.add(each.problem().id());
+        } else if (neverFits.test(each)) {
+          next.add(
+              new Finding(each.problem(), false, Collections.min(List.of(limit, MEMORY_GRACE))));
+          stillWithoutRoom.add(each.problem().id());
         } else if (withoutRoom.contains(each.problem().id())) {
           // Smaller tasks that pass a listed one do not end its problem.
           next.add(finding.ifListed());
@@ -56,6 +67,22 @@ public record TaskFindings(
     next.sort(Comparator.comparing(each -> each.problem().since()));
     next.addAll(omitted(reports));
     return new TaskFindings(next, stillWithoutRoom, reachable, since);
+  }
+
+  /** Tells whether a task would lack memory on each node even after all other tasks have ended. */
+  private static Predicate<HeldUp> neverFits(List<Report> reports, Set<NodeId> reachable) {
+    boolean complete =
+        reports.size() == reachable.size()
+            && reports.stream()
+                .allMatch(report -> report.memory().size() < HeldMemory.MAX_REPORTED);
+    Map<String, Long> freed =
+        HeldMemory.freedByNode(
+            reports.stream().flatMap(report -> report.memory().stream()).toList());
+    return task ->
+        complete
+            && !task.shortages().isEmpty()
+            && task.shortages().stream()
+                .allMatch(each -> each.bytes() > freed.getOrDefault(each.node(), 0L));
   }
 
   private static List<Finding> omitted(List<Report> reports) {

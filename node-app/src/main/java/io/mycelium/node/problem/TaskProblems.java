@@ -20,7 +20,8 @@ import java.util.Set;
 
 /**
  * Finds the tasks that are held up or keep failing. A queued task is held up only if none of its
- * nodes has a task that will end. Any member may host such a task, so the reports of all decide.
+ * nodes has a task that will end, or if those tasks free too little memory. Any member may host
+ * such a task, so the reports of all decide.
  */
 public final class TaskProblems {
   /** These limits keep a report within one message. */
@@ -31,17 +32,27 @@ public final class TaskProblems {
   private TaskProblems() {}
 
   /**
-   * What one member knows.
+   * The state of the open tasks whose entities live on one member.
    *
    * @param omitted how many further problems it has
    * @param busy the short ids of the nodes, and the subjects, that have a task which will end
    */
-  public record Report(List<HeldUp> heldUp, long omitted, List<String> busy) implements ApiRecord {}
+  public record Report(
+      List<HeldUp> heldUp, long omitted, List<String> busy, List<HeldMemory> memory)
+      implements ApiRecord {}
 
   /**
    * A possible problem; {@code queuedOn} has the short ids of nodes if the task only lacks room.
    */
-  public record HeldUp(Problem problem, List<String> queuedOn) implements ApiRecord {}
+  public record HeldUp(Problem problem, List<String> queuedOn, List<Shortage> shortages)
+      implements ApiRecord {
+    HeldUp(Problem problem, List<String> queuedOn) {
+      this(problem, queuedOn, List.of());
+    }
+  }
+
+  /** The memory for components that a task lacks on the node with this short id. */
+  public record Shortage(String node, long bytes) implements ApiRecord {}
 
   /** Whether a task is of a service or a resident, and so keeps its room. */
   public static boolean isEndless(TaskId task) {
@@ -72,6 +83,7 @@ public final class TaskProblems {
         .sorted(
             Comparator.<HeldUp, Boolean>comparing(each -> !each.queuedOn().isEmpty())
                 .thenComparing(each -> each.queuedOn().stream().anyMatch(busy::contains))
+                .thenComparing(each -> each.shortages().isEmpty())
                 .thenComparing(each -> each.problem().since()))
         .forEachOrdered(each -> found.putIfAbsent(each.problem().id(), each));
     return new Report(
@@ -80,7 +92,8 @@ public final class TaskProblems {
             .skip(MAX_REPORTED)
             .filter(each -> each.queuedOn().isEmpty())
             .count(),
-        List.copyOf(busy));
+        List.copyOf(busy),
+        HeldMemory.of(open));
   }
 
   private static Optional<HeldUp> heldUp(TaskId task, TaskActivity activity, Set<String> busy) {
@@ -124,8 +137,17 @@ public final class TaskProblems {
                       .map(NodeId::shortForm)
                       .sorted(Comparator.comparing(node -> !busy.contains(node)))
                       .limit(MAX_NODES)
-                      .toList()));
+                      .toList(),
+                  shortages(activity)));
     };
+  }
+
+  private static List<Shortage> shortages(TaskActivity activity) {
+    return activity.memory().missingBytes().entrySet().stream()
+        .map(each -> new Shortage(each.getKey().shortForm(), each.getValue()))
+        .sorted(Comparator.comparingLong(Shortage::bytes).thenComparing(Shortage::node))
+        .limit(MAX_NODES)
+        .toList();
   }
 
   private static Problem problem(TaskId task, TaskActivity activity, String says, String then) {

@@ -2,6 +2,7 @@ package io.mycelium.node.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.placement.TaskMemory;
 import io.mycelium.actors.task.TaskActivity;
 import io.mycelium.actors.task.TaskActivity.Kind;
 import io.mycelium.api.ComponentId;
@@ -57,6 +58,33 @@ final class TaskProblemsTest {
     add(here, "large", Kind.NO_ROOM);
     add(here, "small", Kind.WORKING);
     assertThat(listed(5)).containsExactly("task-stuck:task/large");
+  }
+
+  @Test
+  void task_isListed_ifTheRunningOnesFreeTooLittleMemory() {
+    here.put(
+        new TaskId("large"),
+        activity(Kind.QUEUED, new TaskMemory(Map.of(), 0, Map.of(NODE, 100L))));
+    here.put(new TaskId("service.web.1"), holding("web", 500, 0));
+    elsewhere.put(new TaskId("shares-the-service"), holding("web", 500, 0));
+    here.put(new TaskId("small"), holding("app", 60, 0));
+    elsewhere.put(new TaskId("other"), holding("app", 60, 40));
+    assertThat(listed(5)).isEmpty();
+    assertThat(listed(6)).isEmpty();
+
+    elsewhere.put(new TaskId("other"), holding("app", 60, 39));
+    assertThat(listed(7)).as("the node may not have reported freed memory yet").isEmpty();
+    assertThat(listed(8)).containsExactly("task-stuck:task/large");
+  }
+
+  private static TaskActivity holding(String component, long slotBytes, long ownBytes) {
+    return activity(
+        Kind.WORKING,
+        new TaskMemory(Map.of(new ComponentId(component), slotBytes), ownBytes, Map.of()));
+  }
+
+  private static TaskActivity activity(Kind kind, TaskMemory memory) {
+    return new TaskActivity(kind, new ComponentId("app"), Instant.EPOCH, List.of(NODE), memory);
   }
 
   @Test
