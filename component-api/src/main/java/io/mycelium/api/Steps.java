@@ -49,7 +49,7 @@ public interface Steps {
    * The release of a step.
    *
    * @param content a digest of the release and its dependencies
-   * @param settings a digest of the component's live settings
+   * @param settings a digest of the component's live settings, which also changes with its secrets
    * @param whyNotReused empty if the step takes earlier work
    * @param parallel how many open tasks keep the fleet busy
    */

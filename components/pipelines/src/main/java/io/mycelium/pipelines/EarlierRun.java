@@ -26,7 +26,7 @@ final class EarlierRun {
           "it runs another operation",
           "its release has changed",
           "its arguments have changed",
-          "its settings have changed");
+          "its settings or secrets have changed");
 
   private final ComponentContext context;
   private final String name;

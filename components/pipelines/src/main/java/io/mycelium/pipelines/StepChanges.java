@@ -4,7 +4,8 @@ import io.mycelium.api.Steps;
 import java.util.Optional;
 
 /**
- * Notices when a step's settings or dependencies change, which a run can't hold like its version.
+ * Notices when a step's settings, secrets or dependencies change, which a run can't hold like its
+ * version.
  */
 final class StepChanges {
   private StepChanges() {}
@@ -26,7 +27,7 @@ final class StepChanges {
     return Optional.of(
         "the %s of %s changed before step %s ended, so the tasks of this run may have seen different ones; run the pipeline again"
             .formatted(
-                hasSameSettings ? "dependencies" : "settings",
+                hasSameSettings ? "dependencies" : "secrets or settings",
                 step.work().component(),
                 step.step.name()));
   }

@@ -204,7 +204,7 @@ final class RunnerTest {
     assertThat(run(pipeline, fleet, false).warnings())
         .singleElement()
         .asString()
-        .contains("the settings of c changed before step fit ended");
+        .contains("the secrets or settings of c changed before step fit ended");
     assertThat(run(pipeline, fleet, false).warnings()).isEmpty();
   }
 

@@ -169,7 +169,7 @@ final class PipelinesEndToEnd {
     String run = "pipelines run WORK/change.yaml --output-dir WORK/changed --overwrite";
     done(run);
     done("config set changing:mode fast");
-    assertThat(done(run)).contains("a: 1 ran (its settings have changed)");
+    assertThat(done(run)).contains("a: 1 ran (its settings or secrets have changed)");
     assertThat(work.resolve("changed/stamp")).content().contains("fast");
     assertThat(done(run)).contains("a: 1 reused");
     done("config unset changing:mode");

@@ -1,5 +1,7 @@
 package io.mycelium.node.api.job;
 
+import java.util.Map;
+import java.time.Duration;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobEvent;
@@ -44,10 +46,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
 public record JobQueries(
-    EntityClient asking, JournalReader journal, PlanKeys keys, JobIndex index, ItemTasks itemTasks)
+    EntityClient asking, JournalReader journal, PlanKeys keys, JobIndex index, ItemTasks itemTasks, MixedResults mixed)
     implements Listing {
   private static final int ASKED_AT_ONCE = 8;
-  private static final int LISTED_ITEMS = 500;
+  private static final Duration COMPARISON_WAIT = Duration.ofSeconds(3);
+private static final int LISTED_ITEMS = 500;
   public static final int MAX_OPEN_JOBS = 1_000;
 
   /** The most jobs that the filters of one page reject before it ends with a cursor. */
@@ -59,7 +62,7 @@ public record JobQueries(
         context.journal(),
         PlanKeys.of(KeyRecords.of(context)),
         new JobIndex(asking.names(JobActor.KEY)),
-        new ItemTasks(context.journal()));
+        new ItemTasks(context.journal()), new MixedResults(context.journal(), context.registry()::verified, new JobComparisons(COMPARISON_WAIT)));
   }
 
   /** A reader of a plan's items for one request. */
@@ -249,8 +252,8 @@ public record JobQueries(
   }
 
   private @Nullable List<String> warnings(JobName name, JobState job) {
-    List<String> warnings =
-        EntityClient.reading(() -> new MixedResults(journal).warnings(name, job));
+    PlainItems reader = items(job.plan());
+List<String> warnings = EntityClient.reading(() -> mixed.warnings(name, job, item -> itemTasks.of(name, job, item, reader)));
     return warnings.isEmpty() ? null : warnings;
   }
 

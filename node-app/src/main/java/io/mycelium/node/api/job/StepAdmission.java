@@ -201,4 +201,9 @@ public final class StepAdmission {
     }
     return options;
   }
+
+  /** See {@link Recipes#settingsAndSecrets}. */
+  public Digest settingsAndSecrets(Recipe recipe) {
+    return launches.shared().recipes().settingsAndSecrets(recipe);
+  }
 }

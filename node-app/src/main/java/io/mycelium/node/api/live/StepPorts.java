@@ -221,7 +221,7 @@ public final class StepPorts {
             return new Resolved(
                 recipe.version().toString(),
                 recipe.content().hex(),
-                recipe.settings().hex(),
+                admission.settingsAndSecrets(recipe).hex(),
                 admitted.whyNotReused(),
                 Math.clamp(
                     Processors.ITEMS_EACH * places, JobPlan.MIN_WIDTH, JobsApi.MAX_PARALLEL));

@@ -14,6 +14,7 @@ import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.setting.SecretWrites;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.distribution.Deadline;
@@ -95,6 +96,16 @@ public record Recipes(
     NavigableMap<Long, Digest> digests = new TreeMap<>();
     timeline(component).forEach((timeMs, values) -> digests.put(timeMs, digest(component, values)));
     return digests;
+  }
+
+  /** A digest that changes with the settings of a recipe, and with each write to a secret. */
+  public Digest settingsAndSecrets(Recipe recipe) {
+    int writes =
+        EntityClient.reading(() -> new SecretWrites(context.journal()).of(recipe.component()))
+            .size();
+    return writes == 0
+        ? recipe.settings()
+        : Recipe.digest(Map.of(recipe.settings().hex(), Integer.toString(writes)));
   }
 
   private NavigableMap<Long, Map<SettingId, String>> timeline(ComponentId component) {
