@@ -263,7 +263,7 @@ public final class JobsApi {
               value = "Only if it was submitted with tasks.erasable on; absent in lists")
           @Nullable String content,
       @Field(
-              "After the job's end, if its results come from different releases or settings; absent in lists")
+              "After the job's end, if its results come from different releases, settings or secrets; absent in lists")
           @Nullable List<String> warnings)
       implements ApiRecord {
     /** A job without warnings. */
@@ -327,6 +327,8 @@ public final class JobsApi {
       String item,
       String task,
       @Field(oneOf = "waiting running succeeded failed") String state,
-      @Field("Of the first ten failures; the task has the others") String reason)
+      @Field(
+              "Why a running item has no node yet, or why one of the first ten failed; the task has the other failures")
+          String reason)
       implements ApiRecord {}
 }

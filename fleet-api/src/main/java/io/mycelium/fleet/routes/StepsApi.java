@@ -49,8 +49,14 @@ public final class StepsApi {
   public record StepItemFacts(
       @Field("Empty if the step has only one task") String item,
       @Field("Empty if it was refused") String task,
-      @Field(oneOf = "running ran reused failed") String state)
-      implements ApiRecord {}
+      @Field(oneOf = "running ran reused failed") String state,
+      @Field("Why a running item has no node yet") String reason)
+      implements ApiRecord {
+    /** An item without a reason. */
+    public StepItemFacts(String item, String task, String state) {
+      this(item, task, state, "");
+    }
+  }
 
   private StepsApi() {}
 }

@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.testbed.EventLog;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -196,6 +198,14 @@ final class JobGuardsEndToEnd {
   void jobRetry_checksTheStateBeforeTheFiles() throws IOException {
     write("input", "lost input");
     done("run script main --each WORK/input --job open --detach --where never=true");
+    Awaitility.await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(client().jobs().items("open", "running").map(JobItemFacts::reason))
+                    .singleElement()
+                    .asString()
+                    .contains("never"));
     lose("lost input");
 
     assertThat(refused("job retry open")).contains("has not ended");

@@ -71,7 +71,7 @@ const itemColumns = (task) => [
   // A run that is stopped at once does not record the ends of its items.
   ['State', (is) => badge(is.state === 'running' && hasEnded(task) ? 'was-running' : is.state)],
   ['Task', (is) => (is.task ? taskLink(is.task) : none()), 'nowrap'],
-  ['Reason', (is) => (is.task ? itemReason({ ...is, reason: '' }) : 'Its task was refused.'), 'prose'],
+  ['Reason', (is) => (is.task ? itemReason({ reason: '', ...is }) : 'Its task was refused.'), 'prose'],
   ['', (is) => is.task && el('a.why', { href: path`#/tasks/${is.task}?show=log`, 'aria-label': `Log of ${is.item || is.task}` }, 'Log'), 'right'],
 ];
 

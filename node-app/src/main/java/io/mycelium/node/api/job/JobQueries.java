@@ -1,7 +1,5 @@
 package io.mycelium.node.api.job;
 
-import java.util.Map;
-import java.time.Duration;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobEvent;
@@ -34,23 +32,31 @@ import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
 public record JobQueries(
-    EntityClient asking, JournalReader journal, PlanKeys keys, JobIndex index, ItemTasks itemTasks, MixedResults mixed)
+    EntityClient asking,
+    JournalReader journal,
+    PlanKeys keys,
+    JobIndex index,
+    ItemTasks itemTasks,
+    MixedResults mixed)
     implements Listing {
   private static final int ASKED_AT_ONCE = 8;
   private static final Duration COMPARISON_WAIT = Duration.ofSeconds(3);
-private static final int LISTED_ITEMS = 500;
+  private static final int LISTED_ITEMS = 500;
   public static final int MAX_OPEN_JOBS = 1_000;
 
   /** The most jobs that the filters of one page reject before it ends with a cursor. */
@@ -62,7 +68,9 @@ private static final int LISTED_ITEMS = 500;
         context.journal(),
         PlanKeys.of(KeyRecords.of(context)),
         new JobIndex(asking.names(JobActor.KEY)),
-        new ItemTasks(context.journal()), new MixedResults(context.journal(), context.registry()::verified, new JobComparisons(COMPARISON_WAIT)));
+        new ItemTasks(context.journal()),
+        new MixedResults(
+            context.journal(), context.registry()::verified, new JobComparisons(COMPARISON_WAIT)));
   }
 
   /** A reader of a plan's items for one request. */
@@ -174,10 +182,23 @@ private static final int LISTED_ITEMS = 500;
             .filter(item -> state.isEmpty() || job.statusOf(item).text().equals(state))
             .limit(LISTED_ITEMS + 1L)
             .toArray();
+    Map<Integer, String> open =
+        IntStream.of(found)
+            .filter(item -> job.statusOf(item) == JobState.Status.RUNNING)
+            .boxed()
+            .collect(Collectors.toMap(item -> item, item -> openTask(name, job, item, reader)));
+    Map<String, String> waits = new WaitingTasks(asking).reasons(open.values().stream());
     return new ListPage(
         IntStream.of(found)
             .limit(LISTED_ITEMS)
-            .mapToObj(item -> item(name, job, item, reader))
+            .mapToObj(
+                item ->
+                    item(
+                        name,
+                        job,
+                        item,
+                        reader,
+                        waits.getOrDefault(open.getOrDefault(item, ""), "")))
             .map(item -> Resource.of(item.item(), item))
             .toList(),
         found.length > LISTED_ITEMS ? Integer.toString(found[LISTED_ITEMS]) : "");
@@ -191,11 +212,11 @@ private static final int LISTED_ITEMS = 500;
         job.state().failures().stream()
             .map(JobEvent.Failure::item)
             .sorted()
-            .map(item -> item(name, job.state(), item, reader))
+            .map(item -> item(name, job.state(), item, reader, ""))
             .toList());
   }
 
-  private JobItemFacts item(JobName name, JobState job, int item, PlainItems reader) {
+  private JobItemFacts item(JobName name, JobState job, int item, PlainItems reader, String wait) {
     TaskId task = itemTasks.of(name, job, item, reader);
     return new JobItemFacts(
         reader.name(item),
@@ -206,7 +227,7 @@ private static final int LISTED_ITEMS = 500;
             .map(JobEvent.Failure::reason)
             .findFirst()
             .map(reason -> job.plan().isErasable() ? failureOf(task).orElse(reason) : reason)
-            .orElse(""));
+            .orElse(wait));
   }
 
   /** Only the task of an erasable job's item has the message of its failure. */
@@ -253,7 +274,9 @@ private static final int LISTED_ITEMS = 500;
 
   private @Nullable List<String> warnings(JobName name, JobState job) {
     PlainItems reader = items(job.plan());
-List<String> warnings = EntityClient.reading(() -> mixed.warnings(name, job, item -> itemTasks.of(name, job, item, reader)));
+    List<String> warnings =
+        EntityClient.reading(
+            () -> mixed.warnings(name, job, item -> itemTasks.of(name, job, item, reader)));
     return warnings.isEmpty() ? null : warnings;
   }
 
@@ -268,6 +291,14 @@ List<String> warnings = EntityClient.reading(() -> mixed.warnings(name, job, ite
                             ? name.batch(job.plan(), item)
                             : itemTasks.of(name, job, item, reader))
                 .map(TaskId::value));
+  }
+
+  /** An item of a batch has a task of its own only if the batch has not decided it. */
+  private String openTask(JobName name, JobState job, int item, PlainItems reader) {
+    String own = itemTasks.of(name, job, item, reader).value();
+    return job.plan().batch() == 1 || asking.names(TaskActor.KEY).has(own)
+        ? own
+        : name.batch(job.plan(), item).value();
   }
 
   private @Nullable String content(JobPlan plan) {

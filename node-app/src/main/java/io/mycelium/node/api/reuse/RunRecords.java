@@ -162,14 +162,23 @@ public final class RunRecords {
             .filter(index -> state.isEmpty() || all.get(index).state().equals(state))
             .limit(LISTED_ITEMS + 1L)
             .toArray();
+    List<StepsRecorded.Item> page =
+        IntStream.of(found).limit(LISTED_ITEMS).mapToObj(all::get).toList();
+    Map<String, String> waits =
+        waiting.reasons(
+            page.stream()
+                .filter(item -> item.state().equals("running"))
+                .map(StepsRecorded.Item::task));
     return new ListPage(
-        IntStream.of(found)
-            .limit(LISTED_ITEMS)
-            .mapToObj(all::get)
+        page.stream()
             .map(
-                is ->
-                    Resource.of(
-                        is.name(), new StepsApi.StepItemFacts(is.name(), is.task(), is.state())))
+                item ->
+                    new StepsApi.StepItemFacts(
+                        item.name(),
+                        item.task(),
+                        item.state(),
+                        waits.getOrDefault(item.task(), "")))
+            .map(facts -> Resource.of(facts.item(), facts))
             .toList(),
         found.length > LISTED_ITEMS ? Integer.toString(found[LISTED_ITEMS]) : "");
   }

@@ -5,9 +5,12 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.node.api.entity.EntityClient;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Asks the open tasks of a step or a job whether any has a node. Calls block. */
@@ -31,6 +34,22 @@ public record WaitingTasks(EntityClient asking) {
       reason = reason.or(() -> Optional.of(reasonOf(task)));
     }
     return reason;
+  }
+
+  /** The reasons of the tasks that wait for a node, by their ids. */
+  public Map<String, String> reasons(Stream<String> ids) {
+    Map<String, CompletableFuture<TaskReply>> asked = new HashMap<>();
+    ids.distinct()
+        .forEach(id -> asked.put(id, asking.once(TaskActor.KEY, id, TaskCommand.Describe::new)));
+    Map<String, String> reasons = new HashMap<>();
+    asked.forEach(
+        (id, reply) -> {
+          if (EntityClient.answer(reply).orElse(null) instanceof TaskReply.Description task
+              && task.phase() == TaskReply.Phase.SUBMITTED) {
+            reasons.put(id, reasonOf(task));
+          }
+        });
+    return reasons;
   }
 
   /** A task's own reason has that of the nodes only if they all give the same. */
