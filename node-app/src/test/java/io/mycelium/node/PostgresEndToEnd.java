@@ -188,7 +188,8 @@ final class PostgresEndToEnd {
     fleet.done("up", "--detach");
     assertThat(fleet.done("run", "app", "main")).contains("swordfish");
     awaitOutput("intact: ", "audit", "verify");
-    fleet.done("backup-schedule", "set", temp.toString(), "--take-over");
+    assertThat(fleet.done("backup-schedule", "set", temp.toString(), "--take-over"))
+        .contains("sealed events leave the journal");
     awaitOutput("journal.freed", "events", "--id", "Seal");
   }
 

@@ -17,6 +17,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.backup.BackupSchedule;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.backup.SealedFileDisk;
 import io.mycelium.machine.backup.SealedGaps;
 import io.mycelium.machine.identity.DirectoryOwner;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -171,6 +172,9 @@ public final class BackupCommand extends FleetCommand {
 
   /** Prints what a backup holds and leaves out. */
   static int report(FleetCommand verb, Path file, String holds, List<String> leftOut) {
+    FleetDirectory.open(verb.fleet.data())
+        .flatMap(directory -> SealedFileDisk.warning(directory, file))
+        .ifPresent(text -> verb.note("warning: " + text));
     Resource made = new Resource(file.toString(), Map.of("holds", holds, "left-out", leftOut));
     return verb.done(
         made, "backed up %s\nleft out: %s".formatted(holds, String.join("\nleft out: ", leftOut)));

@@ -6,6 +6,9 @@ import io.mycelium.actors.schedule.CronLine;
 import io.mycelium.distribution.Digest;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.persistence.cassandra.CassandraAddress;
+import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,5 +95,16 @@ final class SavedFilesTest {
 
     backUp("second");
     assertThat(SavedFiles.of(fleet.root())).accepts(whole);
+  }
+
+  @Test
+  void backupOnTheFleetsDisk_isWarnedOf_ifTheJournalWouldOutliveIt() throws IOException {
+    Files.createDirectories(fleet.journal());
+    assertThat(SealedFileDisk.warning(fleet, temp)).isEmpty();
+
+    new CassandraSettings(
+            CassandraAddress.parse("cassandra://127.0.0.1/fleet"), "", 0, "", "", false, "")
+        .write(FleetStore.connectionFile(fleet));
+    assertThat(SealedFileDisk.warning(fleet, temp).orElseThrow()).contains("sealed events");
   }
 }

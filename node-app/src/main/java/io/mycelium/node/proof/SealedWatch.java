@@ -30,6 +30,11 @@ final class SealedWatch {
   /** The member with the other copy of a file may be restarting. */
   private static final int SINGLE_COPY_ROUNDS = 15;
 
+  /**
+   * A file whose events are still in the journal is written again meanwhile, as after a restore.
+   */
+  private static final int REWRITE_ROUNDS = 3;
+
   private static final int MAX_NAMES = 5;
 
   private final JournalProof log;
@@ -42,6 +47,7 @@ final class SealedWatch {
   private final Supplier<ProblemSettings> problems;
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private int singleRounds;
+  private int unfreedRounds;
   private volatile Optional<Seal> single = Optional.empty();
   private volatile List<Seal> missing = List.of();
   private volatile Optional<String> misplaced = Optional.empty();
@@ -86,8 +92,16 @@ final class SealedWatch {
       }
     }
     misplaced = failure;
-    missing = seals.stream().filter(seal -> !files.isReachable(seal)).toList();
+    findMissing(seals);
     findSingleCopy(seals);
+  }
+
+  private void findMissing(List<Seal> seals) {
+    long freed = log.seals().current().freedIndex();
+    List<Seal> all = seals.stream().filter(seal -> !files.isReachable(seal)).toList();
+    List<Seal> lost = all.stream().filter(seal -> seal.lastIndex() <= freed).toList();
+    unfreedRounds = all.size() > lost.size() ? unfreedRounds + 1 : 0;
+    missing = unfreedRounds > REWRITE_ROUNDS ? all : lost;
   }
 
   /**

@@ -5,12 +5,9 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.distribution.Digest;
 import io.mycelium.machine.backup.SavedFiles;
+import io.mycelium.machine.backup.SealedFileDisk;
 import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.node.wiring.NodeContext;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -42,19 +39,9 @@ record SecondCopies(
     boolean advertised = context.self().address().isAdvertised();
     return new SecondCopies(
         files,
-        () ->
-            JournalSetup.current(fleet.root()).isPresent()
-                || !shareADisk(fleet.journal(), context.folders().files()),
+        () -> SealedFileDisk.isOutlivedByJournal(fleet, context.folders().files()),
         () -> SavedFiles.of(fleet.root()),
         node -> advertised ? context.facts(node).map(CardFacts::host) : Optional.empty());
-  }
-
-  private static boolean shareADisk(Path one, Path other) {
-    try {
-      return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
-    } catch (IOException unknown) {
-      return false;
-    }
   }
 
   /** The first of these files that is not in the named folder, in a backup or on two machines. */

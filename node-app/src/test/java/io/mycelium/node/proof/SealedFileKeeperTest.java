@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,7 +58,11 @@ final class SealedFileKeeperTest {
   }
 
   /** A fleet in which two nodes have every file. */
-  record TwoHolders(FileFolder own) implements FileStore {
+  record TwoHolders(FileFolder own, BooleanSupplier reachable) implements FileStore {
+    TwoHolders(FileFolder own) {
+      this(own, () -> true);
+    }
+
     @Override
     public StoredFile add(Path file) {
       return own.add(file);
@@ -75,7 +80,9 @@ final class SealedFileKeeperTest {
 
     @Override
     public Map<NodeId, Long> holders(Collection<StoredFile> files) {
-      return Map.of(new NodeId("1".repeat(64)), 1L, new NodeId("2".repeat(64)), 1L);
+      return reachable.getAsBoolean()
+          ? Map.of(new NodeId("1".repeat(64)), 1L, new NodeId("2".repeat(64)), 1L)
+          : Map.of();
     }
   }
 }

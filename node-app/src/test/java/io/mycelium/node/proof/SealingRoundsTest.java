@@ -46,6 +46,7 @@ final class SealingRoundsTest {
   private RetentionSettings settings;
   private boolean journalIsElsewhere = true;
   private boolean twoMachines;
+  private boolean hasHolders = true;
 
   @BeforeEach
   void start(@TempDir Path journal, @TempDir Path node) throws IOException {
@@ -61,7 +62,7 @@ final class SealingRoundsTest {
             archive,
             node.resolve("draft"),
             own,
-            new SealedFileKeeperTest.TwoHolders(own),
+            new SealedFileKeeperTest.TwoHolders(own, () -> hasHolders),
             () -> settings);
     SecondCopies copies =
         new SecondCopies(
@@ -158,6 +159,18 @@ final class SealingRoundsTest {
     rounds.round();
 
     assertThat(log.proof().verdict(false, _ -> {}).fault()).isNull();
+  }
+
+  @Test
+  void lostFile_whoseEventsAreInTheJournal_isListedOnlyIfItIsNotWrittenAgain() throws IOException {
+    hasHolders = false;
+
+    Files.delete(file());
+    watch.tend();
+    assertThat(watch.findings("node-1")).isEmpty();
+
+    IntStream.range(0, 3).forEach(_ -> watch.tend());
+    assertThat(watch.findings("node-1").toString()).contains("sealed-file-lost");
   }
 
   @ParameterizedTest
