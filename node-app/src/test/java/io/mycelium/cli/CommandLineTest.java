@@ -12,6 +12,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.NodeRenewal;
 import io.mycelium.machine.warden.ProcessMark;
 import io.mycelium.machine.warden.WardenState;
 import io.mycelium.node.api.FakeFleet;
@@ -321,7 +322,7 @@ final class CommandLineTest {
         .containsPattern("BAD +certificates")
         .contains("a restart renews node certificates", "the authority's at");
 
-    directory.renew("node-1", InstantSource.system(), random);
+    new NodeRenewal(directory, InstantSource.system(), random).renew("node-1");
     assertThat(runOnFleet("doctor")).isZero();
     out.getBuffer().setLength(0);
     assertThat(runOnFleet("keys", "nodes")).isZero();

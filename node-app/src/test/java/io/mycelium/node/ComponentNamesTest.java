@@ -30,7 +30,7 @@ final class ComponentNamesTest {
           "ViewsApi.java",
           "TrustScores.java",
           // Released bundles whose data belongs to the key of their node.
-          "FleetDirectory.java",
+          "NodeRenewal.java",
           "RenewedNode.java",
           // The policy engine.
           "Protocol.java",

@@ -12,7 +12,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.ResidentStatusFacts;
 import io.mycelium.fleet.routes.ResourcesApi;
-import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.NodeRenewal;
 import io.mycelium.machine.settings.NodeFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +36,7 @@ record RenewedNode(FleetCommand verb, String name, String old) {
       return;
     }
     ApiClient client = DirectoryAccess.asMachine(root);
-    String forced = "renews the key, and moves that data to " + FleetDirectory.retired(root, name);
+    String forced = "renews the key, and moves that data to " + NodeRenewal.retired(root, name);
     if (hasFiles("storage-management")) {
       new NodeData(client, old, verb.spec()).includingUnused().requireNoLastCopy(forced);
     }
@@ -55,7 +55,7 @@ record RenewedNode(FleetCommand verb, String name, String old) {
   /** The note on the data that the new node will lack. Call it before the renewal. */
   Optional<String> retiredData() {
     List<String> owners =
-        new ArrayList<>(FleetDirectory.BOUND_TO_NODE.stream().filter(this::hasFiles).toList());
+        new ArrayList<>(NodeRenewal.BOUND_TO_NODE.stream().filter(this::hasFiles).toList());
     if (Files.exists(folders().root().resolve("k3s"))) {
       owners.add("k3s");
     }
@@ -64,7 +64,7 @@ record RenewedNode(FleetCommand verb, String name, String old) {
     }
     String note =
         "the new node starts without the data of %s, which is in the numbered folders of %s, the latest last"
-            .formatted(String.join(", ", owners), FleetDirectory.retired(verb.fleet.data(), name));
+            .formatted(String.join(", ", owners), NodeRenewal.retired(verb.fleet.data(), name));
     return Optional.of(
         owners.contains("storage-management")
             ? "%s; 'mycelium volume recover --from-file' takes a volume from there, and 'mycelium node remove %s --force' gives up the old node's copies"

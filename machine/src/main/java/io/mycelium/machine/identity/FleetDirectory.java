@@ -64,15 +64,6 @@ public final class FleetDirectory {
   /** The file in a node's directory that holds the fleet keys for secrets. */
   public static final String SECRET_KEYS = "secrets.keys";
 
-  /** The components whose files name their node or hold its keys, so that no other may use them. */
-  public static final List<String> BOUND_TO_NODE =
-      List.of(
-          "advanced-consensus",
-          "distributed-ram",
-          "network-services",
-          "storage-management",
-          "vm-manager");
-
   /** The digest of the root key that a node was admitted under, in the node's directory. */
   static final String NODE_ROOT = "root.json";
 
@@ -375,29 +366,6 @@ public final class FleetDirectory {
   /** Admits a new node: it gets a key and a certificate. Does nothing for one that is there. */
   public void admit(String name, InstantSource clock, SecureRandom random) {
     new NodeAdmission(this, clock, random).admit(name);
-  }
-
-  /**
-   * Gives a node another certificate when its own expires soon or is not valid yet. Key and address
-   * stay, so it is the same node to all others.
-   */
-  public void renew(String name, InstantSource clock, SecureRandom random) {
-    new NodeAdmission(this, clock, random).renew(name);
-  }
-
-  /**
-   * Puts a new node into the place of one that does not run. It has another key, so it is another
-   * node to all others. Its bundles are gone. Its log, the keys of secrets and groups, the files of
-   * tasks and the data of components stay, but that of k3s and {@link #BOUND_TO_NODE} moves to
-   * {@link #retired}.
-   */
-  public void replace(String name, InstantSource clock, SecureRandom random) {
-    new NodeAdmission(this, clock, random).replace(name);
-  }
-
-  /** The folder with the components' data of the earlier nodes of a name, numbered from 1. */
-  public static Path retired(Path root, String name) {
-    return root.resolve("retired").resolve(name);
   }
 
   /** The identity of a node; refuses one of another fleet. */

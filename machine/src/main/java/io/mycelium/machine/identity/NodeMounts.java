@@ -17,11 +17,11 @@ public record NodeMounts(MountTable table) {
   /** Refuses a node whose folders can't all be renamed. */
   public void requireReplaceable(FleetDirectory fleet, String name) {
     Path node = fleet.node(name);
-    Stream.of(node.resolveSibling(""), node, FleetDirectory.retired(fleet.root(), name))
+    Stream.of(node.resolveSibling(""), node, NodeRenewal.retired(fleet.root(), name))
         .forEach(folder -> requireOneMount(name, folder, fleet.root()));
     Stream.concat(
             Stream.ofNullable(node.toFile().list()).flatMap(Stream::of).map(node::resolve),
-            FleetDirectory.BOUND_TO_NODE.stream().map(node.resolve("data")::resolve))
+            NodeRenewal.BOUND_TO_NODE.stream().map(node.resolve("data")::resolve))
         // A link is renamed without its target.
         .filter(entry -> !Files.isSymbolicLink(entry))
         .forEach(entry -> requireOneMount(name, entry, entry.resolveSibling("")));

@@ -10,6 +10,7 @@ import io.mycelium.machine.identity.DirectoryOrigin;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
+import io.mycelium.machine.identity.NodeRenewal;
 import io.mycelium.machine.identity.PrivateFiles;
 import io.mycelium.machine.identity.WardenKey;
 import io.mycelium.machine.journal.ServedJournal;
@@ -148,8 +149,8 @@ public final class WardenProgram {
                   FleetBackup.write(fleet, copy -> journal.backup(copy, progress), file, progress),
               progress ->
                   ScheduledBackup.copyJournal(fleet, copy -> journal.backup(copy, progress)),
-              name -> fleet.renew(name, CLOCK, random),
-              name -> fleet.replace(name, CLOCK, random),
+              new NodeRenewal(fleet, CLOCK, random)::renew,
+              new NodeRenewal(fleet, CLOCK, random)::replace,
               journal::replacePasswords,
               launcher);
       WardenKey key = WardenKey.open(fleet.root());

@@ -65,7 +65,7 @@ final class FleetDirectoryTest {
       Path node = Files.createSymbolicLink(fleet.node("node-2"), disk);
       Files.createDirectories(node.resolve("data/redis"));
 
-      assertThatThrownBy(() -> fleet.replace("node-2", CLOCK, RANDOM))
+      assertThatThrownBy(() -> new NodeRenewal(fleet, CLOCK, RANDOM).replace("node-2"))
           .hasMessageContainingAll(node.toString(), "another mount", "Nothing was changed");
       assertThat(node.resolve("data/redis")).exists();
     } finally {
@@ -146,7 +146,7 @@ final class FleetDirectoryTest {
         fleet.revoked().resolve(fleet.identity("node-1").nodeId()), FleetDirectory.LEFT);
     assertThat(fleet.revocation("node-1")).get().asString().startsWith("it has left the fleet; ");
 
-    fleet.replace("node-1", CLOCK, RANDOM);
+    new NodeRenewal(fleet, CLOCK, RANDOM).replace("node-1");
     assertThat(fleet.revocation("node-1")).isEmpty();
   }
 
@@ -167,7 +167,7 @@ final class FleetDirectoryTest {
           Files.createDirectories(directory.resolve(folder)).resolve("v"), "last copy");
     }
 
-    fleet.replace("node-1", CLOCK, RANDOM);
+    new NodeRenewal(fleet, CLOCK, RANDOM).replace("node-1");
 
     assertThat(fleet.identity("node-1").nodeId()).isNotEqualTo(old.nodeId());
     assertThat(fleet.identity("node-1").host()).isEqualTo(old.host());
@@ -185,7 +185,7 @@ final class FleetDirectoryTest {
 
     Files.delete(fleet.root().resolve("authority/authority.key"));
     String now = fleet.identity("node-1").nodeId();
-    assertThatThrownBy(() -> fleet.replace("node-1", CLOCK, RANDOM))
+    assertThatThrownBy(() -> new NodeRenewal(fleet, CLOCK, RANDOM).replace("node-1"))
         .isInstanceOf(WardenException.class)
         .hasMessageContainingAll("authority.key", "its files are in " + directory);
     assertThat(fleet.identity("node-1").nodeId()).isEqualTo(now);
@@ -198,7 +198,7 @@ final class FleetDirectoryTest {
     Path data = Files.createSymbolicLink(fleet.node("node-1").resolve("data"), disk);
     Files.createDirectory(disk.resolve("storage-management"));
 
-    fleet.replace("node-1", CLOCK, RANDOM);
+    new NodeRenewal(fleet, CLOCK, RANDOM).replace("node-1");
 
     assertThat(data).isSymbolicLink();
     assertThat(data.resolve("storage-management")).doesNotExist();
@@ -212,7 +212,7 @@ final class FleetDirectoryTest {
     Path leftover = Files.createDirectory(fleet.root().resolve("replaced-node-1"));
     Files.writeString(leftover.resolve("secrets.keys"), "only key");
 
-    fleet.replace("node-1", CLOCK, RANDOM);
+    new NodeRenewal(fleet, CLOCK, RANDOM).replace("node-1");
 
     assertThat(fleet.node("node-1").resolve("secrets.keys")).hasContent("only key");
   }
@@ -269,9 +269,9 @@ final class FleetDirectoryTest {
     NodeIdentity before = fleet.identity("node-1");
     Instant due = before.end().minus(FleetAuthority.RENEWAL);
 
-    fleet.renew("node-1", InstantSource.fixed(due), RANDOM);
+    new NodeRenewal(fleet, InstantSource.fixed(due), RANDOM).renew("node-1");
     assertThat(fleet.identity("node-1")).isEqualTo(before);
-    fleet.renew("node-1", InstantSource.fixed(due.plusSeconds(1)), RANDOM);
+    new NodeRenewal(fleet, InstantSource.fixed(due.plusSeconds(1)), RANDOM).renew("node-1");
 
     NodeIdentity after = fleet.identity("node-1");
     assertThat(after.end()).isEqualTo(due.plusSeconds(1).plus(FleetAuthority.NODE_LIFE));
@@ -289,9 +289,9 @@ final class FleetDirectoryTest {
     fleet.admit("node-1", InstantSource.offset(CLOCK, Duration.ofDays(900)), RANDOM);
     NodeIdentity early = fleet.identity("node-1");
 
-    fleet.renew("node-1", InstantSource.fixed(Instant.EPOCH), RANDOM);
+    new NodeRenewal(fleet, InstantSource.fixed(Instant.EPOCH), RANDOM).renew("node-1");
     assertThat(fleet.identity("node-1")).isEqualTo(early);
-    fleet.renew("node-1", CLOCK, RANDOM);
+    new NodeRenewal(fleet, CLOCK, RANDOM).renew("node-1");
     assertThat(fleet.identity("node-1").start()).isBefore(CLOCK.instant());
   }
 

@@ -141,7 +141,7 @@ public record FilePeers(
     return survey(FileFolder.EMPTY.digest()).answered();
   }
 
-  /** Those of the files that no node which answers has, sorted. */
+  /** The given files that no answering node has, sorted. */
   public List<Digest> withoutCopy(Collection<Digest> digests) {
     List<Digest> sought = digests.stream().filter(digest -> folder.find(digest).isEmpty()).toList();
     Survey survey = survey(sought, false, ANSWER_LIMIT);
