@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.testbed.Fleet;
 import io.mycelium.testbed.FleetExtension;
 import io.mycelium.testbed.FleetPlan;
+import io.mycelium.testbed.NodeApi;
 import io.mycelium.testbed.TestJson;
 import io.mycelium.testbed.Verbs;
 import io.mycelium.testbed.Waiting;
@@ -147,6 +148,26 @@ final class PipelineReportsEndToEnd {
     }
     done("task cancel " + run);
     done("job cancel large");
+  }
+
+  @Test
+  void waitingItem_hasAReason_andASecretThatChangesMeanwhileIsAWarning() throws IOException {
+    write("late/component.yaml", "component: late\n" + OPERATIONS);
+    done("publish WORK/late");
+    write("late.yaml", "steps: {a: {run: late/stamp, options: {where: stage=late}}}");
+    String run = detach("WORK/late.yaml");
+    NodeApi api = FLEET.fleet().anyReady().api();
+    String items = "/v1/tasks/" + run + "/steps/a";
+    Waiting.awaitTrue(
+        "the reason",
+        LIMIT,
+        () -> api.get(items).body().findPath("reason").asText().contains("stage"));
+
+    write("late-secret", "x");
+    done("secret set late token --file WORK/late-secret");
+    done("config set labels.stage late");
+
+    assertThat(done("pipelines follow " + run)).contains("the secrets or settings of late changed");
   }
 
   private static void write(String name, String text) throws IOException {
