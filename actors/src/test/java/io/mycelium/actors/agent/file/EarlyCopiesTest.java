@@ -11,43 +11,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class EarlyCopiesTest {
-  private static final ActorTestKit ACTORS = ActorTestKit.create();
+final class EarlyCopiesTest extends FileFleetFixture {
   private static final int HEAD = 4 << 20;
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  private final byte[] content = new byte[HEAD + 17];
+  private final byte[] content = bytes(HEAD + 17);
   private final StoredFile file;
-  private final FileFleet fleet;
   private final Node first;
   private final Node second;
 
   EarlyCopiesTest(@TempDir Path temp) {
-    new SplittableRandom(43).nextBytes(content);
+    super(temp);
     file = InlineFiles.identify(content);
-    fleet = new FileFleet(ACTORS, temp);
     fleet.metered = true;
     fleet.budgetBytes = 1 << 30;
     first = fleet.start("a");
     second = fleet.start("b");
-  }
-
-  @AfterEach
-  void stopNodes() {
-    fleet.close();
-  }
-
-  @AfterAll
-  static void stopActors() {
-    ACTORS.shutdownTestKit();
   }
 
   private void begin(byte[] bytes) {

@@ -17,46 +17,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class FileDeletionsTest {
-  private static final ActorTestKit ACTORS = ActorTestKit.create();
-
-  private final Path temp;
-  private final FileFleet fleet;
+final class FileDeletionsTest extends FileFleetFixture {
+  private final byte[] content = bytes(6);
 
   FileDeletionsTest(@TempDir Path temp) {
-    this.temp = temp;
-    this.fleet = new FileFleet(ACTORS, temp);
-  }
-
-  @AfterEach
-  void stopNodes() {
-    fleet.close();
-  }
-
-  @AfterAll
-  static void stopActors() {
-    ACTORS.shutdownTestKit();
-  }
-
-  private StoredFile keep(Node node) throws IOException {
-    StoredFile file = node.files.add(Files.writeString(temp.resolve("output"), "output"));
-    node.files.keep(List.of(file));
-    return file;
+    super(temp);
   }
 
   @Test
   void deletions_explainSurplusAndExpiredCopies_andDoNotPileUp() throws IOException {
     List<Node> nodes =
         Stream.of("a", "b", "c").map(name -> fleet.start(name, "host", 4096)).toList();
-    StoredFile file = keep(nodes.getFirst());
+    StoredFile file = keep(nodes.getFirst(), content);
     nodes.forEach(node -> node.files.fetch(file, Progress.NONE));
     long keptAtMs = nodes.getFirst().folder.nowMs();
     fleet.after(FileFolder.IN_USE.multipliedBy(2));
@@ -96,7 +73,7 @@ final class FileDeletionsTest {
   @ValueSource(strings = {"stored", "erased", "expired", "on other nodes"})
   void damagedLastCopy_isListedAsLost_untilTheFileIs(String end) throws IOException {
     Node node = fleet.start("a");
-    Digest digest = keep(node).digest();
+    Digest digest = keep(node, content).digest();
     Path copy = node.folder.open(digest).orElseThrow();
     FileTime keptAt = Files.getLastModifiedTime(copy);
     Files.delete(copy);
@@ -108,7 +85,7 @@ final class FileDeletionsTest {
     assertThat(node.keeper.lost()).containsExactly(digest);
     assertThat(new FileDeletions(node.directory).explains(digest, keptAt.toMillis())).isFalse();
     switch (end) {
-      case "stored" -> keep(node);
+      case "stored" -> keep(node, content);
       case "erased" -> node.folder.erase(digest, node.folder.nowMs());
       case "expired" -> {
         fleet.needed = Optional.of(Set.of(digest));
@@ -131,7 +108,7 @@ final class FileDeletionsTest {
   @Test
   void pass_thatBeganBeforeAnErasure_doesNotProtectTheErasedFiles() throws IOException {
     Node node = fleet.start("a");
-    StoredFile file = keep(node);
+    StoredFile file = keep(node, content);
     fleet.needed = Optional.of(Set.of(file.digest()));
     fleet.neededTakesMs = 2_000;
 
@@ -145,14 +122,14 @@ final class FileDeletionsTest {
   void deletions_explainAnErasedFile_untilItIsStoredAgain() throws IOException {
     Node node = fleet.start("a");
     FileDeletions deletions = new FileDeletions(node.directory);
-    Digest digest = keep(node).digest();
+    Digest digest = keep(node, content).digest();
     long nowMs = node.folder.nowMs();
 
     node.folder.erase(digest, nowMs - 1);
     assertThat(deletions.explains(digest, nowMs)).as("stored after the erasure").isFalse();
     node.folder.erase(digest, nowMs);
     assertThat(deletions.explains(digest, nowMs)).isTrue();
-    keep(node);
+    keep(node, content);
     assertThat(deletions.explains(digest, nowMs)).isFalse();
   }
 }

@@ -28,57 +28,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class FleetFilesTest {
-  private static final ActorTestKit ACTORS = ActorTestKit.create();
-  private static final int MIB = 1 << 20;
+final class FleetFilesTest extends FileFleetFixture {
   private static final int LARGE = 2 * MIB + 17;
 
-  private final Path temp;
-  private final FileFleet fleet;
-  private final RandomGenerator random = new SplittableRandom(43);
-
   FleetFilesTest(@TempDir Path temp) {
-    this.temp = temp;
-    this.fleet = new FileFleet(ACTORS, temp);
-  }
-
-  @AfterEach
-  void stopNodes() {
-    fleet.close();
-  }
-
-  @AfterAll
-  static void stopActors() {
-    ACTORS.shutdownTestKit();
-  }
-
-  private byte[] bytes(int length) {
-    byte[] bytes = new byte[length];
-    random.nextBytes(bytes);
-    return bytes;
+    super(temp);
   }
 
   private static StoredFile nameOf(byte[] content) {
     return new StoredFile(Digest.of(content), content.length);
-  }
-
-  private StoredFile keep(Node node, byte[] content) throws IOException {
-    StoredFile file = node.files.add(Files.write(temp.resolve("output"), content));
-    node.files.keep(List.of(file));
-    return file;
   }
 
   private static byte[] read(Node node, StoredFile file, long start, long end) throws IOException {
@@ -456,10 +422,10 @@ final class FleetFilesTest {
 
   @Test
   void messages_keepTheirForm() {
-    ActorRef<Reply> replyTo = ACTORS.<Reply>createTestProbe().getRef();
+    ActorRef<Reply> replyTo = actors.<Reply>createTestProbe().getRef();
     FileCopy copy = FileCopy.of(nameOf(bytes(9)), 2, 1);
     RoundTrips.verify(
-        ACTORS.system(),
+        actors.system(),
         Command.class,
         List.of(
             new Command.AskCopies(List.of(copy.file().digest()), true, true, replyTo),
@@ -473,7 +439,7 @@ final class FleetFilesTest {
                 replyTo),
             new Command.AskLast(replyTo)));
     RoundTrips.verify(
-        ACTORS.system(),
+        actors.system(),
         Reply.class,
         List.of(
             new Reply.Copies(List.of(copy), List.of(bytes(9))),

@@ -7,50 +7,19 @@ import io.mycelium.actors.agent.file.FileFleet.Node;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The only copy of a file when members join, stop or are removed. */
-final class LastFileCopiesTest {
-  private static final ActorTestKit ACTORS = ActorTestKit.create();
-  private static final int MIB = 1 << 20;
-
-  private final Path temp;
-  private final FileFleet fleet;
-  private final RandomGenerator random = new SplittableRandom(43);
+final class LastFileCopiesTest extends FileFleetFixture {
 
   LastFileCopiesTest(@TempDir Path temp) {
-    this.temp = temp;
-    this.fleet = new FileFleet(ACTORS, temp);
-  }
-
-  @AfterEach
-  void stopNodes() {
-    fleet.close();
-  }
-
-  @AfterAll
-  static void stopActors() {
-    ACTORS.shutdownTestKit();
-  }
-
-  private StoredFile keep(Node node, int sizeBytes) throws IOException {
-    byte[] content = new byte[sizeBytes];
-    random.nextBytes(content);
-    StoredFile file = node.files.add(Files.write(temp.resolve("output"), content));
-    node.files.keep(List.of(file));
-    return file;
+    super(temp);
   }
 
   @Test
@@ -58,7 +27,7 @@ final class LastFileCopiesTest {
     fleet.healAfter = Duration.ofSeconds(30);
     fleet.start("known").stop();
     Node first = fleet.start("a");
-    StoredFile file = keep(first, 9);
+    StoredFile file = keep(first, bytes(9));
     fleet.after(Duration.ZERO);
 
     fleet.start("known");
@@ -85,9 +54,9 @@ final class LastFileCopiesTest {
   void handover_ignoresCopiesOnItsMachine_andNamesWhatNoNodeTakes() throws IOException {
     Node first = fleet.start("a");
     fleet.start("beside");
-    StoredFile input = keep(first, 9);
-    StoredFile output = keep(first, 9);
-    StoredFile large = keep(first, 2 * MIB);
+    StoredFile input = keep(first, bytes(9));
+    StoredFile output = keep(first, bytes(9));
+    StoredFile large = keep(first, bytes(2 * MIB));
     FileHandover alone = new FileHandover(first.files.peers(), _ -> false);
     alone.run(Set.of(input.digest()));
     assertThat(alone.remaining()).containsExactly(input.digest());
@@ -103,7 +72,7 @@ final class LastFileCopiesTest {
   @Test
   void resultThatWasNeverStored_isNoLastCopy() throws IOException {
     Node first = fleet.start("a");
-    Digest output = keep(first, 9).digest();
+    Digest output = keep(first, bytes(9)).digest();
     Set<Digest> withResult = Set.of(output, Digest.of(new byte[] {1}));
     fleet.needed = Optional.of(withResult);
     FileHandover handover = new FileHandover(first.files.peers(), _ -> false);
