@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -59,21 +62,61 @@ class IntroducedFormatsTest {
         .hasSize(LINES_OF_THE_FIRST_VERSION);
   }
 
-  private static Set<String> formats() throws IOException, ClassNotFoundException {
-    Set<String> formats = new TreeSet<>();
-    Set<Class<?>> carried = new HashSet<>();
+  /** The compiler notices a new event of a task, a job or a schedule, but no new kind of entity. */
+  @Test
+  void storedTypesThatCanNameFiles_areKnownToTheReferences() throws Exception {
+    Set<String> naming = new TreeSet<>();
+    for (Class<?> type : typesOfActors()) {
+      EventType stored = type.getAnnotation(EventType.class);
+      if (stored != null) {
+        Set<Class<?>> carried = new HashSet<>();
+        collect(type, carried);
+        if (carried.contains(TaskFile.class) || carried.contains(StoredFile.class)) {
+          naming.add(stored.name());
+        }
+      }
+    }
+    // Bodies are stored within events. Stubs, residents and services have work without files.
+    naming.removeIf(name -> name.matches("(network-task|resident|service)[.].*|task.archived"));
+
+    assertThat(naming)
+        .as("the types that NamedFiles and ReferenceReader handle")
+        .containsExactly(
+            "job.item-page",
+            "job.state",
+            "job.submitted",
+            "schedule.rule-set",
+            "schedule.state",
+            "task.cancelled",
+            "task.failed",
+            "task.log-kept",
+            "task.predecessor-succeeded",
+            "task.submitted",
+            "task.succeeded");
+  }
+
+  private static List<Class<?>> typesOfActors() throws IOException, ClassNotFoundException {
+    List<Class<?>> types = new ArrayList<>();
     Path classes = Rooms.ROOT.resolve("actors/target/classes");
     try (Stream<Path> files = Files.walk(classes)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         String name = classes.relativize(file).toString().replace(".class", "").replace('/', '.');
-        Class<?> type = Class.forName(name, false, EventType.class.getClassLoader());
-        EventType stored = type.getAnnotation(EventType.class);
-        if (stored != null) {
-          formats.add("event %s v%d".formatted(stored.name(), stored.version()));
-        }
-        if (stored != null || WireMessage.class.isAssignableFrom(type)) {
-          collect(type, carried);
-        }
+        types.add(Class.forName(name, false, EventType.class.getClassLoader()));
+      }
+    }
+    return types;
+  }
+
+  private static Set<String> formats() throws IOException, ClassNotFoundException {
+    Set<String> formats = new TreeSet<>();
+    Set<Class<?>> carried = new HashSet<>();
+    for (Class<?> type : typesOfActors()) {
+      EventType stored = type.getAnnotation(EventType.class);
+      if (stored != null) {
+        formats.add("event %s v%d".formatted(stored.name(), stored.version()));
+      }
+      if (stored != null || WireMessage.class.isAssignableFrom(type)) {
+        collect(type, carried);
       }
     }
     // EveryProtocolTest keeps this file complete.

@@ -1,7 +1,6 @@
 package io.mycelium.audit.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
@@ -18,20 +17,16 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +39,7 @@ final class TaskTracesTest {
 
   private final TaskJournal journal = new TaskJournal();
   private final Map<StoredFile, byte[]> lists = new HashMap<>();
-  private final Set<TaskId> keyed = new HashSet<>(Set.of(OWN));
+  private final Set<TaskId> keyed = Set.of(OWN);
 
   private static NodeId node(int number) {
     return new NodeId("%064x".formatted(number));
@@ -80,10 +75,6 @@ final class TaskTracesTest {
     return TaskTraces.of(journal, task, this::list).orElseThrow();
   }
 
-  private TaskTraces.Shared shared() {
-    return traces(OWN).sharedWith(journal, Set.of(OWN), keyed::contains, this::list, _ -> {});
-  }
-
   @Test
   void traces_ofSeveralAttempts_nameEveryNodeAndEveryFileWithContent() {
     TaskFile empty = new TaskFile("empty", 0, Digest.of(new byte[0]));
@@ -114,41 +105,10 @@ final class TaskTracesTest {
   }
 
   @Test
-  void files_inLists_areErased_unlessAnotherTasksListHasThem() {
+  void files_inLists_areAmongTheTraces() {
     submit(OWN, reading(listOf(INPUT, file("private"))));
-    submit(OTHER, reading(listOf(INPUT)));
 
     assertThat(traces(OWN).files()).contains(INPUT.digest(), file("private").digest());
-    assertThat(shared().users()).containsOnlyKeys(INPUT.digest());
-  }
-
-  @Test
-  void list_thatIsGone_isSkipped_butOneOnASilentNodeStopsTheSearch() {
-    submit(OWN, reading(INPUT));
-    submit(OTHER, reading(listOf(INPUT)));
-    Function<FileStoreException.Reason, TaskTraces.Shared> search =
-        reason ->
-            traces(OWN)
-                .sharedWith(
-                    journal,
-                    Set.of(OWN),
-                    keyed::contains,
-                    _ -> {
-                      throw new FileStoreException(reason, "start node-3");
-                    },
-                    _ -> {});
-
-    assertThat(search.apply(FileStoreException.Reason.ABSENT).users()).isEmpty();
-    assertThatThrownBy(() -> search.apply(FileStoreException.Reason.UNAVAILABLE))
-        .hasMessage("start node-3");
-  }
-
-  @Test
-  void plainTask_keepsItsFiles_whenASealedOneWithItsIdIsErased() {
-    keyed.remove(OWN);
-    submit(OWN, reading(INPUT));
-
-    assertThat(shared().users()).containsOnlyKeys(INPUT.digest());
   }
 
   private TaskFile listOf(TaskFile... files) {
@@ -162,38 +122,6 @@ final class TaskTracesTest {
 
     assertThat(traces(OWN).with(List.of(file("stdout").digest())).files())
         .containsExactly(INPUT.digest(), file("stdout").digest());
-  }
-
-  @Test
-  void file_thatAnotherTaskHasOnALaterPage_isKeptForThatTask() {
-    submit(OWN, reading(INPUT, file("private")));
-    run(1, node(1));
-    submit(OTHER, reading(INPUT, file("unrelated")));
-    List<Long> progress = new ArrayList<>();
-
-    assertThat(
-            traces(OWN)
-                .sharedWith(journal, Set.of(OWN), keyed::contains, this::list, progress::add))
-        .isEqualTo(new TaskTraces.Shared(Map.of(INPUT.digest(), OTHER), Set.of()));
-    assertThat(progress).containsExactly(2L, 4L);
-  }
-
-  @Test
-  void file_ofATaskThatIsErased_isNotKept_andGoesFromThatTasksNodesToo() {
-    submit(OWN, reading(INPUT));
-    keyed.add(OTHER);
-    submit(OTHER, reading(INPUT));
-    journal.write(
-        OTHER,
-        new TaskEvent.Placed(1, node(3), 1, List.of()),
-        new TaskEvent.AttemptLost(1, "lost", false),
-        new TaskEvent.Placed(2, node(4), 1, List.of()),
-        new TaskEvent.Cancelled(2, "by ada"));
-    assertThat(shared().users()).as("while it has its key").containsOnlyKeys(INPUT.digest());
-
-    keyed.remove(OTHER);
-
-    assertThat(shared()).isEqualTo(new TaskTraces.Shared(Map.of(), Set.of(node(3), node(4))));
   }
 
   @Test

@@ -103,7 +103,7 @@ public final class JournalRestore {
       NodeFolders folders = new NodeFolders(node);
       moveAll(List.of(folders.taskList()), aside);
       // These saved views would not notice a change to an event before their last one.
-      moveAll(List.of(folders.timeline(), folders.replayPoints()), aside);
+      moveAll(List.of(folders.timeline(), folders.fileIndex(), folders.replayPoints()), aside);
       moveAll(CheckpointFile.filesOf(node), aside);
       CheckpointFile.recordRestore(node, now);
       // INVARIANT: last, since the node refuses the new journal as long as it has these.

@@ -84,6 +84,11 @@ public record NodeFolders(Path root) {
     return root.resolve("timeline.cache");
   }
 
+  /** A copy of the index of the files that events name, which can be rebuilt from the event log. */
+  public Path fileIndex() {
+    return root.resolve("references.cache");
+  }
+
   /** The points at which audit queries begin, which can be rebuilt from the event log. */
   public Path replayPoints() {
     return root.resolve("audit.cache");

@@ -96,7 +96,7 @@ final class MemberApi implements AutoCloseable {
     this.proof =
         new ProofWiring(
             context, sboms, features.agent.files().folder(), features.agent.files().fleet());
-    this.dashboard = new DashboardWiring(context, proof);
+    this.dashboard = new DashboardWiring(context, proof, features.agent.files().fleet());
     this.checks = new ProblemWiring(context, roster, features, proof);
     NodeMetrics node =
         new NodeMetrics(context.system(), context.spores(), context.workers(), context.registry());
@@ -157,7 +157,7 @@ final class MemberApi implements AutoCloseable {
             agent.erasure(),
             agent.files().fleet(),
             features.files,
-            new ErasureWiring.Journals(proof.journal(), proof.log())));
+            new ErasureWiring.Journals(proof.journal(), proof.log(), dashboard.files())));
     routes.addAll(
         named(
             new RemovalWiring(context, roster, fleet, settings, security)

@@ -6,6 +6,7 @@ import io.mycelium.audit.saved.Lender;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStore;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.machine.settings.SavedViewSettings;
 import io.mycelium.machine.settings.ViewSettings;
@@ -18,6 +19,7 @@ import io.mycelium.node.api.view.DeclaredTables;
 import io.mycelium.node.api.view.JournalViews;
 import io.mycelium.node.api.view.Timeline;
 import io.mycelium.node.proof.ProofWiring;
+import io.mycelium.node.reference.FileIndex;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.node.wiring.Sclerotia;
@@ -37,11 +39,12 @@ public final class DashboardWiring {
   private final NodeContext context;
   private final ProofWiring proof;
   private final TaskBoard tasks;
+  private final FileIndex files;
   private final SharedViews shared;
   private volatile boolean saves = true;
 
   /** Reads no view yet. */
-  public DashboardWiring(NodeContext context, ProofWiring proof) {
+  public DashboardWiring(NodeContext context, ProofWiring proof, FileStore store) {
     this.context = context;
     this.proof = proof;
     ViewSettings settings = ViewSettings.from(context.config());
@@ -60,6 +63,13 @@ public final class DashboardWiring {
             context.folders().taskList(),
             proof::basisOfTasks,
             InstantSource.system());
+    SavedFile index = new SavedFile(context.folders().fileIndex(), proof.journal(), proof::basis);
+    this.files = new FileIndex(index, store::read, InstantSource.system());
+  }
+
+  /** The index of the files that events name. */
+  public FileIndex files() {
+    return files;
   }
 
   /** The list of tasks. */
@@ -80,6 +90,7 @@ public final class DashboardWiring {
         new Timeline(proof.audit(), InstantSource.system(), Timeline.CAPACITY, copy);
     keepCurrent(timeline);
     context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), timeline::dropIfIdle);
+    context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), files::dropIfIdle);
     Supplier<List<String>> up =
         () -> context.reach().get().reachable().stream().map(NodeId::value).toList();
     JournalReader archived = proof.journal();
@@ -115,6 +126,7 @@ public final class DashboardWiring {
             context.journal()::lastIndex,
             saving.afterEvents());
     tasks.borrowFrom(borrowing);
+    files.borrowFrom(borrowing);
     timeline.borrowFrom(borrowing);
     proof.points().borrowFrom(borrowing);
     Runtime jvm = Runtime.getRuntime();
@@ -123,7 +135,7 @@ public final class DashboardWiring {
             context.journal()::lastIndex,
             () -> jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory(),
             saving.afterEvents(),
-            List.of(tasks, proof.points(), timeline));
+            List.of(tasks, files, proof.points(), timeline));
     context.repeatBlocking(
         "saving the views of the log",
         saving.every(),

@@ -61,7 +61,9 @@ public record SharedViews(NodeFolders folders, Supplier<String> basis, BooleanSu
 
   private String part(Map<String, String> query) throws IOException {
     Path file = folders.root().resolve(query.getOrDefault("file", "")).normalize();
-    if (!List.of(folders.taskList().normalize(), folders.timeline().normalize()).contains(file)
+    if (Stream.of(folders.taskList(), folders.timeline(), folders.fileIndex())
+            .map(Path::normalize)
+            .noneMatch(file::equals)
         && !folders.replayPoints().normalize().equals(file.getParent())) {
       throw new IOException(file + " is no saved view");
     }

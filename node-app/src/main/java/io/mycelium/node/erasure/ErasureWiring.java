@@ -11,10 +11,11 @@ import io.mycelium.audit.proof.JournalProof;
 import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.job.RetryFiles;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.file.FileWiring;
+import io.mycelium.node.reference.FileIndex;
+import io.mycelium.node.reference.ReferenceSearch;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.NodeRelay;
 import io.mycelium.persistence.JournalReader;
@@ -39,8 +40,8 @@ public final class ErasureWiring {
   private static final Duration ENTITY_LIMIT = Duration.ofSeconds(5);
   private static final int TRIES = 4;
 
-  /** The journal with its archives, and with its sealed files. */
-  public record Journals(JournalReader archived, JournalProof log) {}
+  /** The journal with its archives, with its sealed files, and its index of stored files. */
+  public record Journals(JournalReader archived, JournalProof log, FileIndex index) {}
 
   private ErasureWiring() {}
 
@@ -64,11 +65,12 @@ public final class ErasureWiring {
         who -> ErasureLog.of(archived, context.store(Erasure.STORE, who));
     FileEraser deleter =
         new FileEraser(
-            archived,
-            keys,
             store,
-            files::needed,
-            new RetryFiles(context.journal(), plans, store::read),
+            new ReferenceSearch(
+                files.references(),
+                archived,
+                journals.index(),
+                task -> keys.read(task).isPresent()),
             new ErasureOrders(relay, members, known),
             Deadline::pauseUnlessInterrupted);
     context.repeatBlocking(

@@ -2,22 +2,20 @@ package io.mycelium.node.erasure;
 
 import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
-import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileReference;
 import io.mycelium.distribution.file.StoredFile;
-import io.mycelium.node.api.job.RetryFiles;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.node.reference.ReferenceSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,16 +24,11 @@ import java.util.stream.Collectors;
 /**
  * Deletes the files and logs of tasks whose keys are gone, unless other work has them. Blocks.
  *
- * @param journal the log with its archives
- * @param needed the files of open tasks, jobs and schedules; empty while that is not known
  * @param pause waits for the given time
  */
 public record FileEraser(
-    JournalReader journal,
-    StoredTaskKeys keys,
     FleetFiles files,
-    Supplier<Optional<Set<Digest>>> needed,
-    RetryFiles retries,
+    ReferenceSearch references,
     ErasureOrders orders,
     Consumer<Duration> pause)
     implements TaskEraser.StoredFiles {
@@ -61,10 +54,7 @@ public record FileEraser(
             true, true, erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(further));
     Tally tally = new Tally();
     // An entry for files that stay would make the node name them again, without end.
-    if (!further.isEmpty()
-        && !kept(traces, shared(traces, Set.copyOf(erasure.tasks()), tally))
-            .keySet()
-            .containsAll(further)) {
+    if (!further.isEmpty() && !kept(traces, tally).keySet().containsAll(further)) {
       delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally);
     }
   }
@@ -76,10 +66,7 @@ public record FileEraser(
     for (List<TaskEraser.Group> left = groups; !left.isEmpty(); ) {
       TaskTraces all = TaskTraces.ofAll(left.stream().map(TaskEraser.Group::traces).toList());
       long untilMs = awaitNewWork(all.files());
-      Set<TaskId> own =
-          left.stream().flatMap(group -> group.tasks().stream()).collect(Collectors.toSet());
-      TaskTraces.Shared shared = shared(all, own, tally);
-      staying.putAll(kept(all, shared));
+      staying.putAll(kept(all, tally));
       List<TaskEraser.Group> again = new ArrayList<>();
       for (TaskEraser.Group group : left) {
         List<Digest> going =
@@ -116,25 +103,12 @@ public record FileEraser(
     tally.files(deleted, staying, remaining);
   }
 
-  private TaskTraces.Shared shared(TaskTraces traces, Set<TaskId> own, Tally tally) {
-    return traces.sharedWith(
-        journal, own, task -> keys.read(task).isPresent(), files::read, tally::read);
-  }
+
 
   /** The files that are kept, each with the work that needs it. */
-  private Map<Digest, String> kept(TaskTraces traces, TaskTraces.Shared shared) {
-    Map<Digest, String> kept = new HashMap<>();
-    shared.users().forEach((file, other) -> kept.put(file, "task " + other));
-    Set<Digest> planned =
-        needed
-            .get()
-            .orElseThrow(
-                () -> new IllegalStateException("the event log or a list of files can't be read"));
-    traces.files().stream()
-        .filter(planned::contains)
-        .forEach(file -> kept.putIfAbsent(file, "a job or a schedule"));
-    retries.among(traces.files()).forEach((file, job) -> kept.putIfAbsent(file, "job " + job));
-    return kept;
+  private Map<Digest, String> kept(TaskTraces traces, Tally tally) {
+    return references.find(traces.files(), tally::read).strongest().values().stream()
+        .collect(Collectors.toMap(FileReference::digest, FileReference::owner));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.mycelium.node.erasure;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.task.TaskActor;
@@ -100,7 +101,8 @@ record Namesakes(JournalReader journal, Supplier<SealedJournal> sealed) {
 
   /** Whether neither a job nor a schedule has submitted a task. */
   static boolean isForeign(TaskEvent.Submitted first) {
-    return !Set.of("job", "schedule").contains(first.cause().command());
+    TaskOrigin origin = TaskOrigin.of(first.task(), first.cause());
+    return !(origin instanceof TaskOrigin.OfJob || origin instanceof TaskOrigin.ScheduledRun);
   }
 
   private static boolean hasKey(StoredRow first, byte[] key) {

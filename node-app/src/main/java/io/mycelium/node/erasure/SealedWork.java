@@ -5,9 +5,7 @@ import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
-import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCipher;
@@ -15,6 +13,7 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.TaskId;
+import io.mycelium.audit.erasure.NamedFiles;
 import io.mycelium.audit.proof.SealedJournal;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.views.RecordedViews;
@@ -75,7 +74,7 @@ record SealedWork(SealedJournal files) implements AutoCloseable {
     return tasks.stream().filter(task -> task.header().length > 0).toList();
   }
 
-  /** The ids of the erasable tasks that begin with a text. */
+  /** The ids of the erasable tasks that begin with a prefix. */
   List<String> taskNames(String start) {
     return files.readableFirsts(
         Retained.prefixOf(TaskActor.KEY) + start,
@@ -89,8 +88,8 @@ record SealedWork(SealedJournal files) implements AutoCloseable {
   /** The plans of all jobs that have had a name, erasable or not. */
   List<JobPlan> plans(JobName job) {
     return rows(JobActor.KEY, Stream.of(job.value())).stream()
-        .filter(row -> row.sequenceNr() == 1)
-        .map(row -> JobState.EMPTY.after(JobActor.EVENTS.decode(row.envelope().payload())).plan())
+        .flatMap(
+            row -> NamedFiles.planIn(JobActor.EVENTS.decode(row.envelope().payload())).stream())
         .toList();
   }
 
@@ -98,11 +97,7 @@ record SealedWork(SealedJournal files) implements AutoCloseable {
   List<JobPlan> plans(ScheduleName schedule) {
     return rows(ScheduleActor.KEY, Stream.of(schedule.value())).stream()
         .map(row -> ScheduleActor.EVENTS.decode(row.envelope().payload()))
-        .flatMap(
-            event ->
-                event instanceof ScheduleEvent.RuleSet set
-                    ? Stream.of(set.rule().plan())
-                    : Stream.empty())
+        .flatMap(event -> NamedFiles.planIn(event).stream())
         .toList();
   }
 

@@ -1,5 +1,10 @@
 package io.mycelium.node.erasure;
 
+import static java.util.function.Predicate.not;
+
+import io.mycelium.actors.event.TaskOrigin;
+import io.mycelium.actors.event.TaskOrigin.OfJob;
+import io.mycelium.actors.event.TaskOrigin.ScheduledRun;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
@@ -7,10 +12,9 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.actors.task.body.ItemId;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.audit.erasure.NamedFiles;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.node.content.KeyRecords;
@@ -39,23 +43,26 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
    * @param all whether sealed work with the same id may be erased
    */
   Target task(TaskId task, boolean all) {
-    JobName job = JobName.ofTask(task).filter(_ -> !isForeign(task)).orElse(null);
-    Optional<Target> items = job == null ? Optional.empty() : items(job, task, all);
+    Optional<OfJob> item = isForeign(task) ? Optional.empty() : itemsOf(task);
+    Optional<Target> items = item.flatMap(range -> items(range, all));
     if (items.isPresent()) {
       return items.get();
     }
     List<String> links = new StepLinks(plans.records()).of(task);
     Optional<TaskEvent.Submitted> first = events.submission(task);
     Optional<byte[]> key = keys.read(task);
-    if (first
-        .map(is -> is.encryption() == null)
-        .orElseGet(
-            () -> job != null && events.plan(job).filter(is -> !is.isErasable()).isPresent())) {
-      boolean hasNamesake =
+    boolean isPlain =
+        first.isPresent()
+            ? first.get().encryption() == null
+            : item.flatMap(range -> events.plan(new JobName(range.job())))
+                .filter(not(JobPlan::isErasable))
+                .isPresent();
+    if (isPlain) {
+      boolean hasSealedWork =
           namesakes.arePossible()
               && (key.isPresent() || !links.isEmpty() || (all && wasAsked(task)));
-      if (!hasNamesake || !all) {
-        throw plain("task " + task, ", or by a service or resident", hasNamesake);
+      if (!hasSealedWork || !all) {
+        throw plain("task " + task, ", or by a service or resident", hasSealedWork);
       }
     } else if (!all && key.isPresent()) {
       namesakes.requireOneTask(task, key.get());
@@ -75,23 +82,26 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         Set.of(),
         links,
         () -> {},
-        first.filter(is -> is.cause().command().equals("schedule")).isPresent()
+        first.isPresent() && TaskOrigin.of(task, first.get().cause()) instanceof ScheduledRun
             ? notesOfRun(task.value())
             : List.of());
   }
 
   /** Empty unless the job has keys for the items of this task. */
-  private Optional<Target> items(JobName job, TaskId task, boolean all) {
+  private Optional<Target> items(OfJob range, boolean all) {
+    JobName job = new JobName(range.job());
+    TaskId task = range.task();
     Found found = find(job::equals, _ -> false, taskNames(job.taskPrefix()));
-    int from = JobName.itemOf(task);
-    int to = endOf(task);
+    int from = range.first();
+    int to = range.last() + 1;
     List<String> pages = plans.withItems(found.plans(), from, to);
-    if (pages.isEmpty() || (JobName.isBatch(task) && !found.tasks().contains(task))) {
+    if (pages.isEmpty() || (range instanceof TaskOrigin.Batch && !found.tasks().contains(task))) {
       return Optional.empty();
     }
     requireEnded(job::equals);
     Optional<JobPlan> present = events.plan(job);
-    Predicate<TaskId> within = id -> JobName.itemOf(id) >= from && endOf(id) <= to;
+    Predicate<TaskId> within =
+        id -> itemsOf(id).filter(other -> other.first() >= from && other.last() < to).isPresent();
     Set<TaskId> tasks =
         found.tasks().stream().filter(within).collect(Collectors.toCollection(TreeSet::new));
     if (!all) {
@@ -99,7 +109,8 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
       namesakes.requireOneJob(job, present, pages);
     }
     for (TaskId batch : found.tasks()) {
-      if (!within.test(batch) && JobName.itemOf(batch) <= from && endOf(batch) > from) {
+      OfJob other = itemsOf(batch).orElseThrow();
+      if (!within.test(batch) && other.first() <= from && other.last() >= from) {
         throw new ApiException(
             ApiError.CONFLICT,
             "%s shares its key with the other items of its batch; erase them all with 'mycelium task erase %s'"
@@ -119,31 +130,34 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
                     notEmpty(
                         Stream.concat(present.stream(), work.plans(job).stream())
                             .filter(JobPlan::isErasable)
-                            .flatMap(plan -> events.files(plan, from, to, work).stream()))),
+                            .flatMap(
+                                plan ->
+                                    NamedFiles.ofItems(
+                                        plan,
+                                        item -> item >= from && item < to,
+                                        events.pages(work))))),
             links,
             () -> plans.destroyItems(pages, from, to),
             notesOfRun(job.value())));
   }
 
-  /** A repetition finds no key of a sealed task, so the sealed files are asked too. */
+  /** Includes sealed tasks, because a repeated erasure can no longer find them by their keys. */
   private Stream<String> taskNames(String start) {
     return Stream.concat(
         events.names(TaskActor.KEY, start), namesakes.read(work -> work.taskNames(start)).stream());
   }
 
-  /** The item after the last one of a task. */
-  private static int endOf(TaskId task) {
-    return JobName.isBatch(task)
-        ? Integer.parseInt(task.value().substring(task.value().lastIndexOf('-') + 1))
-        : JobName.itemOf(task) + 1;
+  /** The items that an id stands for. Keys and sealed tasks are found by their ids alone. */
+  private static Optional<OfJob> itemsOf(TaskId task) {
+    return TaskOrigin.claimedBy(task).as(OfJob.class);
   }
 
   /** A job with its tasks and their steps; {@code all} as for a task. */
   Target job(JobName job, boolean all) {
-    TaskId id = new TaskId("job." + job);
+    TaskId id = OfJob.idOf(job.value());
     Optional<JobPlan> plan = events.plan(job);
-    if (plan.filter(is -> !is.isErasable()).isPresent()) {
-      return behindPlain(id, job, all);
+    if (plan.isPresent() && !plan.get().isErasable()) {
+      return sealedJobsOnly(id, job, all);
     }
     requireEnded(job::equals);
     Found found = find(job::equals, _ -> false, taskNames(job.taskPrefix()));
@@ -163,16 +177,16 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         id, found, Stream.concat(plan.stream(), earlier.stream()), notesOfRun(job.value()));
   }
 
-  /** The sealed jobs whose name a plain one has taken. */
-  private Target behindPlain(TaskId id, JobName job, boolean all) {
+  /** The current job of this name is unencrypted, so only earlier, sealed ones can be erased. */
+  private Target sealedJobsOnly(TaskId id, JobName job, boolean all) {
     Found found =
         find(
             job::equals,
             _ -> false,
             namesakes.read(work -> work.taskNames(job.taskPrefix())).stream());
-    boolean hasNamesake = namesakes.arePossible() && (!found.isEmpty() || (all && wasAsked(id)));
-    if (!hasNamesake || !all) {
-      throw plain("job " + job, "", hasNamesake);
+    boolean hasSealedWork = namesakes.arePossible() && (!found.isEmpty() || (all && wasAsked(id)));
+    if (!hasSealedWork || !all) {
+      throw plain("job " + job, "", hasSealedWork);
     }
     requireEnded(job::equals);
     return whole(
@@ -182,8 +196,12 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         List.of("the present job %s stays in plain".formatted(job)));
   }
 
+  private static Optional<String> scheduleOf(String run) {
+    return TaskOrigin.claimedBy(run, ScheduledRun.class).map(ScheduledRun::schedule);
+  }
+
   private static List<String> notesOfRun(String run) {
-    return ScheduleName.ofRun(run).stream()
+    return scheduleOf(run).stream()
         .map(
             name ->
                 "schedule %s and its other runs keep their inputs until 'mycelium schedule erase %s'"
@@ -197,10 +215,10 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
    */
   Target schedule(ScheduleName schedule, boolean all) {
     TaskId id = new TaskId("schedule." + schedule);
-    Predicate<String> isRun = run -> ScheduleName.ofRun(run).filter(schedule::equals).isPresent();
+    Predicate<String> isRun = run -> scheduleOf(run).filter(schedule.value()::equals).isPresent();
     List<JobPlan> rules = events.plans(schedule);
     requireEnded(job -> isRun.test(job.value()));
-    List<String> prefixes = List.of(schedule + ".", ItemId.ITEM_PREFIX + schedule + ".");
+    List<String> prefixes = List.of(schedule + ".", OfJob.idOf(schedule.value()) + ".");
     Found found =
         find(
             job -> isRun.test(job.value()),
@@ -235,12 +253,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
                 notEmpty(
                     stored
                         .filter(JobPlan::isErasable)
-                        .flatMap(
-                            plan ->
-                                Stream.of(
-                                    plan.template().work().files(),
-                                    events.files(plan, 0, plan.items(), work)))
-                        .flatMap(List::stream)));
+                        .flatMap(plan -> NamedFiles.ofPlan(plan, _ -> true, events.pages(work)))));
     return new Target(
         id,
         withSteps(found.tasks().stream(), found.links()),
@@ -250,7 +263,7 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
         Stream.concat(notes.stream(), notesOfSpared(found.spared())).toList());
   }
 
-  /** Such a task has the key of a sealed item or run with its id. */
+  /** A spared task may share its key with a sealed item or run of the same id, which then stays. */
   private Stream<String> notesOfSpared(Set<TaskId> spared) {
     return spared.stream()
         .filter(task -> keys.read(task).isPresent() && namesakes.arePossible())
@@ -281,7 +294,9 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
    */
   private Found find(Predicate<JobName> jobs, Predicate<String> others, Stream<String> withEvents) {
     Predicate<TaskId> isOwn =
-        task -> others.test(task.value()) || JobName.ofTask(task).filter(jobs).isPresent();
+        task ->
+            others.test(task.value())
+                || itemsOf(task).map(range -> new JobName(range.job())).filter(jobs).isPresent();
     Found found = new Found(new TreeSet<>(), new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
     plans
         .records()
@@ -296,7 +311,8 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
               }
             });
     withEvents.map(TaskId::new).filter(isOwn).forEach(found.tasks()::add);
-    // The key of a plain task is that of a sealed one.
+    // Tasks of other work are spared. But a key under the id of an unencrypted one belongs to an
+    // earlier, sealed task, and must still be destroyed.
     found.tasks().stream()
         .filter(this::isForeign)
         .filter(task -> !events.isPlain(task) || keys.read(task).isEmpty())
@@ -317,7 +333,8 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
   private List<TaskId> withSteps(Stream<TaskId> own, List<String> links) {
     Set<TaskId> all = new LinkedHashSet<>(own.toList());
     links.stream().map(StepLinks::stepOf).forEach(all::add);
-    boolean hasSteps = all.stream().anyMatch(StepId::isOne);
+    boolean hasSteps =
+        all.stream().anyMatch(task -> TaskOrigin.claimedBy(task) instanceof TaskOrigin.Step);
     List<TaskId> open = events.open(TaskActor.KEY).map(TaskId::new).toList();
     open.stream()
         .filter(all::contains)
@@ -373,14 +390,14 @@ record Targets(EntityEvents events, PlanKeys plans, StoredTaskKeys keys, Namesak
     return files.filter(file -> file.sizeBytes() > 0).collect(Collectors.toSet());
   }
 
-  private static ApiException plain(String what, String orElse, boolean hasNamesake) {
+  private static ApiException plain(String what, String orElse, boolean hasSealedWork) {
     return new ApiException(
         ApiError.CONFLICT,
         "%s can't be erased: its content lies in plain in hashed events, because it was submitted while tasks.erasable was off%s; 'mycelium config set tasks.erasable true' covers later work%s"
             .formatted(
                 what,
                 orElse,
-                hasNamesake
+                hasSealedWork
                     ? ". Sealed work of the same name has keys; add --all to erase that"
                     : ""));
   }

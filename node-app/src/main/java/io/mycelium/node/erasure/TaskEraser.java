@@ -1,13 +1,12 @@
 package io.mycelium.node.erasure;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.BatchTasks;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
@@ -74,9 +73,13 @@ record TaskEraser(
   }
 
   private enum Kind {
+    /** The journal has the task, and it is encrypted. */
     ERASABLE,
+    /** Only the sealed files have it. */
     SEALED,
+    /** It has a key, but this node can't read its events. */
     WITHOUT_EVENTS,
+    /** The journal has it unencrypted. */
     PLAIN,
     ABSENT
   }
@@ -85,7 +88,7 @@ record TaskEraser(
     try (SealedWork work = new SealedWork(sealed.get())) {
       erase(target, work, log, tally);
       work.lack().ifPresent(tally::note);
-      // A repetition finds sealed steps only by their links.
+      // Only the links lead to sealed steps, so they stay while the erasure must be repeated.
       if (work.lack().isEmpty() && tally.remaining().isEmpty()) {
         deleteLinks(target);
       }
@@ -108,7 +111,8 @@ record TaskEraser(
         groups.add(new Group(List.of(target.id()), TaskTraces.ofAll(List.of())));
       }
       if (round == 0) {
-        // Any round may delete a list that a task shares with its plan.
+        // The plan's lists are read first, because a task may share one and any round may delete
+        // it.
         ListedFiles.reachable(List.copyOf(target.files()), list -> read(list, tally)).stream()
             .filter(file -> file.sizeBytes() > 0)
             .forEach(file -> planned.add(file.digest()));
@@ -120,7 +124,8 @@ record TaskEraser(
       groups.addLast(groups.removeLast().with(further));
       files.delete(groups, log, tally);
       if (!tally.remaining().isEmpty()) {
-        // Their lists may be gone, so a repetition finds them only here.
+        // Recorded for the next try, because the lists that named these files may be deleted by
+        // now.
         log.request(List.of(target.id()), tally.remaining());
       }
     }
@@ -141,7 +146,7 @@ record TaskEraser(
       List<TaskId> part, List<SealedWork.Task> sealedTasks, ErasureLog log, Tally tally) {
     Map<TaskId, Kind> kinds = new HashMap<>();
     each(part, task -> Map.entry(task, kindOf(task)))
-        .forEach(is -> kinds.put(is.getKey(), is.getValue()));
+        .forEach(entry -> kinds.put(entry.getKey(), entry.getValue()));
     sealedTasks.forEach(
         task ->
             kinds.compute(
@@ -154,16 +159,16 @@ record TaskEraser(
             .map(of)
             .flatMap(List::stream)
             .toList();
-    Map<Boolean, List<SealedWork.Task>> isBehindPlain =
+    Map<Boolean, List<SealedWork.Task>> hasPlainSuccessor =
         sealedTasks.stream()
             .collect(Collectors.partitioningBy(task -> kinds.get(task.id()) == Kind.PLAIN));
     List<Group> groups = new ArrayList<>();
-    destroyBehindPlain(
-            of.apply(Kind.PLAIN), isBehindPlain.getOrDefault(true, List.of()), log, tally)
+    destroyEarlierKeys(
+            of.apply(Kind.PLAIN), hasPlainSuccessor.getOrDefault(true, List.of()), log, tally)
         .ifPresent(groups::add);
     if (!going.isEmpty()) {
-      List<SealedWork.Task> own = isBehindPlain.getOrDefault(false, List.of());
-      log.request(going, printed(of.apply(Kind.ERASABLE), own));
+      List<SealedWork.Task> own = hasPlainSuccessor.getOrDefault(false, List.of());
+      log.request(going, resultFiles(of.apply(Kind.ERASABLE), own));
       List<TaskTraces> traces = new ArrayList<>(tracesOf(own, tally));
       each(going, task -> destroyKey(task, tally)).forEach(found -> found.ifPresent(traces::add));
       groups.add(new Group(going, TaskTraces.ofAll(traces)));
@@ -172,8 +177,11 @@ record TaskEraser(
     return groups;
   }
 
-  /** The key of a plain task is that of a sealed one, while the logs under its id are its own. */
-  private Optional<Group> destroyBehindPlain(
+  /**
+   * An unencrypted task has no key, so a key under its id belongs to an earlier, sealed task.
+   * Destroys that key. The group names no attempts, so the current task keeps its logs.
+   */
+  private Optional<Group> destroyEarlierKeys(
       List<TaskId> plain, List<SealedWork.Task> earlier, ErasureLog log, Tally tally) {
     Set<TaskId> found = earlier.stream().map(SealedWork.Task::id).collect(Collectors.toSet());
     List<TaskId> going =
@@ -181,7 +189,7 @@ record TaskEraser(
     if (going.isEmpty()) {
       return Optional.empty();
     }
-    log.request(going, printed(List.of(), earlier));
+    log.request(going, resultFiles(List.of(), earlier));
     going.forEach(task -> keys.destroy(task).toCompletableFuture().join());
     tally.erased(going.size(), going.size() - found.size(), 0);
     TaskTraces all = TaskTraces.ofAll(tracesOf(earlier, tally));
@@ -217,22 +225,22 @@ record TaskEraser(
         && !known.hasEnded()) {
       throw Targets.open(task);
     }
-    // The entity repeats no deletion of a key that it can't read, but the store may have half done
-    // it.
+    // An interrupted deletion may leave a key unreadable but still on disk. The entity skips such a
+    // key, so it is deleted here again.
     keys.destroy(task).toCompletableFuture().join();
     // Without its key the task takes no more events, so these are all.
     return TaskTraces.of(journal, task, list -> read(list, tally));
   }
 
   /**
-   * A step or an item may have passed its result on as a file, which no event of its own names. Few
-   * items and few steps with output files do, and a digest lets a reader test a guess, so theirs
-   * count only if the file exists.
+   * The results that steps and items may have passed on as files, which none of their own events
+   * name. A step without output files always counts. Other results count only if a node has the
+   * file: they are rarely passed on, and a digest in the log would let a reader test a guess.
    */
-  private List<Digest> printed(List<TaskId> present, List<SealedWork.Task> earlier) {
-    List<TaskReply.Description> steps = described(present, earlier, StepId::isOne);
+  private List<Digest> resultFiles(List<TaskId> present, List<SealedWork.Task> earlier) {
+    List<TaskReply.Description> steps = described(present, earlier, TaskOrigin.Step.class);
     Stream<Digest> ofItems =
-        described(present, earlier, task -> JobName.ofTask(task).isPresent()).stream()
+        described(present, earlier, TaskOrigin.OfJob.class).stream()
             .flatMap(task -> results(task).stream());
     Stream<Digest> ofSteps =
         steps.stream()
@@ -247,7 +255,8 @@ record TaskEraser(
   }
 
   private List<TaskReply.Description> described(
-      List<TaskId> present, List<SealedWork.Task> earlier, Predicate<TaskId> wanted) {
+      List<TaskId> present, List<SealedWork.Task> earlier, Class<? extends TaskOrigin> kind) {
+    Predicate<TaskId> wanted = task -> kind.isInstance(TaskOrigin.claimedBy(task));
     List<Optional<TaskReply.Description>> all =
         new ArrayList<>(each(present.stream().filter(wanted).toList(), this::describe));
     all.addAll(

@@ -9,11 +9,11 @@ import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Feature;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
-import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileReference.Reason;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.StoredFile;
@@ -23,11 +23,11 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.RetentionSettings;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.job.PlannedFiles;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
+import io.mycelium.node.reference.ReferenceReader;
 import io.mycelium.node.wiring.NodeContext;
-import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Wires a member's stored files to their keeper, the other members and the API. */
@@ -51,8 +52,7 @@ public final class FileWiring {
   private final FileUploads uploads;
   private final FleetFiles files;
   private final FileKeeper keeper;
-  private final Supplier<Optional<Set<Digest>>> needed;
-  private final Supplier<Optional<Set<Digest>>> neededInStore;
+  private final ReferenceReader references;
   private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
   private final AttemptStore attempts;
 
@@ -64,37 +64,37 @@ public final class FileWiring {
     this.uploads = new FileUploads(local.folder());
     this.files = local.fleet();
     files.fetcher().early().follow(uploads);
-    JournalReader journal = context.journal();
-    Supplier<Optional<Set<Digest>>> ofWork = filesOfWork(files::read, /* withResults= */ true);
-    SealedDigests sealed =
-        new SealedDigests(new SealLog(journal), context.live().reading(RetentionSettings::from));
-    this.needed = () -> ofWork.get().flatMap(sealed::and);
-    Supplier<Optional<Set<Digest>>> stored = filesOfWork(files::read, /* withResults= */ false);
-    this.neededInStore = () -> stored.get().flatMap(sealed::and);
-    this.keeper = new FileKeeper(files, uploads, limits, needed, context.folders().settledClock());
+    this.references = referencesWith(files::read);
+    this.keeper =
+        new FileKeeper(
+            files,
+            uploads,
+            limits,
+            () -> references.ofOpenWork().map(all -> all.files(_ -> true)),
+            context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
 
     this.attempts = local.attempts(files, this::requireVersion);
   }
 
-  private Supplier<Optional<Set<Digest>>> filesOfWork(
-      Function<StoredFile, byte[]> lists, boolean withResults) {
-    JournalReader journal = context.journal();
-    PlannedFiles planned =
-        new PlannedFiles(
-            journal,
-            KeyRecords.of(context),
-            lists,
-            limits.retention(),
-            InstantSource.system(),
-            withResults);
-    return () -> new OpenTaskFiles(journal, lists).get().flatMap(planned::and);
+  private ReferenceReader referencesWith(Function<StoredFile, byte[]> lists) {
+    Supplier<RetentionSettings> settings = context.live().reading(RetentionSettings::from);
+    return new ReferenceReader(
+        context.journal(),
+        PlanKeys.of(KeyRecords.of(context)),
+        lists,
+        begun ->
+            begun.plus(limits.retention().dividedBy(2)).isBefore(InstantSource.system().instant()),
+        name -> settings.get().folderHas(name));
   }
 
   /** A new search for the files that work needs and no running member has. */
   public MissingFiles missing() {
+    ReferenceReader reader = referencesWith(this::readUnlessMissing);
+    // A missing sealed file is a problem of its own.
+    Predicate<Reason> wanted = reason -> reason != Reason.RESULT && reason != Reason.SEALED_LOG;
     return new MissingFiles(
-        filesOfWork(this::readUnlessMissing, /* withResults= */ false),
+        () -> reader.ofOpenWork().map(all -> all.files(wanted)),
         files.peers()::withoutCopy,
         context.blocking(),
         System::nanoTime);
@@ -160,9 +160,14 @@ public final class FileWiring {
     return names;
   }
 
-  /** The files of open work and of the sealed log; empty while the journal is away. Blocks. */
+  /** The files of which the fleet must have a copy; empty while that is unknown. Blocks. */
   public Optional<Set<Digest>> needed() {
-    return needed.get();
+    return references.ofOpenWork().map(all -> all.files(reason -> reason != Reason.RESULT));
+  }
+
+  /** The reader of the references to files. */
+  public ReferenceReader references() {
+    return references;
   }
 
   /** The files of this node's attempts. */
@@ -194,7 +199,7 @@ public final class FileWiring {
   /** How many files the fleet would lose with a node. Blocks. */
   public long lastCopies(NodeId node) {
     try {
-      return keeper.lastCopies(node, neededInStore);
+      return keeper.lastCopies(node, this::needed);
     } catch (FileStoreException e) {
       throw new UnavailableException(String.valueOf(e.getMessage()), e);
     }

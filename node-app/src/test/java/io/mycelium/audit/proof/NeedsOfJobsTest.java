@@ -30,10 +30,12 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileReference;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
-import io.mycelium.node.api.job.PlannedFiles;
 import io.mycelium.node.content.KeyRecords;
+import io.mycelium.node.content.PlanKeys;
+import io.mycelium.node.reference.ReferenceReader;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -41,7 +43,6 @@ import io.mycelium.persistence.plugin.JournalStores;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -131,7 +132,7 @@ final class NeedsOfJobsTest {
                           "a", List.of(), "c@1.0.0", "run", "done", 1, "", items)))));
 
       assertThat(needed(store, _ -> Objects.requireNonNull(content.get())))
-          .contains(Set.of(list.digest(), OUTPUT.digest()));
+          .contains(Set.of(INPUT.digest(), list.digest(), OUTPUT.digest()));
       assertThat(
               needed(
                   store,
@@ -159,14 +160,14 @@ final class NeedsOfJobsTest {
 
   private static Optional<Set<Digest>> needed(
       JournalStore store, Function<StoredFile, byte[]> lists, boolean withResults) {
-    return new PlannedFiles(
+    return new ReferenceReader(
             store.reader(),
-            new KeyRecords(store.records()),
+            PlanKeys.of(new KeyRecords(store.records())),
             lists,
-            Duration.ofDays(14),
-            InstantSource.system(),
-            withResults)
-        .and(Set.of());
+            _ -> true,
+            _ -> false)
+        .ofOpenWork()
+        .map(all -> all.files(reason -> withResults || reason != FileReference.Reason.RESULT));
   }
 
   private static <E> void write(

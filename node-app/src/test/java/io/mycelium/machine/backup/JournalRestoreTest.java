@@ -31,6 +31,7 @@ final class JournalRestoreTest {
             "checkpoints.events",
             "members.json",
             "timeline.cache",
+            "references.cache",
             "audit.cache");
     for (String name : lost) {
       Files.writeString(node.resolve(name), "later");

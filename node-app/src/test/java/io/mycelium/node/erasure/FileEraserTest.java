@@ -30,6 +30,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
@@ -38,11 +39,13 @@ import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.machine.settings.LogSettings;
-import io.mycelium.node.api.job.RetryFiles;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.node.reference.FileIndex;
+import io.mycelium.node.reference.ReferenceReader;
+import io.mycelium.node.reference.ReferenceSearch;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +78,7 @@ final class FileEraserTest {
   private final FileFolder folder;
   private final FileDownloads downloads;
   private final FleetFiles files;
+  private final FileIndex index;
   private final Set<NodeId> members = new HashSet<>();
   private final Set<NodeId> known = new HashSet<>();
   private final List<Erasure> entries = new ArrayList<>();
@@ -100,6 +104,11 @@ final class FileEraserTest {
     files =
         new FleetFiles(
             peers, new FileFetcher(peers, downloads, _ -> fail("there is no other node")));
+    index =
+        new FileIndex(
+            new SavedFile(node.resolve("index"), h2.store().reader(), () -> ""),
+            files::read,
+            () -> now);
   }
 
   @AfterEach
@@ -276,11 +285,12 @@ final class FileEraserTest {
             (task, _) -> new TaskReply.Unknown(task),
             keys,
             new FileEraser(
-                journal,
-                keys,
                 files,
-                () -> Optional.of(Set.of()),
-                new RetryFiles(journal, plans, files::read),
+                new ReferenceSearch(
+                    new ReferenceReader(journal, plans, files::read, _ -> true, _ -> false),
+                    journal,
+                    index,
+                    task -> keys.read(task).isPresent()),
                 new ErasureOrders(relay, () -> members, () -> known),
                 _ -> {}))
         .erase(target, new ErasureLog(journal, this::appendAndApply), tally);

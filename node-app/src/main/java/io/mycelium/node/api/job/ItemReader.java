@@ -1,6 +1,5 @@
 package io.mycelium.node.api.job;
 
-import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobPlan;
@@ -12,9 +11,6 @@ import io.mycelium.persistence.JournalReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 
 /** Reads items from their pages in the journal, and keeps the last two pages. Blocks. */
 public final class ItemReader {
@@ -27,7 +23,8 @@ public final class ItemReader {
     this.pages = new EntityNames(journal, ItemPageActor.KEY);
   }
 
-  synchronized List<ItemPage.Item> page(Digest digest) {
+  /** The items of a page. */
+  public synchronized List<ItemPage.Item> page(Digest digest) {
     ItemPage page = kept.computeIfAbsent(digest, this::read);
     if (kept.size() > PAGES_KEPT) {
       kept.pollFirstEntry();
@@ -44,24 +41,6 @@ public final class ItemReader {
       index -= page.items();
     }
     throw new IllegalStateException("the job has no item " + item);
-  }
-
-  /** Passes on the input files of the wanted items, page by page. */
-  void files(JobPlan plan, IntPredicate wanted, Consumer<List<TaskFile>> action) {
-    int before = 0;
-    for (JobPlan.Page page : plan.pages()) {
-      if (page.files() > 0) {
-        int first = before;
-        List<ItemPage.Item> items = page(page.digest());
-        action.accept(
-            IntStream.range(0, items.size())
-                .filter(index -> wanted.test(first + index))
-                .mapToObj(items::get)
-                .flatMap(item -> item.files().stream())
-                .toList());
-      }
-      before += page.items();
-    }
   }
 
   /** A page, which is not kept. */

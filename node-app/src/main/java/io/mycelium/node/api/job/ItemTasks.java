@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 
 /** Finds the tasks of the items of jobs. Thread-safe; calls block. */
-final class ItemTasks {
+public final class ItemTasks {
   /** A client reads a job page by page, so the events of this many jobs are not read again. */
   private static final int MAX_JOBS = 8;
 
@@ -26,12 +26,13 @@ final class ItemTasks {
   /** The name of a sealed job can be used again. */
   private record Submission(JobName name, Instant time) {}
 
-  ItemTasks(JournalReader journal) {
+  /** A finder that has read no job yet. */
+  public ItemTasks(JournalReader journal) {
     this.journal = journal;
   }
 
   /** The task of an item. Until one that reuses work has ended, that is the latest of its key. */
-  TaskId of(JobName name, JobState job, int item, PlainItems items) {
+  public TaskId of(JobName name, JobState job, int item, PlainItems items) {
     if (job.plan().recipe() == null || items.isErased(item)) {
       return name.task(item);
     }

@@ -11,12 +11,14 @@ import io.mycelium.actors.task.body.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.erasure.NamedFiles;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.node.api.entity.KnownLog;
 import io.mycelium.node.api.task.InputFiles;
 import io.mycelium.node.api.task.NeededResidents;
@@ -26,6 +28,7 @@ import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.stream.Gatherers;
 
 /** Checks a plan as a single task is checked. Calls block, and throw their refusals. */
 public record JobAdmission(
@@ -50,7 +53,9 @@ public record JobAdmission(
     prerequisites.refusalOfNode(template.work()).ifPresent(Outcome::orThrow);
 
     prerequisites.refusal(first, template.work()).ifPresent(Outcome::orThrow);
-    new ItemReader(journal).files(plan, wanted, this::keep);
+    NamedFiles.ofItems(plan, wanted, new ItemReader(journal)::page)
+        .gather(Gatherers.windowFixed(JobsApi.MAX_PAGE_ITEMS))
+        .forEach(this::keep);
     return allowed;
   }
 

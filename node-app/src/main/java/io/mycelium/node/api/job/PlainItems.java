@@ -37,7 +37,7 @@ public final class PlainItems {
   }
 
   /** Whether the whole plan is erased. */
-  synchronized boolean isErased() {
+  public synchronized boolean isErased() {
     if (template == null) {
       template = EntityClient.reading(() -> keys.template(plan)).orElse(null);
     }
@@ -45,7 +45,7 @@ public final class PlainItems {
   }
 
   /** Whether an item is erased. */
-  boolean isErased(int item) {
+  public boolean isErased(int item) {
     return plan.isErasable() && (isErased() || find(item).isEmpty());
   }
 
