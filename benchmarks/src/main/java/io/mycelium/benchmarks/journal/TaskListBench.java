@@ -11,7 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs {@link TaskListCosts} or {@link LogGrowthCosts} on a fleet of one node. */
+/**
+ * Runs {@link TaskListCosts}, {@link ErasureCosts} or {@link LogGrowthCosts} on a fleet of one
+ * node.
+ */
 @Command(
     name = "task-list",
     description = "Measures the first page of the list of tasks, with few and with many.",
@@ -31,12 +34,21 @@ public final class TaskListBench implements Callable<Integer> {
           "Instead, compares a node's start and first queries on logs of N and N/10 events; from 200000.")
   private @Nullable Integer events;
 
+  @Option(
+      names = "--erase",
+      description =
+          "Instead, compares the erasure of one task among --tasks and among a tenth of them.")
+  private boolean erase;
+
   public TaskListBench(Supplier<CommandLine> program) {
     this.program = program;
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (erase && events != null) {
+      throw new IllegalArgumentException("give either --erase or --events");
+    }
     if (events != null) {
       int many = events;
       if (many < 200_000) {
@@ -47,6 +59,11 @@ public final class TaskListBench implements Callable<Integer> {
     }
     if (tasks <= 1_000) {
       throw new IllegalArgumentException("--tasks is %d; use more than 1000".formatted(tasks));
+    }
+    if (erase) {
+      return options.run(
+          (_, progress) ->
+              ErasureCosts.rows("task-list", program, options.home(), tasks, progress));
     }
     return options.run(
         (rounds, progress) -> {

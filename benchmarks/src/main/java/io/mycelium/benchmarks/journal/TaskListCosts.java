@@ -6,6 +6,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
@@ -31,6 +32,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The first page of the list of tasks through HTTP, with few and with many generated tasks. */
 final class TaskListCosts {
@@ -55,11 +57,11 @@ final class TaskListCosts {
   static List<Row> rows(String bench, TemporaryFleet fleet, int many, PrintWriter progress)
       throws InterruptedException {
     try (FleetStore store = FleetStore.open(fleet.data())) {
-      generate(store.events(), 0, FEW, progress);
+      generate(store.events(), 0, FEW, _ -> List.of(), progress);
       // The first run warms up.
       var _ = medianMs(client(fleet), FEW);
       double few = medianMs(client(fleet), FEW);
-      generate(store.events(), FEW, many, progress);
+      generate(store.events(), FEW, many, _ -> List.of(), progress);
       double reading = requestMs(client(fleet), many);
       double large = medianMs(client(fleet), many);
       fleet.endNode();
@@ -104,11 +106,17 @@ final class TaskListCosts {
     return ms;
   }
 
-  private static void generate(EventStore store, int from, int to, PrintWriter progress) {
+  static void generate(
+      EventStore store,
+      int from,
+      int to,
+      Function<String, List<TaskFile>> inputs,
+      PrintWriter progress) {
     for (int start = from; start < to; start += BATCH) {
       List<CompletableFuture<?>> writes = new ArrayList<>();
       for (int i = start; i < Math.min(to, start + BATCH); i++) {
-        writes.add(store.append(cancelledTask(Integer.toString(i)), Openness.CLOSED));
+        String task = Integer.toString(i);
+        writes.add(store.append(cancelledTask(task, inputs.apply(task)), Openness.CLOSED));
       }
       writes.forEach(CompletableFuture::join);
       if (start % 10_000 == 0) {
@@ -117,11 +125,12 @@ final class TaskListCosts {
     }
   }
 
-  private static List<NewEvent> cancelledTask(String task) {
+  private static List<NewEvent> cancelledTask(String task, List<TaskFile> inputs) {
+    NetworkTask body = BODY.with(BODY.work().withFiles(inputs));
     String id = TaskActor.KEY.name() + "|" + task;
     long nowMs = InstantSource.system().millis();
     TaskEvent submission =
-        new TaskEvent.Submitted(new TaskId(task), BODY, Digest.of(new byte[0]), CAUSE);
+        new TaskEvent.Submitted(new TaskId(task), body, Digest.of(new byte[0]), CAUSE);
     Envelope first =
         Audited.empty(id, "")
             .seal(TaskActor.EVENTS.encode(submission), new HybridTime(nowMs, 0), 1, CAUSE);

@@ -32,4 +32,11 @@ final class LogBenchEndToEnd {
         .hasSize(6)
         .contains("audit why of the last task, 200000 events by 20000");
   }
+
+  @Test
+  void taskList_withErase_comparesTwoFleets(@TempDir Path temp) throws Exception {
+    assertThat(new BenchRun(temp).rows("task-list --erase --tasks 2000"))
+        .extracting(Row::metric)
+        .contains("erasing one of 2000 tasks, by one of 200");
+  }
 }
