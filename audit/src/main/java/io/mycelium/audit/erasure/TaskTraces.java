@@ -23,11 +23,9 @@ import java.util.stream.Stream;
 /**
  * The nodes, attempts and files that a task's events name.
  *
- * @param erasable whether it was submitted with a key
  * @param attempts the number of its last attempt
  */
-public record TaskTraces(
-    boolean erasable, boolean ended, long attempts, Set<NodeId> nodes, Set<Digest> files) {
+public record TaskTraces(long attempts, Set<NodeId> nodes, Set<Digest> files) {
   private static final String PREFIX = TaskActor.KEY.name() + "|";
 
   /** Reads the events and the lists of files of a task; empty if the journal has none. Blocks. */
@@ -53,18 +51,11 @@ public record TaskTraces(
       }
     }
     return state instanceof TaskState.Known known
-            && events.getFirst() instanceof TaskEvent.Submitted submitted
-        ? Optional.of(
-            new TaskTraces(
-                submitted.encryption() != null,
-                known instanceof TaskState.Ended,
-                known.attempt(),
-                nodes,
-                files))
+        ? Optional.of(new TaskTraces(known.attempt(), nodes, files))
         : Optional.empty();
   }
 
-  /** The traces of several erasable tasks that have ended, with the highest attempt. */
+  /** The traces of several tasks, with the highest attempt. */
   public static TaskTraces ofAll(List<TaskTraces> tasks) {
     Set<NodeId> nodes = new TreeSet<>();
     Set<Digest> files = new LinkedHashSet<>();
@@ -73,14 +64,14 @@ public record TaskTraces(
       files.addAll(task.files());
     }
     long attempts = tasks.stream().mapToLong(TaskTraces::attempts).max().orElse(0);
-    return new TaskTraces(true, true, attempts, nodes, files);
+    return new TaskTraces(attempts, nodes, files);
   }
 
   /** A copy with further files. */
   public TaskTraces with(Collection<Digest> further) {
     Set<Digest> all = new LinkedHashSet<>(files);
     all.addAll(further);
-    return new TaskTraces(erasable, ended, attempts, nodes, all);
+    return new TaskTraces(attempts, nodes, all);
   }
 
   private static Stream<Digest> files(TaskEvent event, Function<StoredFile, byte[]> lists) {

@@ -39,7 +39,6 @@ final class TaskTracesTest {
 
   private final TaskJournal journal = new TaskJournal();
   private final Map<StoredFile, byte[]> lists = new HashMap<>();
-  private final Set<TaskId> keyed = Set.of(OWN);
 
   private static NodeId node(int number) {
     return new NodeId("%064x".formatted(number));
@@ -55,12 +54,10 @@ final class TaskTracesTest {
         .withFiles(List.of(files));
   }
 
-  /** A task is erasable if it has a key. */
   private void submit(TaskId task, Work work) {
     NetworkTask body = new NetworkTask.RunComponent(COMPONENT, VersionRange.ANY, work);
-    byte[] header = keyed.contains(task) ? new byte[32] : null;
-    journal.write(
-        task, new TaskEvent.Submitted(task, body, INPUT.digest(), TaskJournal.CAUSE, header));
+
+    journal.write(task, new TaskEvent.Submitted(task, body, INPUT.digest(), TaskJournal.CAUSE));
   }
 
   private void run(long attempt, NodeId node) {
@@ -93,14 +90,14 @@ final class TaskTracesTest {
             .map(name -> file(name).digest())
             .toList();
     assertThat(traces(OWN))
-        .isEqualTo(new TaskTraces(true, true, 2, Set.of(node(1), node(2)), Set.copyOf(files)));
+        .isEqualTo(new TaskTraces(2, Set.of(node(1), node(2)), Set.copyOf(files)));
   }
 
   @Test
-  void traces_ofAnOpenTaskWithoutAKey_saySo_andAnUnknownTaskHasNone() {
+  void traces_ofAWaitingTask_areEmpty_andAnUnknownTaskHasNone() {
     submit(OTHER, reading());
 
-    assertThat(traces(OTHER)).isEqualTo(new TaskTraces(false, false, 0, Set.of(), Set.of()));
+    assertThat(traces(OTHER)).isEqualTo(new TaskTraces(0, Set.of(), Set.of()));
     assertThat(TaskTraces.of(journal, OWN, this::list)).isEmpty();
   }
 

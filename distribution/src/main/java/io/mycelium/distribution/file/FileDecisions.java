@@ -60,6 +60,19 @@ public final class FileDecisions {
     return FileCopy.of(file, nowMs, Math.max(nowMs, erasedUntilMs + 1));
   }
 
+  /** Whether a file with this reference is lost once no member has it. */
+  public static boolean needsCopy(FileReference.Reason reason) {
+    return switch (reason) {
+      case SEALED_LOG, INPUT, OUTPUT -> true;
+      case RESULT, RECORDED, RETRY -> false;
+    };
+  }
+
+  /** Whether a retention is over. A node deletes by this rule, and a backup expects that. */
+  static boolean isExpired(long keptAtMs, long oldestMs) {
+    return keptAtMs <= oldestMs;
+  }
+
   /** Decides on one copy. */
   public static Decision decide(Facts file, Times times) {
     long ownMs = file.own().keptAtMs();
@@ -78,7 +91,7 @@ public final class FileDecisions {
     }
     // Each holder takes over the latest time, because the node that knows it may be lost.
     long keptAtMs = Math.max(ownMs, file.latestKeptMs());
-    if (unneeded && keptAtMs <= times.oldestMs()) {
+    if (unneeded && isExpired(keptAtMs, times.oldestMs())) {
       return new Decision(Action.EXPIRE, keptAtMs, false);
     }
     // A node that trusts its clock would delete each new copy of such a file again.

@@ -125,7 +125,8 @@ public record FileDeletions(Path root) {
 
   /** Whether the node may have deleted a file whose retention began at this time or later. */
   public boolean explains(Digest digest, long keptAtMs) throws IOException {
-    return Files.exists(path(digest)) || keptAtMs <= modifiedMs(expired(), Long.MIN_VALUE);
+    return Files.exists(path(digest))
+        || FileDecisions.isExpired(keptAtMs, modifiedMs(expired(), Long.MIN_VALUE));
   }
 
   static void touch(Path file, long timeMs) throws IOException {

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -27,10 +26,7 @@ import java.util.stream.Collectors;
  * @param pause waits for the given time
  */
 public record FileEraser(
-    FleetFiles files,
-    ReferenceSearch references,
-    ErasureOrders orders,
-    Consumer<Duration> pause)
+    FleetFiles files, ReferenceSearch references, ErasureOrders orders, Consumer<Duration> pause)
     implements TaskEraser.StoredFiles {
   /** Work stores its files first, and within this time writes the event that names them. */
   private static final Duration NAMED_WITHIN = Duration.ofSeconds(2);
@@ -50,8 +46,7 @@ public record FileEraser(
   /** Erases the files that a node names when it learns of an erasure late. */
   public void deleteFurther(Erasure erasure, List<Digest> further, ErasureLog log) {
     TaskTraces traces =
-        new TaskTraces(
-            true, true, erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(further));
+        new TaskTraces(erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(further));
     Tally tally = new Tally();
     // An entry for files that stay would make the node name them again, without end.
     if (!further.isEmpty() && !kept(traces, tally).keySet().containsAll(further)) {
@@ -102,8 +97,6 @@ public record FileEraser(
     remaining.forEach(deleted::remove);
     tally.files(deleted, staying, remaining);
   }
-
-
 
   /** The files that are kept, each with the work that needs it. */
   private Map<Digest, String> kept(TaskTraces traces, Tally tally) {

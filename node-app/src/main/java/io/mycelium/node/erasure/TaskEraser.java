@@ -193,7 +193,7 @@ record TaskEraser(
     going.forEach(task -> keys.destroy(task).toCompletableFuture().join());
     tally.erased(going.size(), going.size() - found.size(), 0);
     TaskTraces all = TaskTraces.ofAll(tracesOf(earlier, tally));
-    return Optional.of(new Group(going, new TaskTraces(true, true, 0, all.nodes(), all.files())));
+    return Optional.of(new Group(going, new TaskTraces(0, all.nodes(), all.files())));
   }
 
   private List<TaskTraces> tracesOf(List<SealedWork.Task> some, Tally tally) {

@@ -12,6 +12,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheScrubber;
+import io.mycelium.distribution.file.FileDecisions;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileReference.Reason;
 import io.mycelium.distribution.file.FileStoreException;
@@ -92,7 +93,8 @@ public final class FileWiring {
   public MissingFiles missing() {
     ReferenceReader reader = referencesWith(this::readUnlessMissing);
     // A missing sealed file is a problem of its own.
-    Predicate<Reason> wanted = reason -> reason != Reason.RESULT && reason != Reason.SEALED_LOG;
+    Predicate<Reason> wanted =
+        reason -> FileDecisions.needsCopy(reason) && reason != Reason.SEALED_LOG;
     return new MissingFiles(
         () -> reader.ofOpenWork().map(all -> all.files(wanted)),
         files.peers()::withoutCopy,
@@ -162,7 +164,7 @@ public final class FileWiring {
 
   /** The files of which the fleet must have a copy; empty while that is unknown. Blocks. */
   public Optional<Set<Digest>> needed() {
-    return references.ofOpenWork().map(all -> all.files(reason -> reason != Reason.RESULT));
+    return references.ofOpenWork().map(all -> all.files(FileDecisions::needsCopy));
   }
 
   /** The reader of the references to files. */

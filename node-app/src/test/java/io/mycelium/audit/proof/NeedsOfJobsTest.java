@@ -30,7 +30,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.option.TaskOptionTable;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.file.FileReference;
+import io.mycelium.distribution.file.FileDecisions;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.node.content.KeyRecords;
@@ -167,7 +167,7 @@ final class NeedsOfJobsTest {
             _ -> true,
             _ -> false)
         .ofOpenWork()
-        .map(all -> all.files(reason -> withResults || reason != FileReference.Reason.RESULT));
+        .map(all -> all.files(reason -> withResults || FileDecisions.needsCopy(reason)));
   }
 
   private static <E> void write(
