@@ -1,4 +1,4 @@
-package io.mycelium.cli.client;
+package io.mycelium.fleet.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.UndecidedException;
 import java.io.IOException;
 import java.net.InetAddress;
