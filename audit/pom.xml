@@ -23,5 +23,12 @@
     <dependency><groupId>io.mycelium</groupId><artifactId>fleet-api</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.mycelium</groupId>
+      <artifactId>persistence</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -66,7 +66,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The database servers that tests of other modules start. -->
+          <!-- The stores that tests of other modules use. -->
           <execution>
             <id>fixtures</id>
             <goals><goal>test-jar</goal></goals>
@@ -74,6 +74,7 @@
               <!-- Maven resolves this jar also in a build without tests. -->
               <skip>false</skip>
               <includes>
+                <include>io/mycelium/persistence/Memory*</include>
                 <include>io/mycelium/persistence/cassandra/CassandraServer*</include>
                 <include>io/mycelium/persistence/postgres/PostgresServer*</include>
               </includes>

@@ -2,11 +2,8 @@ package io.mycelium.audit.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.actors.event.AuditSerializer;
-import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
@@ -38,24 +35,18 @@ import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.routes.AuditApi.Explanation;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.StoredRow;
-import io.mycelium.persistence.Stub;
+import io.mycelium.persistence.MemoryJournal;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A journal in memory with tasks, jobs and runs that pass files on, and their stored lists. */
-final class FileJournal implements JournalReader {
+final class FileJournal extends MemoryJournal {
   static final Instant NOW = Instant.parse("2026-03-01T14:00:00Z");
   static final ComponentId BOOKS = new ComponentId("books");
   static final Version VERSION = Version.parse("1.0.0");
@@ -65,12 +56,8 @@ final class FileJournal implements JournalReader {
   private static final ReleaseLog RELEASES =
       ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
 
-  private final List<StoredRow> feed = new ArrayList<>();
-  private final NavigableMap<String, List<StoredRow>> entities = new TreeMap<>();
   private final Map<Digest, byte[]> lists = new HashMap<>();
 
-  /** The rows that queries have read. */
-  long read;
 
   static TaskFile file(String name, String content) {
     return TaskFile.of(name, InlineFiles.identify(content.getBytes(UTF_8)));
@@ -170,84 +157,5 @@ final class FileJournal implements JournalReader {
   }
 
   private void write(String id, Cause cause, Payload payload) {
-    List<StoredRow> rows = entities.computeIfAbsent(id, _ -> new ArrayList<>());
-    Audited<String> head =
-        rows.isEmpty() ? Audited.empty(id, "") : Audited.at(rows.getLast().envelope(), "");
-    Envelope sealed = head.seal(payload, new HybridTime(NOW.toEpochMilli(), feed.size()), 1, cause);
-    byte[] none = new byte[0];
-    rows.add(
-        new StoredRow(
-            feed.size() + 1L,
-            id,
-            sealed.sequenceNr(),
-            AuditSerializer.ID,
-            "",
-            none,
-            none,
-            sealed.encoded()));
-    feed.add(rows.getLast());
-  }
-
-  int size() {
-    return feed.size();
-  }
-
-  private List<StoredRow> counted(List<StoredRow> rows) {
-    read += rows.size();
-    return rows;
-  }
-
-  @Override
-  public List<StoredRow> events(String persistenceId, long from, long to, int limit) {
-    List<StoredRow> rows = entities.getOrDefault(persistenceId, List.of());
-    return counted(
-        rows
-            .subList((int) Math.min(from - 1, rows.size()), (int) Math.min(to, rows.size()))
-            .stream()
-            .limit(limit)
-            .toList());
-  }
-
-  @Override
-  public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
-    return counted(
-        feed.subList((int) ordering, feed.size()).stream()
-            .filter(row -> row.persistenceId().startsWith(idPrefix))
-            .limit(limit)
-            .toList());
-  }
-
-  @Override
-  public List<String> persistenceIds(String prefix, String after, int limit) {
-    return entities.tailMap(after, false).keySet().stream()
-        .filter(id -> id.startsWith(prefix))
-        .limit(limit)
-        .toList();
-  }
-
-  @Override
-  public List<String> openIds(String prefix, String after, int limit) {
-    return List.of();
-  }
-
-  @Override
-  public Optional<Stub> stub(String persistenceId) {
-    return Optional.empty();
-  }
-
-  @Override
-  public List<Stub> stubs(String prefix, String after, int limit) {
-    return List.of();
-  }
-
-  @Override
-  public void check() {}
-
-  @Override
-  public long nanos() {
-    return 0;
-  }
-
-  @Override
-  public void close() {}
+append(id, NOW, cause, payload);}
 }

@@ -117,7 +117,7 @@ final class LineageTest {
   void all_listsOnAFleetAndInAnExport_findsTheSameTasksInFewPasses() {
     pipeline(300, true);
     for (boolean export : List.of(false, true)) {
-      log.read = 0;
+      var _ = log.rowsRead();
 
       Explanation why = why(TOTAL, export);
 
@@ -126,7 +126,7 @@ final class LineageTest {
           .containsExactly(1L, 300L, 1L);
       assertThat(inputs(why, "first")).containsExactly("book");
       assertThat(why.notes().toString().contains("could not be read")).isEqualTo(export);
-      assertThat(log.read).isLessThan(6L * log.size());
+      assertThat(log.rowsRead()).isLessThan(6L * log.size());
     }
   }
 

@@ -1,10 +1,6 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.event.AuditSerializer;
-import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.AgentReport;
@@ -30,25 +26,19 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.StoredRow;
-import io.mycelium.persistence.Stub;
+import io.mycelium.persistence.MemoryJournal;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** An event log in memory that a test writes event by event, as the entities would. */
-final class WrittenLog implements JournalReader {
+final class WrittenLog extends MemoryJournal {
   static final Instant START = Instant.parse("2026-03-01T14:00:00Z");
   static final NodeId NODE = new NodeId("ab".repeat(32));
   static final Version VERSION = Version.parse("1.0.0");
@@ -60,12 +50,8 @@ final class WrittenLog implements JournalReader {
   private static final ReleaseLog RELEASES =
       ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
 
-  private final List<StoredRow> feed = new ArrayList<>();
-  private final NavigableMap<String, List<StoredRow>> entities = new TreeMap<>();
-  private final Map<String, Audited<String>> heads = new HashMap<>();
   private final Map<String, Long> generations = new HashMap<>();
   private Instant now = START;
-  private long read;
 
   WrittenLog() {
     NodeKind kind = NodeKind.RHIZOMORPH;
@@ -94,18 +80,6 @@ final class WrittenLog implements JournalReader {
             JournalAudit.Beside.NONE.files(),
             InstantSource.fixed(clock));
     return new JournalAudit(this, () -> RELEASES, null, beside).answer(query, _ -> {});
-  }
-
-  /** The number of rows that were read since the last call. */
-  long rowsRead() {
-    long rows = read;
-    read = 0;
-    return rows;
-  }
-
-  private List<StoredRow> counted(List<StoredRow> rows) {
-    read += rows.size();
-    return rows;
   }
 
   /** Later events happen at this second. */
@@ -202,85 +176,16 @@ final class WrittenLog implements JournalReader {
     instance(component, new ComponentEvent.BundleRemoved(VERSION, ROOT, BUNDLE_BYTES, why));
   }
 
-  /** Drops one event of an entity, as somebody who changes the store would. */
-  void drop(String persistenceId, long sequenceNr) {
-    Objects.requireNonNull(entities.get(persistenceId))
-        .removeIf(row -> row.sequenceNr() == sequenceNr);
-  }
-
   private static Cause cause(String task) {
     return new Cause("alice", "submit", new TaskId(task), "");
   }
 
   private <E> void write(Kind<E, ?> kind, String name, Cause cause, E event) {
-    String id = kind.prefix() + name;
-    Audited<String> head = heads.getOrDefault(id, Audited.empty(id, ""));
-    HybridTime time = new HybridTime(now.toEpochMilli(), feed.size());
-    Envelope sealed = head.seal(kind.events().encode(event), time, 1, cause);
-    heads.put(id, new Audited<>(id, "", sealed.sequenceNr(), sealed.digest(), 1, time));
-    StoredRow row =
-        new StoredRow(
-            feed.size() + 1L,
-            id,
-            sealed.sequenceNr(),
-            AuditSerializer.ID,
-            "",
-            sealed.previous().bytes(),
-            sealed.digest().bytes(),
-            sealed.encoded());
-    feed.add(row);
-    entities.computeIfAbsent(id, _ -> new ArrayList<>()).add(row);
-  }
-
-  @Override
-  public List<StoredRow> events(String persistenceId, long from, long to, int limit) {
-    return counted(
-        entities.getOrDefault(persistenceId, List.of()).stream()
-            .filter(row -> row.sequenceNr() >= from && row.sequenceNr() <= to)
-            .limit(limit)
-            .toList());
-  }
-
-  @Override
-  public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
-    return counted(
-        feed.subList((int) Math.min(ordering, feed.size()), feed.size()).stream()
-            .filter(row -> row.persistenceId().startsWith(idPrefix))
-            .limit(limit)
-            .toList());
-  }
-
-  @Override
-  public List<String> persistenceIds(String prefix, String after, int limit) {
-    return entities.tailMap(after, false).keySet().stream()
-        .filter(id -> id.startsWith(prefix))
-        .limit(limit)
-        .toList();
+    append(kind.prefix() + name, now, cause, kind.events().encode(event));
   }
 
   @Override
   public List<String> openIds(String prefix, String after, int limit) {
     throw new UnsupportedOperationException("an audit does not ask for open entities");
   }
-
-  @Override
-  public Optional<Stub> stub(String persistenceId) {
-    return Optional.empty();
-  }
-
-  @Override
-  public List<Stub> stubs(String prefix, String after, int limit) {
-    return List.of();
-  }
-
-  @Override
-  public void check() {}
-
-  @Override
-  public long nanos() {
-    return 0;
-  }
-
-  @Override
-  public void close() {}
 }

@@ -116,13 +116,13 @@ final class ProblemStartsTest {
 
     Problem first = service(onsets, ServiceReply.Status.FAILING).orElseThrow().problem();
     service(300, new ServiceEvent.Failed(TASK, 231, false, ""));
-    journal.rowsRead = 0;
+    var _ = journal.rowsRead();
 
     assertThat(first.since()).isEqualTo(hour(2));
     assertThat(first.component()).isEqualTo("app");
     assertThat(first.toString()).doesNotContain("OUTPUT");
     assertThat(service(onsets, ServiceReply.Status.FAILING)).map(Finding::problem).contains(first);
-    assertThat(journal.rowsRead).isLessThan(3);
+    assertThat(journal.rowsRead()).isLessThan(3);
     service(301, new ServiceEvent.Healthy(TASK, 1, 80));
     service(302, new ServiceEvent.Failed(TASK, 1, false, ""));
     assertThat(service(onsets, ServiceReply.Status.FAILING))
@@ -250,7 +250,7 @@ final class ProblemStartsTest {
     journal.write("Job|nightly.manual-1", 32, ended);
 
     assertThat(jobs.after(Instant.EPOCH)).hasSize(2);
-    assertThat(journal.rowsRead).isLessThan(15);
+    assertThat(journal.rowsRead()).isLessThan(15);
     journal.write("Job|retried", 41, JobActor.EVENTS.encode(new JobEvent.Retried(ADA)));
     assertThat(jobs.after(hour(29)))
         .extracting(each -> each.problem().since())
