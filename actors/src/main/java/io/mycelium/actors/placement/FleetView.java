@@ -116,7 +116,7 @@ public record FleetView(
     /** No tasks anywhere. */
     Load NONE = (_, _, _) -> new Usage(0, false, true);
 
-    /** No room anywhere. */
+    /** No node takes another task. */
     Load FULL = (_, _, _) -> new Usage(0, false, false);
 
     /** The load on a node, for a task that runs the component and reserves these processors. */
@@ -195,7 +195,7 @@ public record FleetView(
    * @param cpuIdle idle part of all processors, from 0 to 1
    * @param memoryFreeBytes memory that components and tasks may still take
    * @param memoryTotalBytes memory that they may take in all
-   * @param diskFreeBytes room in the component cache
+   * @param diskFreeBytes free disk space in the component cache
    */
   public record Capacity(
       double cpuIdle, long memoryFreeBytes, long memoryTotalBytes, long diskFreeBytes) {}

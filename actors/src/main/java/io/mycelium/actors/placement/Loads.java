@@ -29,7 +29,7 @@ public sealed interface Loads {
   /**
    * The task can't load them.
    *
-   * @param awaited whether the answer is only not known yet
+   * @param awaited whether facts are still missing, so that the task should wait for them
    */
   record Not(String text, boolean awaited) implements Loads {}
 

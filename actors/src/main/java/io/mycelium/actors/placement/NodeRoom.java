@@ -23,7 +23,7 @@ public record NodeRoom(Work work, List<ReleaseFacts> releases, long inputBytes, 
         view);
   }
 
-  /** The disk space for files on a node. Before version 0.3.0, only its card tells. */
+  /** A node's disk space for files. A node older than 0.3.0 reports it only in its card. */
   public long diskBytes(NodeFacts node) {
     return view.capabilities()
         .diskOf(node.node())
@@ -31,7 +31,7 @@ public record NodeRoom(Work work, List<ReleaseFacts> releases, long inputBytes, 
         .orElse(node.capacity().diskFreeBytes());
   }
 
-  /** Whether the node's disk takes the bundles and inputs that it lacks, and has room left. */
+  /** Whether the node has free disk space left after it fetches the missing bundles and inputs. */
   public boolean hasDisk(NodeFacts node) {
     long left = diskBytes(node) - Placement.missingBytes(node, releases);
     return left > inputBytes || left > inputBytes - heldBytes(node);

@@ -23,7 +23,7 @@ final class NodeSample {
 
   /**
    * The nodes that need a verdict: all, but in a large fleet only the one that a task is bound to.
-   * If that one is unknown, another stands for all that refuse the task for that reason.
+   * If that node is unknown, one other node is checked, since all would give the same refusal.
    */
   static List<NodeFacts> candidates(NetworkTask body, List<NodeFacts> nodes) {
     NodeId bound = body.work().requirements().node();

@@ -27,11 +27,11 @@ record CopyPlan(List<Place> places, List<String> shortages) {
    *
    * @param entitled whether it may have this bundle
    * @param holds whether it has the bundle
-   * @param fits whether there is room for it
+   * @param fits whether it has the free disk space for the bundle
    */
   record Place(NodeId node, String zone, boolean entitled, boolean holds, boolean fits) {}
 
-  /** Chooses in these zones; none for all. */
+  /** Chooses nodes in these zones, or in all zones if none is given. */
   static CopyPlan of(List<Place> nodes, List<String> zones, int copies, Digest root) {
     Comparator<Place> better =
         Comparator.comparing(Place::holds)

@@ -113,7 +113,7 @@ public final class PreheatOrders {
     return registry
         .manifest(component, version)
         .map(VerifiedManifest::manifest)
-        .filter(is -> is.version().equals(version));
+        .filter(candidate -> candidate.version().equals(version));
   }
 
   private CopyPlan plan(PreheatOrder order, Manifest release) {

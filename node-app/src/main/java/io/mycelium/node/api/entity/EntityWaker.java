@@ -39,7 +39,7 @@ public record EntityWaker(NodeContext context) {
             .forEach(name -> context.entities().tell(type.key(), name, type.wake()));
   }
 
-  /** The names that a node wakes: its share, and in turn that of each other, which may be stuck. */
+  /** A node wakes its own share, and the other nodes' shares in turn, in case one is stuck. */
   static Predicate<String> share(NodeId self, Set<NodeId> nodes, int round) {
     int count = Math.max(1, nodes.size());
     long own = nodes.stream().filter(node -> node.compareTo(self) < 0).count();

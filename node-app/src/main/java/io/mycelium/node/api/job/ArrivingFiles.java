@@ -45,10 +45,10 @@ public final class ArrivingFiles {
     this.clock = clock;
   }
 
-  /** Waits briefly; the delay if one of these items still lacks a file. */
+  /** Waits briefly for the files of these items; returns a delayed launch if one is missing. */
   public Optional<Launch> await(JobState job, Set<Integer> items) {
     Instant until = job.plan().uploadUntil();
-    // A retry has checked all files.
+    // A retried job need not wait, because the retry has checked that all files exist.
     if (until == null
         || job.cancelledBy() != null
         || job.retriedBy() != null

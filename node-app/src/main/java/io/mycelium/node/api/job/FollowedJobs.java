@@ -69,7 +69,7 @@ public final class FollowedJobs implements AwaitedJobs {
           Optional<End> end = Optional.empty();
           try {
             end = await(new JobName(job));
-            if (end.filter(is -> is.failure().isEmpty()).isPresent()) {
+            if (end.filter(outcome -> outcome.failure().isEmpty()).isPresent()) {
               answer.complete(end);
               Deadline.pauseUnlessInterrupted(REMEMBERED);
             }

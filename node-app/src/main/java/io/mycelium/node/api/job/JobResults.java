@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) {
   private static final int ASKED_AT_ONCE = 8;
 
-  /** An answer ends with the item that passes this size, and no item brings more in files. */
+  /** An answer ends once it exceeds this size, which also limits the files of one item. */
   private static final int ANSWER_BYTES = 1 << 20;
 
   private record Found(int item, @Nullable JsonNode task, List<StoredFile> outputs) {
@@ -116,7 +116,7 @@ public record JobResults(JobQueries jobs, FleetQueries tasks, FileGroups files) 
     return small;
   }
 
-  /** The items, which count from 0, of a list of numbers that count from 1. */
+  /** Converts a list of item numbers, which start at 1, to indexes, which start at 0. */
   private static List<Integer> items(String numbers, int total) {
     List<String> given = List.of(numbers.split(",", -1));
     if (given.size() > JobResultsApi.MAX_ITEMS) {

@@ -81,7 +81,7 @@ public record LiveFleetFile(
     }
   }
 
-  /** A past webhook would lack its URL, so an undo leaves the webhooks as they are. */
+  /** Omits webhooks, whose past URLs are unknown; applying the file leaves them unchanged. */
   private FleetFile export(Principal who, PastRules past) {
     Map<String, Map<String, ?>> file = new HashMap<>();
     rules(who, Set.of(), Set.of())

@@ -57,7 +57,7 @@ public final class LiveJobs {
   private final Launches launches;
   private final ScheduleQueries schedules;
 
-  /** Nothing is launched unless {@code started} is ready, as no request of the API is taken. */
+  /** Launches nothing until {@code started} is ready, just as the API takes no request. */
   public LiveJobs(
       NodeContext context,
       LiveFleet fleet,

@@ -99,7 +99,8 @@ record ServiceSection(
     checks.check(service, rule, who);
     orders.checkPort(rule.port(), Set.copyOf(services.names()));
     return () -> {
-      // Yielding a host name may have been its whole change, and a repetition would end a rollback.
+      // The service may have this rule already, if another service of the file took a host name
+      // from it. Setting the rule again would end a rollback.
       if (!services.rule(name).equals(Optional.of(rule))) {
         var _ = orders.set(service, rule, true, listed, who);
       }

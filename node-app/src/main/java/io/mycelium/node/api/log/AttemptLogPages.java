@@ -115,7 +115,7 @@ final class AttemptLogPages {
         : ": no node has it; a backup holds no logs, so after a restore copy nodes/NODE/files back";
   }
 
-  /** A node that the fleet no longer names will never answer, so a search is whole without it. */
+  /** A node that the fleet has forgotten never answers, so a search is complete without it. */
   private boolean isRemoved(String node) {
     Map<String, String> known = names.get().nameOfId();
     return !known.isEmpty() && !known.containsKey(node);

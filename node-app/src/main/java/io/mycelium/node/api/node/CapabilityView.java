@@ -25,7 +25,7 @@ final class CapabilityView {
   static Resource marked(Resource node, CapabilityBoard board) {
     return board.of(new NodeId(node.name())).orElse(List.of()).stream()
             .anyMatch(
-                is -> is.name().equals(Sandbox.CAPABILITY) && Sandbox.isUnconfined(is.remedy()))
+                capability -> capability.name().equals(Sandbox.CAPABILITY) && Sandbox.isUnconfined(capability.remedy()))
         ? node.with(new NodeFacts.Unconfined(true))
         : node;
   }

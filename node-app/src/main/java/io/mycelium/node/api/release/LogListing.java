@@ -38,7 +38,7 @@ public record LogListing<T>(
         ResourceKind.RELEASES,
         query ->
             ReleaseView.inOrder(registry.log()).stream()
-                .filter(is -> mayPass(is, query) || name.apply(is).equals(query.cursor()))
+                .filter(release -> mayPass(release, query) || name.apply(release).equals(query.cursor()))
                 .toList(),
         name,
         () -> {

@@ -97,9 +97,9 @@ public final class RolloutOrders {
   }
 
   public Optional<Resource> status(ComponentId component) {
-    return ask(component, ReleaseCommand.Describe::new) instanceof ReleaseReply.Description is
-            && is.state().rollout() != null
-        ? Optional.of(Resource.of(component.value(), facts(is.state())))
+    return ask(component, ReleaseCommand.Describe::new) instanceof ReleaseReply.Description instance
+            && instance.state().rollout() != null
+        ? Optional.of(Resource.of(component.value(), facts(instance.state())))
         : Optional.empty();
   }
 
@@ -127,7 +127,7 @@ public final class RolloutOrders {
 
   private List<ComponentDescription> loaded(ComponentId component) {
     return instances.apply(component).stream()
-        .filter(is -> is.state().slots().stream().anyMatch(RolloutOrders::works))
+        .filter(instance -> instance.state().slots().stream().anyMatch(RolloutOrders::works))
         .toList();
   }
 
@@ -152,9 +152,9 @@ public final class RolloutOrders {
         component.value(),
         to.toString(),
         plan.canaries().stream().map(NodeId::value).toList(),
-        tasks(loaded.stream().filter(is -> plan.canaries().contains(is.node())).toList(), to),
-        loaded.stream().map(is -> is.node().value()).toList(),
-        loaded.stream().map(is -> is.node() + "/" + is.component()).toList(),
+        tasks(loaded.stream().filter(instance -> plan.canaries().contains(instance.node())).toList(), to),
+        loaded.stream().map(instance -> instance.node().value()).toList(),
+        loaded.stream().map(instance -> instance.node() + "/" + instance.component()).toList(),
         tasks(loaded, to),
         dependents.apply(component, to),
         stages(plan));
@@ -163,7 +163,7 @@ public final class RolloutOrders {
   /** The tasks that hold another version; they are placed again if they hold it for too long. */
   private static List<String> tasks(List<ComponentDescription> instances, Version to) {
     return instances.stream()
-        .flatMap(is -> is.state().leases().stream())
+        .flatMap(instance -> instance.state().leases().stream())
         .filter(lease -> !lease.version().equals(to))
         .map(lease -> "%s on %s".formatted(lease.task(), lease.version()))
         .toList();

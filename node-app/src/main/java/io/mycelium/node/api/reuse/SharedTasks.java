@@ -159,7 +159,7 @@ public final class SharedTasks {
     return search.find(asker, key, work);
   }
 
-  /** Starts the retention of a successful task's outputs anew, unless they or the task are gone. */
+  /** Renews the retention of a successful task's outputs, unless they or the task are gone. */
   private Optional<String> whyGone(StoredTask task) {
     if (!task.hasSucceeded()) {
       return Optional.empty();

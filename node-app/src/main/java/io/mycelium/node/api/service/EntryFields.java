@@ -43,7 +43,7 @@ public record EntryFields(NodeNames names, UnaryOperator<String> ids) {
           .map(TaskOption::name)
           .collect(Collectors.toUnmodifiableSet());
 
-  /** A longer or deeper input is exported as a text. */
+  /** A longer or deeper input is exported as a string. */
   private static final int MAX_JSON_BYTES = 900;
 
   private static final int MAX_JSON_DEPTH = 16;
@@ -128,7 +128,7 @@ public record EntryFields(NodeNames names, UnaryOperator<String> ids) {
     }
   }
 
-  /** A file's reader takes a fraction like 1.10 for a text. */
+  /** The reader of fleet files reads a decimal number such as 1.10 as a string. */
   private static boolean isSimple(JsonNode json, int depth) {
     return depth <= MAX_JSON_DEPTH
         && !json.isFloatingPointNumber()

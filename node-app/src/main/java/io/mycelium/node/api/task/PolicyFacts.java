@@ -52,7 +52,7 @@ public record PolicyFacts(
     Work.Requirements where = body.work().requirements();
     Map<String, String> task = new TreeMap<>();
     task.put("action", "task");
-    // A component's principal goes on with the parent task.
+    // The name of a component's principal ends with the id of the parent task.
     task.put("principal.name", who.replaceFirst("^(component:\\S+) .*", "$1"));
     task.put("principal.role", role.toLowerCase(Locale.ROOT));
     task.put("task.id", id);
@@ -68,7 +68,7 @@ public record PolicyFacts(
           checks.add(with(task, need.component(), "", ""));
         }
         releases.stream()
-            .map(is -> with(task, need.component(), is.publisher().hex(), is.isolation().text()))
+            .map(release -> with(task, need.component(), release.publisher().hex(), release.isolation().text()))
             .distinct()
             .forEach(checks::add);
       }
@@ -90,7 +90,7 @@ public record PolicyFacts(
             "node.name", name(node),
             "node.zone", card.map(CardFacts::zone).orElse(""),
             "node.kind",
-                card.map(is -> is.kind().isSclerotium() ? "sclerotium" : "rhizomorph").orElse(""));
+                card.map(known -> known.kind().isSclerotium() ? "sclerotium" : "rhizomorph").orElse(""));
     Isolation tier =
         isolation.choose(manifest.component(), manifest.isolation(), raised).isolation();
     return List.of(with(load, manifest.component(), manifest.publisher().hex(), tier.text()));

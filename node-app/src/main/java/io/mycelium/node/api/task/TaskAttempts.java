@@ -79,7 +79,7 @@ public final class TaskAttempts {
         });
   }
 
-  /** The attempts of a task of which only their number is left. */
+  /** The attempts of an archived task, for which only their count is known. */
   public static TaskAttempts archived(long count) {
     TaskAttempts task = new TaskAttempts();
     LongStream.rangeClosed(1, count)
@@ -103,7 +103,7 @@ public final class TaskAttempts {
         waitsSince = time;
       }
       case TaskEvent.Placed placed -> place(placed, time);
-      case TaskEvent.Running _ -> attempts.computeIfPresent(latest, (_, is) -> is.started(time));
+      case TaskEvent.Running _ -> attempts.computeIfPresent(latest, (_, open) -> open.started(time));
       case TaskEvent.AttemptLost lost -> endAttempt(time, "lost", lost.reason());
       case TaskEvent.AttemptFailed failed -> endAttempt(time, "failed", failed.reason());
       case TaskEvent.LogKept(long number, TaskFile log) -> {

@@ -125,7 +125,7 @@ public final class TaskIndex implements Fold {
     return select(rest(query), query);
   }
 
-  /** The same of other tasks, which are in the order of their submission. */
+  /** A page of the given tasks, which must be in the order of their submission. */
   public static Page page(List<TaskLine> lines, ListQuery query) {
     List<TaskLine> ordered = query.newestFirst() ? lines.reversed() : lines;
     if (query.cursor().isEmpty()) {

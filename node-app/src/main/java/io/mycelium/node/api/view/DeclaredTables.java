@@ -213,8 +213,8 @@ public final class DeclaredTables {
             .gather(Gatherers.windowFixed(MAX_QUESTIONS))
             .flatMap(some -> described(rows, some).stream())
             .filter(row -> query.all() || row.text("ended").equals("false"));
-    return new ListPage(
-        Stream.concat(byId.filter(_ -> given.cursor().isEmpty()).stream(), listed).toList(),
+    Stream<Resource> first = given.cursor().isEmpty() ? byId.stream() : Stream.empty();
+return new ListPage(Stream.concat(first, listed).toList(),
         page.next());
   }
 

@@ -149,7 +149,7 @@ final class TimelineIndex implements Fold {
     return start.state();
   }
 
-  /** Leaves the times up to this one to a replay, since the journal lacks their events. */
+  /** Starts the index at this time. Earlier events are sealed, so only a replay can read them. */
   TimelineIndex from(long timeMs) {
     horizonMs = Math.max(horizonMs, timeMs);
     return this;
@@ -225,9 +225,9 @@ final class TimelineIndex implements Fold {
     instanceStates
         .entrySet()
         .removeIf(
-            is ->
-                gone.contains(InstanceId.parse(is.getKey()).node().value())
-                    && !is.getValue().busy());
+            entry ->
+                gone.contains(InstanceId.parse(entry.getKey()).node().value())
+                    && !entry.getValue().busy());
     instances.keySet().retainAll(instanceStates.keySet());
   }
 
@@ -312,13 +312,13 @@ final class TimelineIndex implements Fold {
     out.each(
         nodes.entrySet(),
         node -> node.getValue().write(out.text(node.getKey()), state -> out.state(NODE, state)));
-    out.each(instanceStates.entrySet(), is -> out.text(is.getKey()).state(INSTANCE, is.getValue()));
+    out.each(instanceStates.entrySet(), entry -> out.text(entry.getKey()).state(INSTANCE, entry.getValue()));
     out.each(
         instances.entrySet(),
-        is ->
-            is.getValue()
+        entry ->
+            entry.getValue()
                 .write(
-                    out.text(is.getKey()),
+                    out.text(entry.getKey()),
                     held -> out.state(INSTANCE, held.shape()).number(held.leases())));
     out.each(
         tasksInOrder.values(),
