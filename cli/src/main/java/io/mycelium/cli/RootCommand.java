@@ -144,7 +144,7 @@ public final class RootCommand extends BaseCommand {
   }
 
   /** The same with other sources of passphrases. */
-  static CommandLine commandLine(PrivateKeys keys) {
+  public static CommandLine commandLine(PrivateKeys keys) {
     return withDeclared(commandLine(keys, VERBS, ""), DeclaredVerbs.bundled());
   }
 
@@ -201,7 +201,7 @@ public final class RootCommand extends BaseCommand {
   }
 
   /** The same with other sources of passphrases. */
-  static CommandLine commandLineFor(PrivateKeys keys, String... arguments) {
+  public static CommandLine commandLineFor(PrivateKeys keys, String... arguments) {
     return commandLineFor(keys, List::of, arguments);
   }
 

@@ -44,7 +44,7 @@ public final class TaskCipher {
   }
 
   /** The cipher of a task with this input. */
-  static TaskCipher of(byte[] key, Work work) {
+  public static TaskCipher of(byte[] key, Work work) {
     return new TaskCipher(
         key, joined(mac(key, "input", work.input()), mac(key, "key", new byte[0])));
   }
@@ -58,7 +58,7 @@ public final class TaskCipher {
   }
 
   /** The submission, whose digest lets nobody without the key test a guess of the input. */
-  TaskEvent.Submitted submitted(TaskId task, NetworkTask plain, Cause cause) {
+  public TaskEvent.Submitted submitted(TaskId task, NetworkTask plain, Cause cause) {
     NetworkTask body = plain.with(plain.work().withInput(input(plain.work().input())));
     return new TaskEvent.Submitted(
         task, body, Digest.of(joined(header, BodyDigest.of(body).bytes())), cause, header);
@@ -73,7 +73,7 @@ public final class TaskCipher {
    * An event that a runner's report has caused, as it is stored. Without a key, the content is
    * dropped.
    */
-  static TaskEvent encrypted(TaskEvent event, Optional<TaskCipher> cipher) {
+  public static TaskEvent encrypted(TaskEvent event, Optional<TaskCipher> cipher) {
     return switch (event) {
       case TaskEvent.Succeeded(long attempt, byte[] result, var files) ->
           cipher

@@ -18,7 +18,7 @@ import java.util.Set;
  * the items that a retry would run with all batches, and the predecessors of a job that has not
  * succeeded.
  */
-final class TasksOfJobs {
+public final class TasksOfJobs {
   private static final String JOBS = JobActor.KEY.name() + "|";
   private static final String TASKS = TaskActor.KEY.name() + "|";
   private static final int PAGE = 500;
@@ -27,7 +27,7 @@ final class TasksOfJobs {
   private final Set<TaskId> predecessors = new HashSet<>();
 
   /** Replays all jobs. */
-  TasksOfJobs(JournalReader journal) {
+  public TasksOfJobs(JournalReader journal) {
     for (List<String> page = journal.persistenceIds(JOBS, JOBS, PAGE);
         !page.isEmpty();
         page = journal.persistenceIds(JOBS, page.getLast(), PAGE)) {
@@ -54,7 +54,7 @@ final class TasksOfJobs {
   }
 
   /** Whether a job needs the task with this persistence id. */
-  boolean contains(String id) {
+  public boolean contains(String id) {
     TaskId task = new TaskId(id.substring(TASKS.length()));
     if (predecessors.contains(task)) {
       return true;

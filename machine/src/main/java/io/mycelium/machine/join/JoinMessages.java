@@ -193,7 +193,7 @@ public final class JoinMessages {
     }
   }
 
-  static String joinStatement(String secret) {
+  public static String joinStatement(String secret) {
     return "mycelium/join/1\n" + secret;
   }
 
@@ -201,7 +201,7 @@ public final class JoinMessages {
     return "mycelium/renewal/1\n%s\n%s\n%d".formatted(fleet, host, timeMs);
   }
 
-  static byte[] sign(PrivateKey key, String statement) {
+  public static byte[] sign(PrivateKey key, String statement) {
     try {
       Signature signer = Signature.getInstance(ALGORITHM);
       signer.initSign(key);

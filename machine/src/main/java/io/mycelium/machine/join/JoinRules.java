@@ -71,7 +71,7 @@ public final class JoinRules {
   }
 
   /** The advertised name must mean the same machine to the fleet. */
-  static void requireAmong(String host, InetAddress machine, List<InetAddress> resolved) {
+  public static void requireAmong(String host, InetAddress machine, List<InetAddress> resolved) {
     if (!resolved.contains(machine)) {
       throw new ApiException(
           ApiError.CONFLICT,
@@ -84,7 +84,7 @@ public final class JoinRules {
   }
 
   /** A loopback address means a different machine on every other host. */
-  static void requireSameScope(InetAddress machine, InetAddress fleet) {
+  public static void requireSameScope(InetAddress machine, InetAddress fleet) {
     if (machine.isLoopbackAddress() != fleet.isLoopbackAddress()) {
       throw new ApiException(
           ApiError.CONFLICT,

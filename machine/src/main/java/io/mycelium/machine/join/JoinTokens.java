@@ -170,7 +170,7 @@ public final class JoinTokens {
   }
 
   /** Stores a token with which one worker, and nobody else, can become a member. */
-  Entry createFor(String secret, String worker, Duration ttl) {
+  public Entry createFor(String secret, String worker, Duration ttl) {
     String expires = clock.instant().plus(ttl).truncatedTo(ChronoUnit.MILLIS).toString();
     return store(
         new Entry(
@@ -231,7 +231,7 @@ public final class JoinTokens {
   }
 
   /** The token that this secret names, if there is one. */
-  List<Entry> named(String secret) {
+  public List<Entry> named(String secret) {
     return records.get(idOf(secret)).map(Records.Read::value).stream().toList();
   }
 

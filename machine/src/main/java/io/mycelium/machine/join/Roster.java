@@ -289,7 +289,7 @@ public final class Roster {
   }
 
   /** Reserves a name for a joining node, once; {@code wanted} may be empty. */
-  FleetMember reserve(String wanted, String id, boolean worker, boolean promotable) {
+  public FleetMember reserve(String wanted, String id, boolean worker, boolean promotable) {
     return reserve(wanted, id, worker, entry -> entry.withPromotable(promotable));
   }
 

@@ -39,7 +39,7 @@ public final class OwnProgram {
   private static final String NODE_CACHE = "startup.aot";
 
   private static final String WARDEN_CACHE = "warden.aot";
-  static final String MAIN = "io.mycelium.node.Mycelium";
+  public static final String MAIN = "io.mycelium.node.Mycelium";
 
   /**
    * The secrets that users pass to commands; a component in a node could read them, and the keys

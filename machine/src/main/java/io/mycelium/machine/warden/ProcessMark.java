@@ -44,7 +44,7 @@ public record ProcessMark(long pid, String start) {
   }
 
   /** The mark of this process. */
-  static ProcessMark current() {
+  public static ProcessMark current() {
     return of(ProcessHandle.current());
   }
 

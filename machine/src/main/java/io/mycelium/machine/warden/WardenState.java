@@ -35,7 +35,7 @@ public record WardenState(
     nodes = List.copyOf(nodes);
   }
 
-  static Path file(Path root) {
+  public static Path file(Path root) {
     return root.resolve(FILE);
   }
 

@@ -5,7 +5,7 @@ import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import java.util.Optional;
 
-/** Gives the tests of other packages real events of erasable tasks. */
+/** Makes real events of erasable tasks. */
 public final class EncryptedSubmissions {
   private EncryptedSubmissions() {}
 

@@ -1,6 +1,5 @@
 package io.mycelium.audit.proof;
 
-import static io.mycelium.node.FuzzInput.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.mycelium.actors.event.AuditSerializer;
@@ -8,7 +7,6 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.AuditException;
-import io.mycelium.node.FuzzInput;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.audit.ChainVerifier;
 import java.io.IOException;
@@ -28,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A target for a fuzzer: an export or a sealed file, which is refused with an {@link
@@ -52,7 +51,7 @@ public final class ExportFuzz {
 
   /** The signature that the fuzzer looks for. */
   public static void fuzzerTestOneInput(byte[] input) throws IOException {
-    List<byte[]> parts = FuzzInput.parts(input);
+    List<byte[]> parts = Stream.of(new String(input, ISO_8859_1).split("\n~\n", -1)).map(part -> part.getBytes(ISO_8859_1)).toList();
     Path file = Files.createTempFile("fuzz", ".export");
     try {
       if (new String(parts.getFirst(), ISO_8859_1).equals("events")) {
@@ -187,5 +186,11 @@ public final class ExportFuzz {
     return new SealedFile(
         file,
         new SealEvent.Seal(Digest.of(none), 0, indexAt, 0, 0, none, Instant.EPOCH, none, none));
+  }
+
+  private static void check(boolean holds, String expectation) {
+    if (!holds) {
+      throw new AssertionError("expected that " + expectation);
+    }
   }
 }

@@ -38,9 +38,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An event log in memory that a test writes event by event, as the entities would. */
-final class WrittenLog extends MemoryJournal {
+public final class WrittenLog extends MemoryJournal {
   static final Instant START = Instant.parse("2026-03-01T14:00:00Z");
-  static final NodeId NODE = new NodeId("ab".repeat(32));
+  public static final NodeId NODE = new NodeId("ab".repeat(32));
   static final Version VERSION = Version.parse("1.0.0");
   static final long BUNDLE_BYTES = 5_000;
   static final long MEMORY_BYTES = 1 << 20;
@@ -53,17 +53,17 @@ final class WrittenLog extends MemoryJournal {
   private final Map<String, Long> generations = new HashMap<>();
   private Instant now = START;
 
-  WrittenLog() {
+  public WrittenLog() {
     NodeKind kind = NodeKind.RHIZOMORPH;
     node(new NodeEvent.Started(1, "start", kind, "local", new Capacity(1, 0, 0)));
     fleet(new FleetEvent.NodeJoined(NODE, 1, kind, 1));
   }
 
-  static Instant second(long second) {
+  public static Instant second(long second) {
     return START.plusSeconds(second);
   }
 
-  Map<String, Object> ask(AuditQuery query) {
+  public Map<String, Object> ask(AuditQuery query) {
     return ask(query, null);
   }
 
@@ -83,23 +83,23 @@ final class WrittenLog extends MemoryJournal {
   }
 
   /** Later events happen at this second. */
-  void at(long second) {
+  public void at(long second) {
     now = second(second);
   }
 
-  void fleet(FleetEvent event) {
+  public void fleet(FleetEvent event) {
     write(Kind.FLEET, FleetSupervisor.ID, BY_NODE, event);
   }
 
-  void node(NodeEvent event) {
+  public void node(NodeEvent event) {
     write(Kind.NODE, NODE.value(), BY_NODE, event);
   }
 
-  void task(String id, TaskEvent event) {
+  public void task(String id, TaskEvent event) {
     write(Kind.TASK, id, cause(id), event);
   }
 
-  void instance(String component, ComponentEvent event) {
+  public void instance(String component, ComponentEvent event) {
     write(Kind.INSTANCE, NODE + "/" + component, BY_NODE, event);
   }
 
@@ -107,7 +107,7 @@ final class WrittenLog extends MemoryJournal {
     write(Kind.of(ResidentActor.TYPE), name, Cause.of(principal, "test"), event);
   }
 
-  void submit(String id, String component) {
+  public void submit(String id, String component) {
     Work work =
         new Work(
             "count",
@@ -121,7 +121,7 @@ final class WrittenLog extends MemoryJournal {
     task(id, new TaskEvent.Placed(1, NODE, 1, List.of()));
   }
 
-  void download(String component, String task) {
+  public void download(String component, String task) {
     if (generations.putIfAbsent(component, 0L) == null) {
       node(new NodeEvent.InstanceListed(new ComponentId(component)));
       instance(component, new ComponentEvent.Registered(1));
@@ -140,7 +140,7 @@ final class WrittenLog extends MemoryJournal {
   }
 
   /** The report of the load names no task, as in a log of 0.1.0. */
-  void load(String component, String task) {
+  public void load(String component, String task) {
     long generation = generations.merge(component, 1L, Long::sum);
     String id = NODE + "/" + component;
     write(
@@ -151,7 +151,7 @@ final class WrittenLog extends MemoryJournal {
     instance(component, new ComponentEvent.SlotActivated(generation, 5, MEMORY_BYTES));
   }
 
-  Lease grant(String component, String task) {
+  public Lease grant(String component, String task) {
     long generation = generations.getOrDefault(component, 0L);
     Lease lease =
         new Lease(new TaskId(task), 1, NODE, new ComponentId(component), VERSION, generation, 1, 1);
@@ -159,11 +159,11 @@ final class WrittenLog extends MemoryJournal {
     return lease;
   }
 
-  void use(String component, String task) {
+  public void use(String component, String task) {
     instance(component, new ComponentEvent.LeaseReleased(grant(component, task)));
   }
 
-  void unload(String component, String reason) {
+  public void unload(String component, String reason) {
     long generation = generations.getOrDefault(component, 0L);
     instance(component, new ComponentEvent.DrainStarted(generation, reason));
     instance(component, new ComponentEvent.UnloadStarted(generation, reason));

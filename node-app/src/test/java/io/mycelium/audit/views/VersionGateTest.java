@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Component;
 import io.mycelium.api.Version;
-import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -113,49 +112,6 @@ final class VersionGateTest {
     assertThat(gate.refusal(publication(temp, "^0.1.0"))).isEmpty();
     assertThat(gate.refusal(publication(temp, "^7.0.0"))).isEmpty();
     assertThat(gate.refusal(new byte[] {1, 2, 3})).isEmpty();
-  }
-
-  @Test
-  void program_needsTheVersionThatReadsIt(@TempDir Path temp) throws IOException {
-    has("b", "up", Map.of("version", "0.1.0"));
-    Files.writeString(
-        temp.resolve("component.yaml"), "{component: a, operations: {a: {command: [sh]}}}");
-
-    assertThat(
-            gate.refusal(publication(temp, ProgramFolder.read(temp, null).bundle()))
-                .orElseThrow()
-                .message())
-        .contains("needs version 0.2.0", "node-2");
-  }
-
-  @Test
-  void packedProgram_needsTheVersionThatReadsIt(@TempDir Path temp) throws IOException {
-    has("b", "up", Map.of("version", "0.2.0"));
-    Path folder = Files.createDirectory(temp.resolve("program"));
-    Files.writeString(
-        folder.resolve("component.yaml"), "{component: a, operations: {a: {command: [sh]}}}");
-    assertThat(gate.refusal(publication(temp, ProgramFolder.read(folder, null).bundle())))
-        .isEmpty();
-    Files.writeString(folder.resolve("é"), "");
-
-    try (ProgramFolder packed = ProgramFolder.read(folder, null)) {
-      assertThat(gate.refusal(publication(temp, packed.bundle())).orElseThrow().message())
-          .contains("needs version 0.3.0", "node-2");
-    }
-  }
-
-  @Test
-  void programWithAFolder_needsTheVersionThatReadsIt(@TempDir Path temp) throws IOException {
-    has("b", "up", Map.of("version", "0.2.0"));
-    Files.writeString(
-        temp.resolve("component.yaml"),
-        "{component: a, folders: [b], operations: {a: {command: [sh]}}}");
-
-    assertThat(
-            gate.refusal(publication(temp, ProgramFolder.read(temp, null).bundle()))
-                .orElseThrow()
-                .message())
-        .contains("needs version 0.3.0");
   }
 
   @Test

@@ -17,7 +17,7 @@ public final class MemoryRecords implements SharedRecords {
     readOnly = now;
   }
 
-  synchronized void setDown(boolean now) {
+  public synchronized void setDown(boolean now) {
     down = now;
   }
 
