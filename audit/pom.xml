@@ -30,5 +30,33 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The event logs that tests of other modules use. -->
+          <execution>
+            <id>fixtures</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <!-- Maven resolves this jar also in a build without tests. -->
+              <skip>false</skip>
+              <includes>
+                <include>io/mycelium/audit/proof/H2Log*</include>
+                <include>io/mycelium/audit/proof/SignedLog*</include>
+                <include>io/mycelium/audit/proof/Tampering*</include>
+                <include>io/mycelium/audit/replay/WrittenLog*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

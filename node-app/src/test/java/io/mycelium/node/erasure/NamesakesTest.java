@@ -17,7 +17,6 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.task.EncryptedSubmissions;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;

@@ -3,8 +3,8 @@ package io.mycelium.node.outage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.machine.join.MemoryRecords;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.MemoryRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

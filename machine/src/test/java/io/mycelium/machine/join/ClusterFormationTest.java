@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.warden.MemberAddress;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.MemoryRecords;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,9 @@
-package io.mycelium.cli;
+package io.mycelium.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.RootCommand;
 import io.mycelium.cli.fleet.DoctorCommand;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.cli.output.ExitCodes;

@@ -1,4 +1,4 @@
-package io.mycelium.machine.join;
+package io.mycelium.node.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,10 @@ import io.mycelium.cli.RootCommand;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.machine.identity.DirectoryOrigin;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.join.JoinClient;
+import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.join.Roster;
+import io.mycelium.persistence.MemoryRecords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,4 +1,4 @@
-package io.mycelium.machine.join;
+package io.mycelium.node.join;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cluster.IdentityFiles;
@@ -7,6 +7,9 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.join.Admission;
+import io.mycelium.machine.join.JoinMessages;
+import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.TlsListener;
 import io.mycelium.node.api.http.ApiRequest;
@@ -14,7 +17,6 @@ import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
-import io.mycelium.node.join.JoinRoutes;
 import io.mycelium.persistence.SharedRecords;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -9,6 +9,7 @@ import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.persistence.MemoryRecords;
 import io.mycelium.persistence.SharedRecords;
 import java.io.IOException;
 import java.nio.file.Path;

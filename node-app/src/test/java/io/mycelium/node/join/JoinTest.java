@@ -1,4 +1,4 @@
-package io.mycelium.machine.join;
+package io.mycelium.node.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,12 +20,19 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.JoinedDirectory;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.join.CertificateRenewal;
+import io.mycelium.machine.join.JoinClient;
+import io.mycelium.machine.join.JoinMessages;
+import io.mycelium.machine.join.JoinRules;
+import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.join.JoinTokens;
+import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
-import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.persistence.MemoryRecords;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;

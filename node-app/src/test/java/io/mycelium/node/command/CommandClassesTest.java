@@ -1,4 +1,4 @@
-package io.mycelium.machine.warden;
+package io.mycelium.node.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.warden.ControlLine;
+import io.mycelium.machine.warden.MemberAddress;
+import io.mycelium.machine.warden.OwnProgram;
+import io.mycelium.machine.warden.ProcessMark;
+import io.mycelium.machine.warden.WardenState;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.mycelium.machine.join;
+package io.mycelium.node.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,11 +26,15 @@ import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.join.CertificateRenewal;
+import io.mycelium.machine.join.JoinTokens;
+import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.rotation.AuthorityReplacement.Draft;
 import io.mycelium.machine.rotation.AuthorityReplacement.Terms;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.machine.rotation.SuccessionRecord;
+import io.mycelium.persistence.MemoryRecords;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
-package io.mycelium.machine.join;
+package io.mycelium.persistence;
 
-import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.SharedRecords;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package io.mycelium.machine.join;
+package io.mycelium.node.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,10 +15,17 @@ import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.identity.RevokedNodes;
+import io.mycelium.machine.join.CertificateRenewal;
+import io.mycelium.machine.join.JoinClient;
+import io.mycelium.machine.join.JoinMessages;
+import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.join.MemberAddresses;
+import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.machine.journal.ServedJournal;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.persistence.MemoryRecords;
 import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;

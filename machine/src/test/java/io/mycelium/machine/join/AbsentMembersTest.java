@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.NodeNameFiles;
+import io.mycelium.persistence.MemoryRecords;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;

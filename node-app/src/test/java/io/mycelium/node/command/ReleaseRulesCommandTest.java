@@ -1,7 +1,8 @@
-package io.mycelium.cli;
+package io.mycelium.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.cli.RootCommand;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.node.api.FakeFleet;

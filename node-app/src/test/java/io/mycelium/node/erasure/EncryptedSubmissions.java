@@ -1,6 +1,8 @@
-package io.mycelium.actors.task;
+package io.mycelium.node.erasure;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.task.TaskCipher;
+import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import java.util.Optional;

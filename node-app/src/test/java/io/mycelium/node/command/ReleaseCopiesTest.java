@@ -1,10 +1,11 @@
-package io.mycelium.cli;
+package io.mycelium.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.cli.RootCommand;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.BundleWriter;

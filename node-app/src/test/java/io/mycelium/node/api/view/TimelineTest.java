@@ -1,4 +1,4 @@
-package io.mycelium.audit.replay;
+package io.mycelium.node.api.view;
 
 import static io.mycelium.audit.replay.WrittenLog.NODE;
 import static io.mycelium.audit.replay.WrittenLog.second;
@@ -11,10 +11,11 @@ import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.audit.replay.WrittenLog;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListQuery;
-import io.mycelium.node.api.view.Timeline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

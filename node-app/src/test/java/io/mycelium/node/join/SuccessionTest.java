@@ -1,4 +1,4 @@
-package io.mycelium.machine.join;
+package io.mycelium.node.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +22,7 @@ import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.machine.identity.AuthorityFiles;
 import io.mycelium.machine.identity.Endorsement;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.rotation.AuthorityReplacement;
 import io.mycelium.machine.rotation.AuthorityReplacement.Draft;
 import io.mycelium.machine.rotation.AuthorityReplacement.Terms;
@@ -29,6 +30,7 @@ import io.mycelium.machine.rotation.OwnCertificate;
 import io.mycelium.machine.rotation.Spread;
 import io.mycelium.machine.rotation.SuccessionRecord;
 import io.mycelium.node.problem.Caps;
+import io.mycelium.persistence.MemoryRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.mycelium.audit.proof;
+package io.mycelium.node.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +29,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.audit.proof.TasksOfJobs;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileDecisions;
 import io.mycelium.distribution.file.FileStoreException;
