@@ -90,7 +90,7 @@ final class Rooms {
   }
 
   /** The parts below {@code io.mycelium} that are the packages of a module. */
-  private Set<String> packagesOf(String module) {
+  Set<String> packagesOf(String module) {
     return packages.computeIfAbsent(module, Rooms::readPackages);
   }
 

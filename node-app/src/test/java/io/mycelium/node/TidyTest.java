@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TidyTest {
   private static final Path ROOT = Rooms.ROOT;
   private static final int MAX_FILE_LINES = 500;
+  private static final int MAX_PACKAGE_FILES = 60;
 
   /** A method of a test, as documents name one. */
   private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+(?:Test|EndToEnd))\\.(\\w+)`");
@@ -263,6 +264,34 @@ class TidyTest {
   private static String between(String text, String start, String end) {
     int from = text.indexOf(start) + start.length();
     return text.substring(from, text.indexOf(end, from));
+  }
+
+  @Test
+  void packages_ofMainSources_areSmallEnoughToSurvey() {
+    Map<Path, Integer> sizes = new HashMap<>();
+    allSources().stream()
+        .filter(file -> file.toString().contains("/src/main/java/"))
+        .forEach(file -> sizes.merge(file.resolveSibling(""), 1, Integer::sum));
+
+    assertThat(sizes.entrySet())
+        .filteredOn(size -> size.getValue() > MAX_PACKAGE_FILES)
+        .as("split a package of more than %d files by subject", MAX_PACKAGE_FILES)
+        .isEmpty();
+  }
+
+  @Test
+  void tests_areInThePackagesOfTheirOwnModule() {
+    Rooms rooms = new Rooms();
+    List<Path> misplaced = new ArrayList<>();
+    for (String module : rooms.modules()) {
+      Path tests = ROOT.resolve(module).resolve("src/test/java/io/mycelium");
+      for (Path file : files(tests, ".java")) {
+        if (!rooms.packagesOf(module).contains(tests.relativize(file).getName(0).toString())) {
+          misplaced.add(ROOT.relativize(file));
+        }
+      }
+    }
+    assertThat(misplaced).as("move a test to the module that it tests, or to a package of its own module").isEmpty();
   }
 
   @Test
