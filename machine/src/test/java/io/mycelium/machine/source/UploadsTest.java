@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.cli.bundle.SignedBy;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.BundleWriter;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
@@ -45,7 +45,7 @@ class UploadsTest {
             bundle);
     VerifiedManifest release;
     try (BundleReader reader = BundleReader.open(bundle)) {
-      release = new SignedBy(bundle, key.publicKeys()).verified(bundle, reader);
+      release = ComponentSignatureVerifier.verify(reader.envelope(), key.publicKeys());
     }
     byte[] bytes = Files.readAllBytes(bundle);
     Path stored = temp.resolve("source").resolve(manifest.root().hex() + ".bundle");

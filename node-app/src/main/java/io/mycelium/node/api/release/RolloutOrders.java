@@ -97,9 +97,9 @@ public final class RolloutOrders {
   }
 
   public Optional<Resource> status(ComponentId component) {
-    return ask(component, ReleaseCommand.Describe::new) instanceof ReleaseReply.Description instance
-            && instance.state().rollout() != null
-        ? Optional.of(Resource.of(component.value(), facts(instance.state())))
+    return ask(component, ReleaseCommand.Describe::new) instanceof ReleaseReply.Description release
+            && release.state().rollout() != null
+        ? Optional.of(Resource.of(component.value(), facts(release.state())))
         : Optional.empty();
   }
 

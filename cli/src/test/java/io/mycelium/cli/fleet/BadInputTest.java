@@ -1,8 +1,10 @@
-package io.mycelium.machine.identity;
+package io.mycelium.cli.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.cli.RootCommand;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
