@@ -291,7 +291,9 @@ class TidyTest {
         }
       }
     }
-    assertThat(misplaced).as("move a test to the module that it tests, or to a package of its own module").isEmpty();
+    assertThat(misplaced)
+        .as("move a test to the module that it tests, or to a package of its own module")
+        .isEmpty();
   }
 
   @Test

@@ -24,9 +24,19 @@ public class MemoryJournal implements JournalReader {
   /** Adds the next event to the hash chain of an entity. */
   public final void append(String id, Instant at, Cause cause, Payload event) {
     List<StoredRow> rows = entities.computeIfAbsent(id, _ -> new ArrayList<>());
-    Audited<String> head = rows.isEmpty() ? Audited.empty(id, "") : Audited.at(rows.getLast().envelope(), "");
+    Audited<String> head =
+        rows.isEmpty() ? Audited.empty(id, "") : Audited.at(rows.getLast().envelope(), "");
     Envelope sealed = head.seal(event, new HybridTime(at.toEpochMilli(), feed.size()), 1, cause);
-    rows.add(new StoredRow(feed.size() + 1L, id, sealed.sequenceNr(), AuditSerializer.ID, "", sealed.previous().bytes(), sealed.digest().bytes(), sealed.encoded()));
+    rows.add(
+        new StoredRow(
+            feed.size() + 1L,
+            id,
+            sealed.sequenceNr(),
+            AuditSerializer.ID,
+            "",
+            sealed.previous().bytes(),
+            sealed.digest().bytes(),
+            sealed.encoded()));
     feed.add(rows.getLast());
   }
 
@@ -55,12 +65,18 @@ public class MemoryJournal implements JournalReader {
 
   @Override
   public List<StoredRow> events(String id, long from, long to, int limit) {
-    return counted(entities.getOrDefault(id, List.of()).stream().filter(row -> row.sequenceNr() >= from && row.sequenceNr() <= to), limit);
+    return counted(
+        entities.getOrDefault(id, List.of()).stream()
+            .filter(row -> row.sequenceNr() >= from && row.sequenceNr() <= to),
+        limit);
   }
 
   @Override
   public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
-    return counted(feed.subList(Math.clamp(ordering, 0, feed.size()), feed.size()).stream().filter(row -> row.persistenceId().startsWith(idPrefix)), limit);
+    return counted(
+        feed.subList(Math.clamp(ordering, 0, feed.size()), feed.size()).stream()
+            .filter(row -> row.persistenceId().startsWith(idPrefix)),
+        limit);
   }
 
   @Override
@@ -76,7 +92,10 @@ public class MemoryJournal implements JournalReader {
 
   @Override
   public List<String> persistenceIds(String prefix, String after, int limit) {
-    return entities.tailMap(after, false).keySet().stream().filter(id -> id.startsWith(prefix)).limit(limit).toList();
+    return entities.tailMap(after, false).keySet().stream()
+        .filter(id -> id.startsWith(prefix))
+        .limit(limit)
+        .toList();
   }
 
   @Override

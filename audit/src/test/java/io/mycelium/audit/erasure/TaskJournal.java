@@ -16,10 +16,13 @@ final class TaskJournal extends MemoryJournal {
   /** Small pages of the feed make a reader continue. */
   private static final int MAX_PAGE = 2;
 
-
   void write(TaskId task, TaskEvent... events) {
     for (TaskEvent event : events) {
-      append(TaskActor.KEY.name() + "|" + task, Instant.ofEpochMilli(1), CAUSE, TaskActor.EVENTS.encode(event));
+      append(
+          TaskActor.KEY.name() + "|" + task,
+          Instant.ofEpochMilli(1),
+          CAUSE,
+          TaskActor.EVENTS.encode(event));
     }
   }
 

@@ -51,7 +51,10 @@ public final class ExportFuzz {
 
   /** The signature that the fuzzer looks for. */
   public static void fuzzerTestOneInput(byte[] input) throws IOException {
-    List<byte[]> parts = Stream.of(new String(input, ISO_8859_1).split("\n~\n", -1)).map(part -> part.getBytes(ISO_8859_1)).toList();
+    List<byte[]> parts =
+        Stream.of(new String(input, ISO_8859_1).split("\n~\n", -1))
+            .map(part -> part.getBytes(ISO_8859_1))
+            .toList();
     Path file = Files.createTempFile("fuzz", ".export");
     try {
       if (new String(parts.getFirst(), ISO_8859_1).equals("events")) {

@@ -58,7 +58,6 @@ final class FileJournal extends MemoryJournal {
 
   private final Map<Digest, byte[]> lists = new HashMap<>();
 
-
   static TaskFile file(String name, String content) {
     return TaskFile.of(name, InlineFiles.identify(content.getBytes(UTF_8)));
   }
@@ -157,5 +156,6 @@ final class FileJournal extends MemoryJournal {
   }
 
   private void write(String id, Cause cause, Payload payload) {
-append(id, NOW, cause, payload);}
+    append(id, NOW, cause, payload);
+  }
 }

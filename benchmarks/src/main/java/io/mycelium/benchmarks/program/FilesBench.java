@@ -135,9 +135,13 @@ public final class FilesBench implements Callable<Integer> {
     if (of.fleet() == FilesRun.Fleet.ONE) {
       ofOneNode.put(List.of(of.files(), of.batch()), run);
       FilesRun fewer = ofOneNode.get(List.of(MANY_FILES, of.batch()));
- if (fewer == null || of.files() <= MANY_FILES) { return Optional.empty(); }
- Row.Compared times = new Row.Compared("ms", 1e3 * run.seconds() / of.files(), 1e3 * fewer.seconds() / MANY_FILES);
- return Optional.of(Row.limitedRatio(BENCH, "each file, by a job of 2,000", times, 1));
+      if (fewer == null || of.files() <= MANY_FILES) {
+        return Optional.empty();
+      }
+      Row.Compared times =
+          new Row.Compared(
+              "ms", 1e3 * run.seconds() / of.files(), 1e3 * fewer.seconds() / MANY_FILES);
+      return Optional.of(Row.limitedRatio(BENCH, "each file, by a job of 2,000", times, 1));
     }
     return Optional.ofNullable(ofOneNode.get(List.of(of.files(), of.batch())))
         .map(one -> new Row.Compared("s", run.seconds(), one.seconds()))

@@ -65,9 +65,10 @@ final class ProgramVersionsTest {
         .contains("needs version 0.3.0");
   }
 
-private static VersionGate gateWithNodeAt(String version) {
-Resource node = new Resource("b", Map.of("state", "up", "version", version));
-return new VersionGate(() -> List.of(node), () -> new NodeNames(Map.of("b", "node-2")));}
+  private static VersionGate gateWithNodeAt(String version) {
+    Resource node = new Resource("b", Map.of("state", "up", "version", version));
+    return new VersionGate(() -> List.of(node), () -> new NodeNames(Map.of("b", "node-2")));
+  }
 
   private static byte[] publication(Path temp, PreparedBundle prepared) throws IOException {
     SigningKey key = SigningKey.generate(new SecureRandom());

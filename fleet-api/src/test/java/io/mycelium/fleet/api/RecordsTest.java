@@ -16,7 +16,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Answers are read leniently and requests strictly, so that versions can differ. */
 public final class RecordsTest {
   /** A record with each kind of field. */
-  public record Sample(String displayName, int count, @Field(orElse = "true") boolean enabled, @Nullable Instant time, @Field(added = true) List<NamedFile> files, Map<String, String> labels) implements ApiRecord {}
+  public record Sample(
+      String displayName,
+      int count,
+      @Field(orElse = "true") boolean enabled,
+      @Nullable Instant time,
+      @Field(added = true) List<NamedFile> files,
+      Map<String, String> labels)
+      implements ApiRecord {}
 
   private static final Sample EMPTY = new Sample("", 0, true, null, List.of(), Map.of());
 
@@ -26,11 +33,20 @@ public final class RecordsTest {
 
   @Test
   void record_isWrittenWithDashedNames_andReadBack() {
-    Sample sample = new Sample("007", 2, false, Instant.EPOCH, List.of(new NamedFile("é", 1L << 40, "ab")), Map.of("myKey", "1.10"));
+    Sample sample =
+        new Sample(
+            "007",
+            2,
+            false,
+            Instant.EPOCH,
+            List.of(new NamedFile("é", 1L << 40, "ab")),
+            Map.of("myKey", "1.10"));
 
     JsonNode written = json(Json.write(sample));
 
-    assertThat(written).isEqualTo(json(
+    assertThat(written)
+        .isEqualTo(
+            json(
                 """
                 {"display-name": "007", "count": 2, "enabled": false, "time": "1970-01-01T00:00:00Z",
                  "files": [{"name": "é", "size-bytes": 1099511627776, "digest": "ab"}],
@@ -51,7 +67,10 @@ public final class RecordsTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock =
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
           """
           {'cuont': 1}             | unknown field 'cuont'; possible are display-name, count
           {'files': [{'size': 1}]} | unknown field 'size'
@@ -65,8 +84,10 @@ public final class RecordsTest {
           []                       | is not a JSON object
           """)
   void request_thatIsMalformed_isRefusedWithTheReason(String request, String reason) {
-    assertThatExceptionOfType(ApiException.class).isThrownBy(() -> Records.readStrictly(json(request), Sample.class))
-        .withMessageContaining(reason).matches(refusal -> refusal.error() == ApiError.INVALID);
+    assertThatExceptionOfType(ApiException.class)
+        .isThrownBy(() -> Records.readStrictly(json(request), Sample.class))
+        .withMessageContaining(reason)
+        .matches(refusal -> refusal.error() == ApiError.INVALID);
   }
 
   @Test

@@ -32,13 +32,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ClientContractTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final TaskId ID = new TaskId("t");
-  private static final TaskSubmission TASK = TaskSubmission.of(ID, "books", "count", new byte[] {-1});
+  private static final TaskSubmission TASK =
+      TaskSubmission.of(ID, "books", "count", new byte[] {-1});
 
   @AutoClose private final LoopbackNode node = new LoopbackNode();
   private final FleetClient client = node.client("secret\r\n");
 
   private void answerTask(String id, String state) {
-    node.answer("{'name': '%s', 'facts': {'operation': 'count', 'state': '%s', 'reason': 'why'}}".formatted(id, state));
+    node.answer(
+        "{'name': '%s', 'facts': {'operation': 'count', 'state': '%s', 'reason': 'why'}}"
+            .formatted(id, state));
   }
 
   @Test
@@ -49,7 +52,9 @@ final class ClientContractTest {
 
     assertThat(node.targets()).containsExactly("POST /v1/tasks?wait=0ms");
     assertThat(node.requests.getFirst().authorization()).isEqualTo("Bearer secret");
-    assertThat(Json.literal(node.requests.getFirst().body())).isEqualTo(Json.literal(
+    assertThat(Json.literal(node.requests.getFirst().body()))
+        .isEqualTo(
+            Json.literal(
                 """
                 {"id": "t", "kind": "run-component", "component": "books", "versions": "*",
                  "operation": "count", "input": "/w==", "options": {"retries": "2"}}
@@ -93,7 +98,9 @@ final class ClientContractTest {
     answerTask("t", "running");
     node.refuse(ApiError.UNAUTHENTICATED);
 
-    assertThatThrownBy(() -> client.run(TASK, LIMIT)).isInstanceOf(UndecidedException.class).hasMessageContaining("task t may be running");
+    assertThatThrownBy(() -> client.run(TASK, LIMIT))
+        .isInstanceOf(UndecidedException.class)
+        .hasMessageContaining("task t may be running");
   }
 
   @Test
@@ -107,7 +114,8 @@ final class ClientContractTest {
 
   @Test
   void task_ofALaterVersion_hasItsBinaryResult_andKeepsUnknownFacts() {
-    node.answer("{'name': 't', 'facts': {'state': 'succeeded', 'result-base64': '/w==', 'new': 7}}");
+    node.answer(
+        "{'name': 't', 'facts': {'state': 'succeeded', 'result-base64': '/w==', 'new': 7}}");
 
     Task task = client.task(ID).orElseThrow();
 
@@ -124,7 +132,9 @@ final class ClientContractTest {
 
     assertThat(client.task(ID)).isEmpty();
     assertThatThrownBy(() -> client.task(ID)).isExactlyInstanceOf(RefusedException.class);
-    assertThatThrownBy(() -> client.task(ID)).isInstanceOf(UndecidedException.class).hasMessageContaining("status 404");
+    assertThatThrownBy(() -> client.task(ID))
+        .isInstanceOf(UndecidedException.class)
+        .hasMessageContaining("status 404");
   }
 
   @ParameterizedTest
@@ -132,9 +142,12 @@ final class ClientContractTest {
   void error_keepsItsCode_andIsUndecidedIfTheNodeIsAtFault(ApiError error) {
     node.refuse(error);
 
-    assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.cancel(ID))
-        .isExactlyInstanceOf(error.status() >= 500 ? UndecidedException.class : RefusedException.class)
-        .withMessageContaining("the reason").matches(error::caused);
+    assertThatExceptionOfType(RefusedException.class)
+        .isThrownBy(() -> client.cancel(ID))
+        .isExactlyInstanceOf(
+            error.status() >= 500 ? UndecidedException.class : RefusedException.class)
+        .withMessageContaining("the reason")
+        .matches(error::caused);
     assertThat(node.targets()).containsExactly("POST /v1/tasks/t/cancel");
   }
 
@@ -143,8 +156,10 @@ final class ClientContractTest {
     node.answer("{'tasks': [{'id': 't', 'state': 'submitted'}]}");
     node.refuse(ApiError.FORBIDDEN);
 
-    assertThatThrownBy(() -> client.submitAll(Collections.nCopies(TasksApi.MAX_BATCH_TASKS + 1, TASK)))
-        .isInstanceOf(UndecidedException.class).hasMessageContaining("were submitted, then: the reason");
+    assertThatThrownBy(
+            () -> client.submitAll(Collections.nCopies(TasksApi.MAX_BATCH_TASKS + 1, TASK)))
+        .isInstanceOf(UndecidedException.class)
+        .hasMessageContaining("were submitted, then: the reason");
   }
 
   @Test
@@ -153,7 +168,8 @@ final class ClientContractTest {
     node.answer("{'items': [], 'next': '2'}");
     node.answer("{'items': [{'name': 'b'}]}");
 
-    assertThat(client.list(ResourceKind.TASKS, Map.of("state", "failed")).map(Resource::name)).containsExactly("a", "b");
+    assertThat(client.list(ResourceKind.TASKS, Map.of("state", "failed")).map(Resource::name))
+        .containsExactly("a", "b");
     assertThat(node.targets().getLast()).isEqualTo("GET /v1/tasks?limit=500&state=failed&cursor=2");
   }
 
@@ -162,7 +178,8 @@ final class ClientContractTest {
     node.answer("{'items': [{'facts': {'line': 'one'}}], 'next': 7, 'more': true}");
     node.answer("{'items': [{'facts': {'line': 'two'}}], 'next': 8}");
 
-    assertThat(client.log(ID, LogQuery.ALL).map(TasksApi.LogLineFacts::line)).containsExactly("one", "two");
+    assertThat(client.log(ID, LogQuery.ALL).map(TasksApi.LogLineFacts::line))
+        .containsExactly("one", "two");
     assertThat(node.targets().getLast()).contains("after=7");
   }
 
@@ -171,14 +188,20 @@ final class ClientContractTest {
     node.answer(": a comment\n\ndata: {'name': '1', 'facts': {'line': 'é'}}\n\n");
     List<String> lines = new ArrayList<>();
 
-    assertThatThrownBy(() -> client.followLog(ID, lines::add)).isInstanceOf(UndecidedException.class);
+    assertThatThrownBy(() -> client.followLog(ID, lines::add))
+        .isInstanceOf(UndecidedException.class);
     assertThat(lines).containsExactly("é");
   }
 
   @Test
   void context_thatIsDamaged_isRefusedWithoutItsToken(@TempDir Path folder) throws IOException {
-    Files.writeString(Files.createDirectory(folder.resolve("contexts")).resolve("a.json"), "{\"token\": hunter2}");
+    Files.writeString(
+        Files.createDirectory(folder.resolve("contexts")).resolve("a.json"),
+        "{\"token\": hunter2}");
 
-    assertThatThrownBy(() -> ContextFiles.client(folder, "a")).hasMessageContaining("mycelium login").hasMessageNotContaining("hunter2").hasNoCause();
+    assertThatThrownBy(() -> ContextFiles.client(folder, "a"))
+        .hasMessageContaining("mycelium login")
+        .hasMessageNotContaining("hunter2")
+        .hasNoCause();
   }
 }

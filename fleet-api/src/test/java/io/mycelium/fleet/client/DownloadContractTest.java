@@ -55,7 +55,11 @@ final class DownloadContractTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"abcdeX, do not have the digest", "abc, do not have the digest", "abcdefg, more than"})
+  @CsvSource({
+    "abcdeX, do not have the digest",
+    "abc, do not have the digest",
+    "abcdefg, more than"
+  })
   void download_ofWrongBytes_keepsTheTarget(String sent, String reason) {
     node.answer(sent);
 
@@ -67,13 +71,15 @@ final class DownloadContractTest {
   void downloadNew_keepsATargetWithOtherContent() {
     node.answer("abcdef");
 
-    assertThatThrownBy(() -> files.downloadNew(DIGEST, target, QUIET)).hasCauseInstanceOf(FileAlreadyExistsException.class);
+    assertThatThrownBy(() -> files.downloadNew(DIGEST, target, QUIET))
+        .hasCauseInstanceOf(FileAlreadyExistsException.class);
     assertThat(target).hasContent("old");
   }
 
   @Test
   void download_ofAMalformedDigest_sendsNothing() {
-    assertThatThrownBy(() -> files.download("../a", target, QUIET)).hasMessageContaining("'../a' is not a digest");
+    assertThatThrownBy(() -> files.download("../a", target, QUIET))
+        .hasMessageContaining("'../a' is not a digest");
     assertThat(node.requests).isEmpty();
   }
 }

@@ -54,7 +54,9 @@ final class LoopbackNode implements AutoCloseable {
   }
 
   void refuse(ApiError error) {
-    answer(error.status(), "{'error': {'code': '%s', 'message': 'the reason'}}".formatted(error.code()));
+    answer(
+        error.status(),
+        "{'error': {'code': '%s', 'message': 'the reason'}}".formatted(error.code()));
   }
 
   List<String> targets() {
@@ -62,9 +64,11 @@ final class LoopbackNode implements AutoCloseable {
   }
 
   private void serve(HttpExchange exchange) throws IOException {
-    requests.add(new Request(exchange.getRequestMethod() + " " + exchange.getRequestURI(),
-        String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
-        new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+    requests.add(
+        new Request(
+            exchange.getRequestMethod() + " " + exchange.getRequestURI(),
+            String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
+            new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
     if (answers.isEmpty()) {
       answer(400, "{'error': {'code': 'unexpected', 'message': 'no answer is prepared'}}");
     }

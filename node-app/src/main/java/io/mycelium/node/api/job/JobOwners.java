@@ -96,7 +96,9 @@ public final class JobOwners {
   }
 
   private boolean hasToken(Principal owner) {
-    return token(owner.name()).filter(token -> token.role().compareTo(owner.role()) >= 0).isPresent();
+    return token(owner.name())
+        .filter(token -> token.role().compareTo(owner.role()) >= 0)
+        .isPresent();
   }
 
   /** The rights of the live token with this name. Blocks. */

@@ -25,7 +25,9 @@ final class CapabilityView {
   static Resource marked(Resource node, CapabilityBoard board) {
     return board.of(new NodeId(node.name())).orElse(List.of()).stream()
             .anyMatch(
-                capability -> capability.name().equals(Sandbox.CAPABILITY) && Sandbox.isUnconfined(capability.remedy()))
+                capability ->
+                    capability.name().equals(Sandbox.CAPABILITY)
+                        && Sandbox.isUnconfined(capability.remedy()))
         ? node.with(new NodeFacts.Unconfined(true))
         : node;
   }

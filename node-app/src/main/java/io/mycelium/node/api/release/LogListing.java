@@ -38,7 +38,9 @@ public record LogListing<T>(
         ResourceKind.RELEASES,
         query ->
             ReleaseView.inOrder(registry.log()).stream()
-                .filter(release -> mayPass(release, query) || name.apply(release).equals(query.cursor()))
+                .filter(
+                    release ->
+                        mayPass(release, query) || name.apply(release).equals(query.cursor()))
                 .toList(),
         name,
         () -> {

@@ -152,7 +152,9 @@ public final class RolloutOrders {
         component.value(),
         to.toString(),
         plan.canaries().stream().map(NodeId::value).toList(),
-        tasks(loaded.stream().filter(instance -> plan.canaries().contains(instance.node())).toList(), to),
+        tasks(
+            loaded.stream().filter(instance -> plan.canaries().contains(instance.node())).toList(),
+            to),
         loaded.stream().map(instance -> instance.node().value()).toList(),
         loaded.stream().map(instance -> instance.node() + "/" + instance.component()).toList(),
         tasks(loaded, to),

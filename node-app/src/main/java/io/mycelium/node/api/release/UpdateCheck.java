@@ -68,7 +68,8 @@ public final class UpdateCheck {
     List<ComponentUpdate> updates =
         new ComponentVersionManager(versions, rules, rollouts, SeenEvidence.matrix(evidence))
             .checkForUpdates(
-                installed.stream().filter(each -> rules.containsKey(each.component())).toList(), now);
+                installed.stream().filter(each -> rules.containsKey(each.component())).toList(),
+                now);
     Set<InstanceId> told = new HashSet<>();
     return updates.stream()
         .filter(

@@ -68,7 +68,13 @@ public record PolicyFacts(
           checks.add(with(task, need.component(), "", ""));
         }
         releases.stream()
-            .map(release -> with(task, need.component(), release.publisher().hex(), release.isolation().text()))
+            .map(
+                release ->
+                    with(
+                        task,
+                        need.component(),
+                        release.publisher().hex(),
+                        release.isolation().text()))
             .distinct()
             .forEach(checks::add);
       }
@@ -90,7 +96,8 @@ public record PolicyFacts(
             "node.name", name(node),
             "node.zone", card.map(CardFacts::zone).orElse(""),
             "node.kind",
-                card.map(known -> known.kind().isSclerotium() ? "sclerotium" : "rhizomorph").orElse(""));
+                card.map(known -> known.kind().isSclerotium() ? "sclerotium" : "rhizomorph")
+                    .orElse(""));
     Isolation tier =
         isolation.choose(manifest.component(), manifest.isolation(), raised).isolation();
     return List.of(with(load, manifest.component(), manifest.publisher().hex(), tier.text()));

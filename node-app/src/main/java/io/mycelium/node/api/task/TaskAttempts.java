@@ -103,7 +103,8 @@ public final class TaskAttempts {
         waitsSince = time;
       }
       case TaskEvent.Placed placed -> place(placed, time);
-      case TaskEvent.Running _ -> attempts.computeIfPresent(latest, (_, open) -> open.started(time));
+      case TaskEvent.Running _ ->
+          attempts.computeIfPresent(latest, (_, open) -> open.started(time));
       case TaskEvent.AttemptLost lost -> endAttempt(time, "lost", lost.reason());
       case TaskEvent.AttemptFailed failed -> endAttempt(time, "failed", failed.reason());
       case TaskEvent.LogKept(long number, TaskFile log) -> {

@@ -214,8 +214,7 @@ public final class DeclaredTables {
             .flatMap(some -> described(rows, some).stream())
             .filter(row -> query.all() || row.text("ended").equals("false"));
     Stream<Resource> first = given.cursor().isEmpty() ? byId.stream() : Stream.empty();
-return new ListPage(Stream.concat(first, listed).toList(),
-        page.next());
+    return new ListPage(Stream.concat(first, listed).toList(), page.next());
   }
 
   private Optional<Resource> byId(TaskTable rows, String id) {

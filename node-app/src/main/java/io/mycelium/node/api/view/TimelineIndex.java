@@ -312,11 +312,14 @@ final class TimelineIndex implements Fold {
     out.each(
         nodes.entrySet(),
         node -> node.getValue().write(out.text(node.getKey()), state -> out.state(NODE, state)));
-    out.each(instanceStates.entrySet(), entry -> out.text(entry.getKey()).state(INSTANCE, entry.getValue()));
+    out.each(
+        instanceStates.entrySet(),
+        entry -> out.text(entry.getKey()).state(INSTANCE, entry.getValue()));
     out.each(
         instances.entrySet(),
         entry ->
-            entry.getValue()
+            entry
+                .getValue()
                 .write(
                     out.text(entry.getKey()),
                     held -> out.state(INSTANCE, held.shape()).number(held.leases())));

@@ -12,7 +12,6 @@ public class TimedJournal extends MemoryJournal {
   /** The time of hour 0. */
   public static final Instant START = Instant.parse("2027-03-01T00:00:00Z");
 
-
   public void write(String id, long hour, Payload event) {
     write(id, START.plus(Duration.ofHours(hour)), event);
   }
