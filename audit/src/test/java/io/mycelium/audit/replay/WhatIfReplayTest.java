@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.fleet.api.Json;
+import java.io.File;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,8 @@ final class WhatIfReplayTest {
 
   @Test
   void simulatedSettings_areTheDefaultsOfANode() {
-    Config defaults = ConfigFactory.defaultReference();
+    File ofMachine = new File("../machine/src/main/resources/reference.conf");
+    Config defaults = ConfigFactory.load(ConfigFactory.parseFile(ofMachine));
     MemorySettings memory = MemorySettings.from(defaults);
 
     assertThat(SimulatedNode.IDLE_GRACE).isEqualTo(ComponentSettings.from(defaults).idleGrace());
