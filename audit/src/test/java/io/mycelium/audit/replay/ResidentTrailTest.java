@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.Selector;
+import io.mycelium.actors.task.TaskCauses;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -47,7 +48,7 @@ final class ResidentTrailTest {
             new ResidentEvent.TaskEnded(NODE, FIRST, 1, "boom"),
             new ResidentEvent.TaskStarted(NODE, SECOND, VERSION, 1, "restart"))
         .forEach(event -> log.resident("agent", "resident:agent", event));
-    log.submit(SECOND.value(), "counter");
+    log.submit(SECOND.value(), "counter", TaskCauses.ofOwner("resident:agent"));
   }
 
   private List<String> sentences(AuditQuery query) {

@@ -108,6 +108,10 @@ public final class WrittenLog extends MemoryJournal {
   }
 
   public void submit(String id, String component) {
+    submit(id, component, cause(id));
+  }
+
+  void submit(String id, String component, Cause cause) {
     Work work =
         new Work(
             "count",
@@ -117,7 +121,7 @@ public final class WrittenLog extends MemoryJournal {
             Duration.ofHours(1));
     NetworkTask body =
         new NetworkTask.RunComponent(new ComponentId(component), VersionRange.ANY, work);
-    task(id, new TaskEvent.Submitted(new TaskId(id), body, ROOT, cause(id)));
+    write(Kind.TASK, id, cause, new TaskEvent.Submitted(new TaskId(id), body, ROOT, cause));
     task(id, new TaskEvent.Placed(1, NODE, 1, List.of()));
   }
 
