@@ -2,6 +2,7 @@ package io.mycelium.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.schedule.ScheduleName;
@@ -127,6 +128,13 @@ final class Safety {
       JsonNode lease = event.fields().path("lease");
       expired.add(
           new LeaseHolder(new TaskId(lease.path("task").asText()), lease.path("attempt").asLong()));
+    } else if (event.type().equals("component.lease-voided")) {
+      // The program is never yanked or rolled back.
+      require(
+          !id.endsWith("/" + SimulatedReleases.PROGRAM)
+              || !event.text("reason").contains("to drain"),
+          "NO_WASTED_ATTEMPT",
+          () -> "a new version has interrupted a program: " + event.text("reason"));
     } else if (event.type().startsWith("fleet.witnesses-")) {
       witnessed("the supervisor", world.journal.fleet.of(id).roles().witnesses().current());
     } else if (event.type().startsWith("schedule.")) {
@@ -185,8 +193,8 @@ final class Safety {
 
   private void ofItem(String task) {
     require(
-        !task.startsWith("job.")
-            || world.journal.jobs.open.contains(task.substring(4, task.lastIndexOf('.'))),
+        !(TaskOrigin.claimedBy(new TaskId(task)) instanceof TaskOrigin.OfJob item)
+            || world.journal.jobs.open.contains(item.job()),
         "JOB_COUNTS",
         () -> task + " is placed after the end of its job");
   }

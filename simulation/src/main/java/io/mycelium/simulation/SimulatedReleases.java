@@ -25,6 +25,7 @@ import java.util.Optional;
 /** The published releases, which all nodes know at once. The component "app" needs "lib". */
 final class SimulatedReleases implements Releases, FleetView.ReleaseView {
   static final List<String> COMPONENTS = List.of("app", "lib", "tool");
+  static final String PROGRAM = "tool";
   static final long BYTES = 1_000;
 
   static final SigningKey ROOT = SigningKey.generate(fixedRandom(1));
@@ -92,6 +93,11 @@ final class SimulatedReleases implements Releases, FleetView.ReleaseView {
     return published.stream()
         .filter(each -> each.component().equals(component) && version.equals(each.version()))
         .findFirst();
+  }
+
+  @Override
+  public boolean isProgram(ComponentId component, Version version) {
+    return component.value().equals(PROGRAM);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
@@ -135,7 +136,7 @@ final class SimulatedSlots implements Slots {
       attempts.put(holder, listener);
       if (!loaded.contains(this)) {
         failAll();
-      } else if (holder.task().value().startsWith("service.")) {
+      } else if (TaskOrigin.claimedBy(holder.task()) instanceof TaskOrigin.Replica) {
         listener.health(new Health(PORT, false, "it starts"));
         process.afterMs(1_000, () -> listener.health(new Health(PORT, true, "")));
       } else if (!operation.equals(ENDLESS)) {

@@ -1,5 +1,6 @@
 package io.mycelium.simulation;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -61,7 +62,24 @@ final class SimulationTest {
         .anyMatch(line -> line.matches(".*attempt [2-9] of job.* runs on n3"));
   }
 
-  /** Each once left a bundle on a disk, with the kinds of steps that there were then. */
+  @ParameterizedTest
+  @CsvSource({"tool, 0", "lib, 1"})
+@Tag("slow")
+void newVersion_restartsALongJavaTask_butNoProgram(String component, int restarts) {
+Simulation.Result result = Simulation.run(Scenario.parse(
+                """
+                seed 1 nodes 1
+                at 20000 task %1$s for 700000 x1
+                at 30000 publish %1$s for 1000000 x1
+                at 31000 task %1$s for 1000 x1
+                """
+.formatted(component)));
+
+assertThat(result.violation()).isEmpty();
+assertThat(result.story().lines()).anyMatch(line -> line.contains("replaced by 1.3.0")).filteredOn(line -> line.contains("task.attempt-lost")).hasSize(restarts);
+}
+
+/** Each once left a bundle on a disk, with the kinds of steps that there were then. */
   @ParameterizedTest
   @ValueSource(longs = {2650, 2727})
   @Tag("slow")

@@ -3,6 +3,8 @@ package io.mycelium.actors.instance;
 import com.typesafe.config.Config;
 import io.mycelium.distribution.Backoff;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timeouts and intervals of an instance.
@@ -10,7 +12,7 @@ import java.time.Duration;
  * @param leaseTtl how long a lease lasts without a renewal
  * @param idleGrace how long a slot without leases stays in memory
  * @param sweepInterval how often both limits are checked
- * @param drainDeadline how long a draining slot keeps serving its leases
+ * @param drainDeadline how long a draining slot keeps serving its leases; null for {@code auto}
  * @param unloadDeadline how long the node agent may take to stop and unload a slot
  * @param retryMin the retry delay after the first failure
  * @param retryMax the retry delay after many failures
@@ -20,7 +22,7 @@ public record ComponentSettings(
     Duration leaseTtl,
     Duration idleGrace,
     Duration sweepInterval,
-    Duration drainDeadline,
+    @Nullable Duration drainDeadline,
     Duration unloadDeadline,
     Duration retryMin,
     Duration retryMax,
@@ -32,7 +34,8 @@ public record ComponentSettings(
     require("lease-ttl", leaseTtl, sweepInterval);
     require("idle-grace", idleGrace, Duration.ZERO);
     require("sweep-interval", sweepInterval, Duration.ofMillis(1));
-    require("drain-deadline", drainDeadline, sweepInterval);
+    require(
+        "drain-deadline", Objects.requireNonNullElse(drainDeadline, sweepInterval), sweepInterval);
     require("unload-deadline", unloadDeadline, Duration.ofMillis(1));
     require("retry-min", retryMin, Duration.ofMillis(1));
     require("retry-max", retryMax, retryMin);
@@ -45,7 +48,9 @@ public record ComponentSettings(
         config.getDuration(PATH + ".lease-ttl"),
         config.getDuration(PATH + ".idle-grace"),
         config.getDuration(PATH + ".sweep-interval"),
-        config.getDuration(PATH + ".drain-deadline"),
+        config.getString(PATH + ".drain-deadline").equals("auto")
+            ? null
+            : config.getDuration(PATH + ".drain-deadline"),
         config.getDuration(PATH + ".unload-deadline"),
         config.getDuration(PATH + ".retry-min"),
         config.getDuration(PATH + ".retry-max"),

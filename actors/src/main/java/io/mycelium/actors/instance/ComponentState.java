@@ -171,4 +171,10 @@ public record ComponentState(
   boolean hasRoom() {
     return bundles.stream().filter(bundle -> !bundle.phase().isAbsent()).count() < MAX_BUNDLES;
   }
+
+  /** Whether no further slot can be loaded until the tasks of one have ended. */
+  boolean hasAllSlotsLeased() {
+    return liveSlots().stream().filter(slot -> refCount(slot.generation()) > 0).count()
+        >= MAX_LIVE_SLOTS;
+  }
 }

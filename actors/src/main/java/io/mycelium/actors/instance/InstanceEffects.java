@@ -368,8 +368,7 @@ final class InstanceEffects {
    */
   void replace(PendingEvents draft, Consumer<Releases.Release> load) {
     replacing.drainReplaced(draft, load, this::ask);
-    replacing.endOverdue(
-        draft, ports.nanos().getAsLong(), settings.get().drainDeadline().toNanos());
+    replacing.endOverdue(draft, ports.nanos().getAsLong(), settings.get().drainDeadline());
   }
 
   /** Records the slots that have run for longer than the longest retry delay. */

@@ -261,10 +261,29 @@ final class LeaseDecisions {
   private LeaseVerdict cold(
       PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
     Release release = take.release();
-    Optional<Bundle> bundle = draft.state().bundle(release.version());
-    return bundle
-        .flatMap(known -> barred(draft.state(), known, nowEpochMs))
-        .or(() -> full(draft.state()))
+    Optional<LeaseVerdict> barred =
+        draft
+            .state()
+            .bundle(release.version())
+            .flatMap(known -> barred(draft.state(), known, nowEpochMs));
+    Optional<LeaseVerdict> full = full(draft.state());
+    // Programs may hold all slots for hours, and new tasks must not run an old version meanwhile.
+    if (barred.isEmpty()
+        && full.isPresent()
+        && releases.isProgram(id.component(), release.version())) {
+      draft
+          .state()
+          .liveSlots()
+          .forEach(
+              slot ->
+                  LoadDecisions.unloadIdle(
+                      draft, slot.generation(), "another version needs its slot"));
+      return draft.state().hasAllSlotsLeased()
+          ? LeaseVerdict.Refuse.atVersionLimit(id)
+          : full.get();
+    }
+    return barred
+        .or(() -> full)
         .map(refusal -> older(draft, request, take, nowEpochMs).orElse(refusal))
         .orElseGet(() -> load(draft, request, release));
   }

@@ -44,11 +44,19 @@ public sealed interface LeaseReply extends WireMessage {
    *
    * @param reason human-readable; names the value and the limit
    * @param retryable whether the same request may succeed later
+   * @param versionLimit whether running tasks hold all slots; not a kind, as older nodes would drop
+   *     the reply
    */
-  record Refused(Asked asked, String reason, boolean retryable, Kind kind) implements LeaseReply {
+  record Refused(Asked asked, String reason, boolean retryable, Kind kind, boolean versionLimit)
+      implements LeaseReply {
     /** A node of an earlier build sends no kind. */
     public Refused {
       kind = Objects.requireNonNullElse(kind, Kind.OTHER);
+    }
+
+    /** A refusal for another reason than the limit of versions. */
+    public Refused(Asked asked, String reason, boolean retryable, Kind kind) {
+      this(asked, reason, retryable, kind, false);
     }
 
     /** A refusal of no special kind. */

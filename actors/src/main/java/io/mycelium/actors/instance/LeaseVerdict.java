@@ -12,7 +12,12 @@ sealed interface LeaseVerdict {
   record AskFirst(Deferring.Verdict.Ask question) implements LeaseVerdict {}
 
   /** The request is refused. */
-  record Refuse(String reason, boolean retryable, LeaseReply.Kind kind) implements LeaseVerdict {
+  record Refuse(String reason, boolean retryable, LeaseReply.Kind kind, boolean versionLimit)
+      implements LeaseVerdict {
+    Refuse(String reason, boolean retryable, LeaseReply.Kind kind) {
+      this(reason, retryable, kind, false);
+    }
+
     Refuse(String reason, boolean retryable) {
       this(reason, retryable, LeaseReply.Kind.OTHER);
     }
@@ -28,8 +33,16 @@ sealed interface LeaseVerdict {
       return new Refuse(reason, false, LeaseReply.Kind.NODE_ENDED);
     }
 
+    /** A refusal because running tasks hold all slots of a program. */
+    static Refuse atVersionLimit(InstanceId id) {
+      String reason =
+          "node %s runs its limit of %d versions of %s; wait until the tasks of one version have ended, or cancel them"
+              .formatted(id.node().shortForm(), ComponentState.MAX_LIVE_SLOTS, id.component());
+      return new Refuse(reason, true, LeaseReply.Kind.OTHER, true);
+    }
+
     LeaseReply.Refused to(LeaseReply.Asked asked) {
-      return new LeaseReply.Refused(asked, reason, retryable, kind);
+      return new LeaseReply.Refused(asked, reason, retryable, kind, versionLimit);
     }
   }
 }

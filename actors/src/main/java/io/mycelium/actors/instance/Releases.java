@@ -24,6 +24,11 @@ public interface Releases {
     return false;
   }
 
+  /** Whether a release is a program, and no Java or WebAssembly component. */
+  default boolean isProgram(ComponentId component, Version version) {
+    return false;
+  }
+
   /**
    * Chooses the release for a new lease; without update rules, the newest in the range.
    *

@@ -4,15 +4,18 @@ import io.mycelium.actors.instance.ComponentEvent.LeaseVoided;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Drains the slots of versions that others have replaced. It keeps the range that each holder has
@@ -20,11 +23,13 @@ import java.util.stream.Collectors;
  * not replaced until all of its holders have done so.
  */
 final class Replacing {
+  private static final Duration AUTO_DEADLINE = Duration.ofMinutes(10);
+
   private final ComponentId component;
   private final Releases releases;
   private final Deferring deferring;
   private final Map<Lease, VersionRange> asked = new HashMap<>();
-  private final Timestamps<Long> draining = new Timestamps<>();
+  private final Timestamps<Lease> draining = new Timestamps<>();
 
   Replacing(ComponentId component, Releases releases, Deferring deferring) {
     this.component = component;
@@ -62,7 +67,10 @@ final class Replacing {
                 .filter(release -> !working.contains(release.version()))
                 .toList();
         missing.forEach(load);
-        if (missing.isEmpty() && !takes.isEmpty()) {
+        // At the limit, a rollback can load its version only after this slot has ended.
+        boolean needsItsSlot =
+            draft.state().hasAllSlotsLeased() && releases.isProgram(component, slot.version());
+        if ((missing.isEmpty() || needsItsSlot) && !takes.isEmpty()) {
           replace(draft, slot, takes.getLast(), ask);
         }
       }
@@ -141,28 +149,53 @@ final class Replacing {
     };
   }
 
-  /** Ends the leases of slots that have drained for too long. */
-  void endOverdue(PendingEvents draft, long nowNanos, long deadlineNanos) {
-    List<Slot> slots =
-        draft.state().slots().stream().filter(slot -> slot.phase() == Slot.Phase.DRAINING).toList();
-    draining.retain(slots.stream().map(Slot::generation).toList(), nowNanos);
-    for (Slot slot : slots) {
-      long drainedNanos = draining.nanos(slot.generation(), nowNanos);
-      if (drainedNanos >= deadlineNanos) {
+  /**
+   * Ends the leases that have drained for too long.
+   *
+   * @param setting the operator's deadline for all leases; null for none
+   */
+  void endOverdue(PendingEvents draft, long nowNanos, @Nullable Duration setting) {
+    ComponentState state = draft.state();
+    Duration deadline = Objects.requireNonNullElse(setting, AUTO_DEADLINE);
+    List<Lease> limited =
+        state.slots().stream()
+            .filter(slot -> slot.phase() == Slot.Phase.DRAINING)
+            .flatMap(slot -> state.leasesOf(slot.generation()).stream())
+            .filter(lease -> setting != null || !mayFinish(state, lease))
+            .toList();
+    draining.retain(new HashSet<>(limited), nowNanos);
+    for (Lease lease : limited) {
+      Duration drained = Duration.ofNanos(draining.nanos(lease, nowNanos));
+      if (drained.compareTo(deadline) >= 0) {
         String reason =
             "%s %s had %d ms to drain and is unloaded after %d ms: %s"
                 .formatted(
                     component,
-                    slot.version(),
-                    deadlineNanos / 1_000_000,
-                    drainedNanos / 1_000_000,
-                    slot.detail());
-        draft
-            .state()
-            .leasesOf(slot.generation())
-            .forEach(lease -> draft.add(new LeaseVoided(lease, reason)));
+                    lease.version(),
+                    deadline.toMillis(),
+                    drained.toMillis(),
+                    state.slot(lease.generation()).orElseThrow().detail());
+        draft.add(new LeaseVoided(lease, reason));
       }
     }
     LoadDecisions.unloadDrained(draft);
+  }
+
+  /**
+   * A program's task finishes on its version, unless that is yanked or rolled back. Replicas and
+   * residents ask for exactly one version, so only a yank drains their slots.
+   */
+  private boolean mayFinish(ComponentState state, Lease lease) {
+    if (!releases.isProgram(component, lease.version())
+        || state.bundle(lease.version()).filter(Bundle::yanked).isPresent()) {
+      return false;
+    }
+    VersionRange range = asked.get(lease);
+    boolean isRolledBack =
+        range != null
+            && releases.choose(component, range, LeaseDecisions.held(state))
+                instanceof Releases.Choice.Take take
+            && take.release().version().compareTo(lease.version()) < 0;
+    return !isRolledBack;
   }
 }

@@ -296,6 +296,14 @@ public final class ComponentRegistry implements Releases {
   }
 
   @Override
+  public boolean isProgram(ComponentId component, Version version) {
+    return log()
+        .bundle(component, version)
+        .filter(release -> release.traits().program())
+        .isPresent();
+  }
+
+  @Override
   public boolean servesData(ComponentId component) {
     ReleaseLog log = log();
     return log.components().stream()

@@ -56,6 +56,11 @@ public final class PolicedReleases implements Releases {
   }
 
   @Override
+  public boolean isProgram(ComponentId component, Version version) {
+    return registry.isProgram(component, version);
+  }
+
+  @Override
   public boolean servesData(ComponentId component) {
     return registry.servesData(component);
   }

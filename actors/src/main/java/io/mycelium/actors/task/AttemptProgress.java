@@ -41,6 +41,7 @@ final class AttemptProgress {
   private boolean queued;
   private long awaitedBytes;
   private boolean refused;
+  private boolean atVersionLimit;
   private String detail = "";
   private String status = "";
   private double fraction;
@@ -184,8 +185,31 @@ final class AttemptProgress {
     refused = true;
   }
 
-  boolean wasRefused() {
-    return refused;
+  /** Notes whether the node is at its limit of versions; the time to prepare starts after that. */
+  void versionLimit(LeaseReply reply, long nowNanos) {
+    boolean reached = reply instanceof LeaseReply.Refused refusal && refusal.versionLimit();
+    if (atVersionLimit && !reached) {
+      sinceNanos = nowNanos;
+    }
+    atVersionLimit = reached;
+  }
+
+  boolean isAtVersionLimit() {
+    return atVersionLimit;
+  }
+
+  /** The events that end or move an attempt which does not get its leases; else none. */
+  List<TaskEvent> unprepared(
+      TaskState.Placed placed, Duration limit, FleetView view, long nowNanos) {
+    boolean overdue = longerThan(limit, nowNanos);
+    if (atVersionLimit) {
+      return RoomMoves.atVersionLimit(placed, overdue, view);
+    }
+    if (overdue) {
+      return TaskDecisions.lost(
+          placed, attempt, "not prepared within %s; %s".formatted(limit, detail()));
+    }
+    return refused ? RoomMoves.afterRefusal(placed, view) : List.of();
   }
 
   @Nullable Health health() {

@@ -42,6 +42,9 @@ record LeaseReplies(
       }
       return Decision.none();
     }
+    if (current instanceof TaskState.Placed) {
+      memory.versionLimit(reply, ports.nanos().getAsLong());
+    }
     return switch (reply) {
       case LeaseReply.Granted granted -> granted(current, ports.runners().apply(granted));
       case LeaseReply.Preparing(var asked, String phase, double fraction) -> {

@@ -67,6 +67,21 @@ final class RoomMoves {
         .orElse(List.of());
   }
 
+  /**
+   * Moves an attempt from a node that runs its limit of versions; without another node it waits.
+   *
+   * @param overdue whether it has waited long enough to try an earlier node again
+   */
+  static List<TaskEvent> atVersionLimit(TaskState.Placed placed, boolean overdue, FleetView view) {
+    TaskState.Order order = placed.order();
+    FleetView rest = view.only(others(placed, view).toList());
+    return Placement.of(order.task(), order.body(), rest, placed.losses().on())
+                instanceof Placement.Here next
+            && (overdue || !placed.losses().on().contains(next.node()))
+        ? moved(placed, "its node runs its limit of versions", next)
+        : List.of();
+  }
+
   /** A node that could start at once an attempt which waits on its own for this amount. */
   static Optional<Placement.Here> target(
       TaskState.Running running, Amount wanted, Map<NodeId, Amount> promised, FleetView view) {

@@ -321,14 +321,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     Duration limit = ports.settings().prepareLimit();
     long now = ports.nanos().getAsLong();
     if (state instanceof TaskState.Placed placed) {
-      if (memory.longerThan(limit, now)) {
-        String reason = "not prepared within %s; %s".formatted(limit, memory.detail());
-        return carry(state, TaskDecisions.lost(state, placed.attempt(), reason));
-      }
-      List<TaskEvent> moved =
-          memory.wasRefused() ? RoomMoves.afterRefusal(placed, queue.view()) : List.of();
-      if (!moved.isEmpty()) {
-        return carry(state, moved);
+      List<TaskEvent> ended = memory.unprepared(placed, limit, queue.view(), now);
+      if (!ended.isEmpty()) {
+        return carry(state, ended);
       }
       leases.acquire(placed, memory, origin);
       leases.renew(placed, memory.leases(placed.needs()));

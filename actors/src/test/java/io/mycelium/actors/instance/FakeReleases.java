@@ -21,6 +21,7 @@ final class FakeReleases implements Releases {
   final List<String> seen = new CopyOnWriteArrayList<>();
 
   boolean servesData;
+  boolean arePrograms;
   volatile boolean lacksRules;
 
   private long index;
@@ -94,6 +95,11 @@ final class FakeReleases implements Releases {
   @Override
   public long lastIndex() {
     return index;
+  }
+
+  @Override
+  public boolean isProgram(ComponentId component, Version version) {
+    return arePrograms;
   }
 
   @Override

@@ -25,6 +25,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,7 @@ class ReplacingTest {
   private static final Duration LONG = Duration.ofDays(9);
   private static final Duration DRAIN = Duration.ofMinutes(10);
 
+  private @Nullable Duration deadline = DRAIN.plusDays(1);
   private final AtomicLong nanos = new AtomicLong();
   private final List<String> lost = new CopyOnWriteArrayList<>();
   private final List<String> outdated = new CopyOnWriteArrayList<>();
@@ -68,7 +70,7 @@ class ReplacingTest {
                           LONG,
                           LONG,
                           Duration.ofDays(1),
-                          DRAIN.plusDays(1),
+                          deadline,
                           LONG,
                           Duration.ofSeconds(1),
                           Duration.ofMinutes(5),
@@ -152,6 +154,17 @@ class ReplacingTest {
     return ((LeaseReply.Granted) reply).lease();
   }
 
+  private void sweepAfter(Duration time) {
+    x.sweep();
+    nanos.addAndGet(time.toNanos());
+    x.sweep();
+  }
+
+  private void isProgramWithDefaults() {
+    x.releases.arePrograms = true;
+    deadline = null;
+  }
+
   @AfterAll
   static void stop() {
     ACTORS.shutdownTestKit();
@@ -210,6 +223,84 @@ class ReplacingTest {
         .extracting(AgentCommand.Unload::generation)
         .containsExactly(1L);
     assertThat(x.state().leasesOf(2)).hasSize(1);
+  }
+
+  @Test
+  void programsTask_outlastsANewVersion_andGetsTenMinutesAfterAYank() {
+    isProgramWithDefaults();
+    twoIsLoaded();
+    sweepAfter(Duration.ofHours(5));
+    x.releases.yank(ONE);
+    x.sweep();
+    sweepAfter(DRAIN.minusNanos(1));
+    assertThat(lost).isEmpty();
+
+    sweepAfter(Duration.ofNanos(1));
+    assertThat(lost).singleElement().asString().startsWith("old:");
+  }
+
+  @Test
+  void programsTask_afterARollback_endsOnlyOnTheNewerVersion() {
+    isProgramWithDefaults();
+    twoIsLoaded();
+    x.sweep();
+    x.releases.pin(ONE);
+    x.sweep();
+    x.loaded(3);
+    sweepAfter(DRAIN);
+
+    assertThat(lost).singleElement().asString().startsWith("new:");
+  }
+
+  @Test
+  void programsTask_underAnExplicitDeadline_isInterrupted() {
+    x.releases.arePrograms = true;
+    twoIsLoaded();
+    sweepAfter(DRAIN.plusDays(1));
+
+    assertThat(lost).hasSize(1);
+  }
+
+  @Test
+  void javaTask_byDefault_getsTenMinutes() {
+    deadline = null;
+    twoIsLoaded();
+    sweepAfter(DRAIN);
+
+    assertThat(lost).hasSize(1);
+  }
+
+  private void eightVersionsRun() {
+    isProgramWithDefaults();
+    for (int major = 2; major <= ComponentState.MAX_LIVE_SLOTS; major++) {
+      x.releases.publish(x.id.component(), new Version(major, 0, 0, ""));
+      x.acquire("t" + major, "*");
+      x.loaded(major);
+      assertThat(granted().generation()).isEqualTo(major);
+    }
+    x.sweep();
+  }
+
+  @Test
+  void ninthVersionOfAProgram_isRefusedInsteadOfRunningAnOlder_untilASlotIsIdle() {
+    eightVersionsRun();
+    x.releases.publish(x.id.component(), Version.parse("9.0.0"));
+    x.acquire("new", "*");
+    assertThat(replies.expectMessageClass(LeaseReply.Refused.class).versionLimit()).isTrue();
+
+    x.tell(new ComponentCommand.Release(x.state().leasesOf(8).getFirst(), CAUSE));
+    x.acquire("new", "*");
+    assertThat(replies.expectMessageClass(LeaseReply.Refused.class).versionLimit()).isFalse();
+    assertThat(x.phase(8)).isEqualTo(Slot.Phase.UNLOADING);
+  }
+
+  @Test
+  void rollback_atTheLimitOfVersions_stillEndsTheNewerTask() {
+    eightVersionsRun();
+    x.releases.pin(Version.parse("7.0.0"));
+    sweepAfter(DRAIN);
+
+    assertThat(lost).singleElement().asString().startsWith("t8:");
   }
 
   @Test

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.capability.NodeDisk;
 import io.mycelium.actors.capability.NodeOffer;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.placement.FleetView;
@@ -18,6 +20,7 @@ import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +71,30 @@ class RoomMovesTest {
         .map(placement -> ((Placement.Here) placement).node())
         .distinct()
         .toList();
+  }
+
+  @Test
+  void attempt_atTheLimitOfVersions_movesOrWaits_andLosesNoAttempt() {
+    TaskState.Placed first = onNodeOne(Tasks.with("priority=0"));
+    Duration limit = Duration.ofMinutes(10);
+    long late = Duration.ofDays(1).toNanos();
+    var asked = new LeaseReply.Asked(Tasks.SEARCH, new LeaseHolder(TASK, 1));
+    AttemptProgress memory = new AttemptProgress(1, 0);
+    memory.versionLimit(
+        new LeaseReply.Refused(asked, "full", true, LeaseReply.Kind.OTHER, true), 0);
+    assertThat(memory.unprepared(first, limit, withRoom(1), late)).as("the only node").isEmpty();
+
+    FleetView two = withRoom(1, 1);
+    var second = (TaskState.Placed) fold(first, memory.unprepared(first, limit, two, 0));
+    assertThat(second.node()).isEqualTo(node(2));
+    assertThat(memory.unprepared(second, limit, two, 0)).as("both are full").isEmpty();
+    var third = (TaskState.Placed) fold(second, memory.unprepared(second, limit, two, late));
+    assertThat(third.node()).isEqualTo(node(1));
+    assertThat(third.losses().counted()).isZero();
+
+    memory.versionLimit(new LeaseReply.Preparing(asked, "loading", 0), late);
+    assertThat(memory.unprepared(first, limit, two, late)).as("the load has just begun").isEmpty();
+    assertThat(memory.unprepared(first, limit, two, 2 * late)).isNotEmpty();
   }
 
   @Test
