@@ -200,6 +200,17 @@ class TidyTest {
         .containsExactly("Feature.java", "FleetDirectory.java");
   }
 
+  @Test
+  void idsOfTasks_areParsedInOnePlace() {
+    Pattern prefix =
+        Pattern.compile("(startsWith|matches|compile)\\(\\s*\"(job|step|service|resident)\\\\*\\.");
+    assertThat(shippedSourcesWith(prefix))
+        .as("use TaskOrigin")
+        .singleElement()
+        .asString()
+        .endsWith("/OriginParser.java");
+  }
+
   private static List<String> shippedSourcesWith(Pattern pattern) {
     return allSources().stream()
         .filter(

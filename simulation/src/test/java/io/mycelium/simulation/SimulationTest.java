@@ -1,6 +1,5 @@
 package io.mycelium.simulation;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,22 +64,27 @@ final class SimulationTest {
 
   @ParameterizedTest
   @CsvSource({"tool, 0", "lib, 1"})
-@Tag("slow")
-void newVersion_restartsALongJavaTask_butNoProgram(String component, int restarts) {
-Simulation.Result result = Simulation.run(Scenario.parse(
+  @Tag("slow")
+  void newVersion_restartsALongJavaTask_butNoProgram(String component, int restarts) {
+    Simulation.Result result =
+        Simulation.run(
+            Scenario.parse(
                 """
                 seed 1 nodes 1
                 at 20000 task %1$s for 700000 x1
                 at 30000 publish %1$s for 1000000 x1
                 at 31000 task %1$s for 1000 x1
                 """
-.formatted(component)));
+                    .formatted(component)));
 
-assertThat(result.violation()).isEmpty();
-assertThat(result.story().lines()).anyMatch(line -> line.contains("replaced by 1.3.0")).filteredOn(line -> line.contains("task.attempt-lost")).hasSize(restarts);
-}
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.story().lines())
+        .anyMatch(line -> line.contains("replaced by 1.3.0"))
+        .filteredOn(line -> line.contains("task.attempt-lost"))
+        .hasSize(restarts);
+  }
 
-/** Each once left a bundle on a disk, with the kinds of steps that there were then. */
+  /** Each once left a bundle on a disk, with the kinds of steps that there were then. */
   @ParameterizedTest
   @ValueSource(longs = {2650, 2727})
   @Tag("slow")

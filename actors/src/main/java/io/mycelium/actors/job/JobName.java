@@ -18,22 +18,6 @@ public record JobName(String value) {
     }
   }
 
-  /** The job that a task's id names, if it has the form of a job's task. */
-  public static Optional<JobName> ofTask(TaskId task) {
-    return TaskOrigin.claimedBy(task.value(), TaskOrigin.OfJob.class)
-        .map(id -> new JobName(id.job()));
-  }
-
-  /** The item of a task for which {@link #ofTask} names a job; of a batch, the first item. */
-  public static int itemOf(TaskId task) {
-    return TaskOrigin.claimedBy(task.value(), TaskOrigin.OfJob.class).orElseThrow().first();
-  }
-
-  /** Whether such a task is a batch. */
-  public static boolean isBatch(TaskId task) {
-    return TaskOrigin.claimedBy(task) instanceof TaskOrigin.Batch;
-  }
-
   /** Whether a job with this plan reserves an id: that of a batch only if it has batches. */
   public static boolean isReserved(TaskOrigin.OfJob id, JobPlan plan) {
     return plan.batch() > 1 || id instanceof TaskOrigin.Item;

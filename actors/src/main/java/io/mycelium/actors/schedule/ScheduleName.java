@@ -3,7 +3,6 @@ package io.mycelium.actors.schedule;
 import io.mycelium.actors.event.TaskOrigin;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Optional;
 
 /** The name of a schedule, and the ids of its runs. A run's id names its task or its job. */
 public record ScheduleName(String value) {
@@ -17,11 +16,6 @@ public record ScheduleName(String value) {
           "schedule name '%s' is not 1 to 63 letters, digits and hyphens, like nightly-report"
               .formatted(value));
     }
-  }
-
-  /** The schedule that the id of a task or job names, if it has the form of a run. */
-  public static Optional<ScheduleName> ofRun(String run) {
-    return TaskOrigin.ScheduledRun.ofJob(run).map(id -> new ScheduleName(id.schedule()));
   }
 
   /** The id of the run that is due at a time. */

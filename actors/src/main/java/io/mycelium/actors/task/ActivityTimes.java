@@ -86,7 +86,13 @@ final class ActivityTimes {
     }
     if (preparingSince != null
         && (state instanceof TaskState.Placed || !hasLasted(MAX_PAUSE, now))) {
-      return activity(state, Kind.PREPARING, preparingSince, own);
+      return activity(
+          state,
+          memory.isAtVersionLimit() && state instanceof TaskState.Placed
+              ? Kind.VERSION_LIMIT
+              : Kind.PREPARING,
+          preparingSince,
+          own);
     }
     if (state instanceof TaskState.Waiting waiting) {
       return ofWaiting(waiting, view, now);
@@ -161,6 +167,10 @@ final class ActivityTimes {
   private static TaskActivity activity(
       TaskState.Open state, Kind kind, Instant since, List<NodeId> nodes) {
     return new TaskActivity(
-        kind, state.order().body().loads().getFirst().component(), since, nodes);
+        state.order().origin(),
+        kind,
+        state.order().body().loads().getFirst().component(),
+        since,
+        nodes);
   }
 }

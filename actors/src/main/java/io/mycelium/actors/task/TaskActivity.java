@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.TaskMemory;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -14,14 +15,20 @@ import java.util.List;
  * @param memory its share of the memory for components, or its lack of it
  */
 public record TaskActivity(
-    Kind kind, ComponentId component, Instant since, List<NodeId> nodes, TaskMemory memory) {
+    TaskOrigin origin,
+    Kind kind,
+    ComponentId component,
+    Instant since,
+    List<NodeId> nodes,
+    TaskMemory memory) {
   /** An activity that neither holds nor lacks memory for components. */
-  public TaskActivity(Kind kind, ComponentId component, Instant since, List<NodeId> nodes) {
-    this(kind, component, since, nodes, TaskMemory.NONE);
+  public TaskActivity(
+      TaskOrigin origin, Kind kind, ComponentId component, Instant since, List<NodeId> nodes) {
+    this(origin, kind, component, since, nodes, TaskMemory.NONE);
   }
 
   TaskActivity with(TaskMemory other) {
-    return new TaskActivity(kind, component, since, nodes, other);
+    return new TaskActivity(origin, kind, component, since, nodes, other);
   }
 
   /** The state of a task's progress. */
@@ -38,6 +45,8 @@ public record TaskActivity(
     NO_ROOM,
     /** No node could take it, even without other tasks. */
     NO_NODE,
+    /** Running tasks hold as many versions of its program as a node can load. */
+    VERSION_LIMIT,
     /** Its components are being fetched or loaded. */
     PREPARING,
     /** Several attempts have failed or were lost, and no later one has run for long. */

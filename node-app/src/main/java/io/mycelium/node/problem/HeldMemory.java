@@ -1,5 +1,6 @@
 package io.mycelium.node.problem;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskActivity;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiRecord;
@@ -28,10 +29,10 @@ public record HeldMemory(String node, String component, long bytes, boolean endl
     Set<HeldMemory> held = new HashSet<>();
     Map<String, Long> own = new HashMap<>();
     open.forEach(
-        (task, activity) -> {
+        (_, activity) -> {
           if (!activity.nodes().isEmpty()) {
             String node = activity.nodes().getFirst().shortForm();
-            boolean endless = TaskProblems.isEndless(task);
+            boolean endless = activity.origin() instanceof TaskOrigin.Endless;
             activity
                 .memory()
                 .slotBytes()

@@ -1,13 +1,8 @@
 package io.mycelium.node.problem;
 
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.task.body.StepId;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ProblemCode;
-import java.util.Optional;
 
 /**
  * The work under whose name a task is listed.
@@ -15,24 +10,29 @@ import java.util.Optional;
  * @param stop the command that gives the work up
  */
 record TaskOwner(ProblemCode code, String subject, String stop) {
-  static TaskOwner of(TaskId task, ComponentId component) {
-    Optional<String> job = JobName.ofTask(task).map(JobName::value);
-    String cancel = job.map("job cancel "::concat).orElse("task cancel " + task);
-    // Several runs and jobs may share a step, so its id names none of them.
-    String own = StepId.isOne(task) ? "steps/" + component : "task/" + task;
-    return ScheduleName.ofRun(job.orElse(task.value()))
-        .map(name -> new TaskOwner(ProblemCode.SCHEDULE_FAILING, "schedule/" + name, cancel))
-        .or(() -> job.map(name -> new TaskOwner(ProblemCode.JOB_FAILED, "job/" + name, cancel)))
-        .or(
-            () ->
-                ResidentName.ofTask(task)
-                    .map(
-                        name ->
-                            new TaskOwner(
-                                ProblemCode.RESIDENT_FAILING,
-                                "resident/" + name,
-                                "resident remove " + name)))
-        .orElse(new TaskOwner(ProblemCode.TASK_STUCK, own, cancel));
+  static TaskOwner of(TaskOrigin origin, ComponentId component) {
+    String cancel =
+        origin instanceof TaskOrigin.OfJob item
+            ? "job cancel " + item.job()
+            : "task cancel " + origin.task();
+    return switch (origin) {
+      case TaskOrigin.ScheduledRun run -> ofRun(run, cancel);
+      case TaskOrigin.OfJob item ->
+          TaskOrigin.ScheduledRun.ofJob(item.job())
+              .map(run -> ofRun(run, cancel))
+              .orElse(new TaskOwner(ProblemCode.JOB_FAILED, "job/" + item.job(), cancel));
+      case TaskOrigin.Resident(String name, _) ->
+          new TaskOwner(
+              ProblemCode.RESIDENT_FAILING, "resident/" + name, "resident remove " + name);
+      // Several runs and jobs may share a step, so its id names none of them.
+      case TaskOrigin.Step _ -> new TaskOwner(ProblemCode.TASK_STUCK, "steps/" + component, cancel);
+      case TaskOrigin.Direct _, TaskOrigin.Replica _ ->
+          new TaskOwner(ProblemCode.TASK_STUCK, "task/" + origin.task(), cancel);
+    };
+  }
+
+  private static TaskOwner ofRun(TaskOrigin.ScheduledRun run, String stop) {
+    return new TaskOwner(ProblemCode.SCHEDULE_FAILING, "schedule/" + run.schedule(), stop);
   }
 
   /** Whether the work may have several tasks. */

@@ -1,7 +1,7 @@
 package io.mycelium.node.problem;
 
-import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.event.TaskOrigin;
+import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.task.TaskActivity;
 import io.mycelium.actors.task.TaskActivity.Kind;
 import io.mycelium.api.NodeId;
@@ -54,29 +54,31 @@ public final class TaskProblems {
   /** The memory for components that a task lacks on the node with this short id. */
   public record Shortage(String node, long bytes) implements ApiRecord {}
 
-  /** Whether a task is of a service or a resident, and so keeps its room. */
+  /** Whether an id is that of a replica or a resident, which keep their memory. */
   public static boolean isEndless(TaskId task) {
-    return ServiceName.ofTask(task).isPresent() || ResidentName.ofTask(task).isPresent();
+    return TaskOrigin.claimedBy(task) instanceof TaskOrigin.Endless;
   }
 
   /** The node and the subject for which a task shows that work goes on. */
-  static List<String> busy(TaskId task, TaskActivity activity) {
-    if (activity.kind() == Kind.QUEUED || activity.nodes().isEmpty() || isEndless(task)) {
+  static List<String> busy(TaskActivity activity) {
+    if (activity.kind() == Kind.QUEUED
+        || activity.nodes().isEmpty()
+        || activity.origin() instanceof TaskOrigin.Endless) {
       return List.of();
     }
     String node = activity.nodes().getFirst().shortForm();
-    TaskOwner owner = TaskOwner.of(task, activity.component());
+    TaskOwner owner = TaskOwner.of(activity.origin(), activity.component());
     return owner.isGroup() ? List.of(node, owner.subject()) : List.of(node);
   }
 
   static Report report(
       Map<TaskId, TaskActivity> open, Set<String> justBusy, Duration limit, Instant now) {
     Set<String> busy = new HashSet<>(justBusy);
-    open.forEach((task, activity) -> busy.addAll(busy(task, activity)));
+    open.values().forEach(activity -> busy.addAll(busy(activity)));
     Map<String, HeldUp> found = new LinkedHashMap<>();
     open.entrySet().stream()
         // A service replaces its waiting tasks, so it is judged by its own events.
-        .filter(task -> ServiceName.ofTask(task.getKey()).isEmpty())
+        .filter(task -> !(task.getValue().origin() instanceof TaskOrigin.Replica))
         // A start far ahead comes from a wrong clock, and must not hide the task.
         .filter(task -> Duration.between(task.getValue().since(), now).abs().compareTo(limit) >= 0)
         .flatMap(task -> heldUp(task.getKey(), task.getValue(), busy).stream())
@@ -117,6 +119,16 @@ public final class TaskProblems {
                       "waits for room that no running task will free",
                       "add a node, or free memory that services or residents hold"),
                   List.of()));
+      case VERSION_LIMIT ->
+          Optional.of(
+              new HeldUp(
+                  problem(
+                      task,
+                      activity,
+                      "waits because its node runs the limit of %d versions of %s"
+                          .formatted(ComponentState.MAX_LIVE_SLOTS, activity.component()),
+                      "add a node, cancel the tasks of an old version"),
+                  List.of()));
       case PREPARING ->
           Optional.of(
               new HeldUp(
@@ -151,7 +163,7 @@ public final class TaskProblems {
   }
 
   private static Problem problem(TaskId task, TaskActivity activity, String says, String then) {
-    TaskOwner owner = TaskOwner.of(task, activity.component());
+    TaskOwner owner = TaskOwner.of(activity.origin(), activity.component());
     return owner
         .code()
         .of(

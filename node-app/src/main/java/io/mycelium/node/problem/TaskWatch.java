@@ -55,8 +55,7 @@ public final class TaskWatch implements TaskObserver {
   public void left(TaskId task) {
     Seen last = open.remove(task);
     if (last != null) {
-      TaskProblems.busy(task, last.activity())
-          .forEach(key -> endedNanos.put(key, nanos.getAsLong()));
+      TaskProblems.busy(last.activity()).forEach(key -> endedNanos.put(key, nanos.getAsLong()));
     }
   }
 

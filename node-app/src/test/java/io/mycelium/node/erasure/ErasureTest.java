@@ -9,6 +9,7 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.JobName;
@@ -23,7 +24,6 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -320,7 +320,7 @@ final class ErasureTest {
     StoredTaskKeys again = new StoredTaskKeys(refusing, Runnable::run, new SecureRandom());
     StepLinks links = new StepLinks(new KeyRecords(refusing));
     TaskId item = new TaskId("job.again.1");
-    TaskId step = StepId.of(Digest.of(bytes("again")), 1);
+    TaskId step = TaskOrigin.Step.idOf(Digest.of(bytes("again")), 1);
 
     for (int use = 0; use < 3; use++) {
       for (TaskId task : List.of(item, step)) {
@@ -425,7 +425,7 @@ final class ErasureTest {
   }
 
   private TaskId step(String work) {
-    return keyed(StepId.of(Digest.of(bytes(work)), 1).value());
+    return keyed(TaskOrigin.Step.idOf(Digest.of(bytes(work)), 1).value());
   }
 
   private Optional<String> input(JobPlan plan, ItemPage page, int position) {

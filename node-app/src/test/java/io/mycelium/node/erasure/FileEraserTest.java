@@ -8,6 +8,7 @@ import io.mycelium.actors.agent.file.FileNodes;
 import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
@@ -21,7 +22,6 @@ import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -123,7 +123,7 @@ final class FileEraserTest {
     StoredFile file = files.add(Files.writeString(temp.resolve("ada"), "Ada"));
     List<TaskFile> lists =
         ListedFiles.pack(List.of(TaskFile.of("ada", file)), 0, list -> files.write(List.of(list)));
-    TaskId step = StepId.of(file.digest(), 1);
+    TaskId step = TaskOrigin.Step.idOf(file.digest(), 1);
     var _ = keys.find(step, true).toCompletableFuture().join();
     beforeDeletion =
         () -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
@@ -21,7 +22,6 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -173,7 +173,7 @@ final class NamesakesTest {
             new JobEvent.Submitted(plan, ADA, log.now()),
             new JobEvent.ItemsEnded(List.of(0), List.of()),
             new JobEvent.Ended()));
-    TaskId step = StepId.of(Envelope.GENESIS, 1);
+    TaskId step = TaskOrigin.Step.idOf(Envelope.GENESIS, 1);
     var _ = new StepLinks(plans.records()).add(new TaskId("job.late.1"), step);
     List.of("job.late.1", step.value(), "job.later.1").forEach(task -> run(task, true, "job"));
     var _ = job("open", false);
@@ -210,7 +210,7 @@ final class NamesakesTest {
 
   @Test
   void sealedStep_losesTheFileOfItsResult() throws IOException {
-    TaskId step = StepId.of(Envelope.GENESIS, 1);
+    TaskId step = TaskOrigin.Step.idOf(Envelope.GENESIS, 1);
     byte[] key = keys.find(step, true).toCompletableFuture().join().orElseThrow();
     TaskEvent first = EncryptedSubmissions.of(step, BODY, ADA.cause("submit"), key);
     NodeId node = new NodeId("a".repeat(64));

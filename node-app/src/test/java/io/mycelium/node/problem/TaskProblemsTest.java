@@ -2,6 +2,7 @@ package io.mycelium.node.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.TaskMemory;
 import io.mycelium.actors.task.TaskActivity;
 import io.mycelium.actors.task.TaskActivity.Kind;
@@ -32,9 +33,14 @@ final class TaskProblemsTest {
   private boolean complete = true;
 
   private static void add(Map<TaskId, TaskActivity> member, String task, Kind kind) {
+    add(member, TaskOrigin.claimedBy(new TaskId(task)), kind);
+  }
+
+  private static void add(Map<TaskId, TaskActivity> member, TaskOrigin origin, Kind kind) {
     member.put(
-        new TaskId(task),
+        origin.task(),
         new TaskActivity(
+            origin,
             kind,
             new ComponentId("app"),
             Instant.EPOCH,
@@ -62,29 +68,39 @@ final class TaskProblemsTest {
 
   @Test
   void task_isListed_ifTheRunningOnesFreeTooLittleMemory() {
-    here.put(
-        new TaskId("large"),
-        activity(Kind.QUEUED, new TaskMemory(Map.of(), 0, Map.of(NODE, 100L))));
-    here.put(new TaskId("service.web.1"), holding("web", 500, 0));
-    elsewhere.put(new TaskId("shares-the-service"), holding("web", 500, 0));
-    here.put(new TaskId("small"), holding("app", 60, 0));
-    elsewhere.put(new TaskId("other"), holding("app", 60, 40));
+    add(here, "large", Kind.QUEUED, new TaskMemory(Map.of(), 0, Map.of(NODE, 100L)));
+    hold(here, "service.web.1", "web", 500, 0);
+    hold(elsewhere, "shares-the-service", "web", 500, 0);
+    hold(here, "small", "app", 60, 0);
+    hold(elsewhere, "other", "app", 60, 40);
     assertThat(listed(5)).isEmpty();
     assertThat(listed(6)).isEmpty();
 
-    elsewhere.put(new TaskId("other"), holding("app", 60, 39));
+    hold(elsewhere, "other", "app", 60, 39);
     assertThat(listed(7)).as("the node may not have reported freed memory yet").isEmpty();
     assertThat(listed(8)).containsExactly("task-stuck:task/large");
   }
 
-  private static TaskActivity holding(String component, long slotBytes, long ownBytes) {
-    return activity(
+  private static void hold(
+      Map<TaskId, TaskActivity> member,
+      String task,
+      String component,
+      long slotBytes,
+      long ownBytes) {
+    add(
+        member,
+        task,
         Kind.WORKING,
         new TaskMemory(Map.of(new ComponentId(component), slotBytes), ownBytes, Map.of()));
   }
 
-  private static TaskActivity activity(Kind kind, TaskMemory memory) {
-    return new TaskActivity(kind, new ComponentId("app"), Instant.EPOCH, List.of(NODE), memory);
+  private static void add(
+      Map<TaskId, TaskActivity> member, String task, Kind kind, TaskMemory memory) {
+    TaskOrigin origin = TaskOrigin.claimedBy(new TaskId(task));
+    member.put(
+        origin.task(),
+        new TaskActivity(
+            origin, kind, new ComponentId("app"), Instant.EPOCH, List.of(NODE), memory));
   }
 
   @Test
@@ -123,6 +139,23 @@ final class TaskProblemsTest {
     assertThat(listed(63)).containsExactly("job-failed:job/batch");
     add(elsewhere, "job.batch.1", Kind.WORKING);
     assertThat(listed(64)).isEmpty();
+  }
+
+  @Test
+  void task_atTheLimitOfVersions_isListed_althoughItsNodeIsBusy() {
+    add(here, "old", Kind.WORKING);
+    add(here, "new", Kind.VERSION_LIMIT);
+
+    assertThat(listed(5)).containsExactly("task-stuck:task/new");
+  }
+
+  @Test
+  void task_whoseIdOnlyLooksLikeThatOfOtherWork_isListedUnderItsOwnName() {
+    add(here, new TaskOrigin.Direct(new TaskId("job.a.1")), Kind.NO_NODE);
+    add(here, new TaskOrigin.Direct(new TaskId("service.a.1")), Kind.NO_NODE);
+
+    assertThat(listed(5))
+        .containsExactlyInAnyOrder("task-stuck:task/job.a.1", "task-stuck:task/service.a.1");
   }
 
   @Test

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param batch in the template of a job, how many items share a task; a task that has it is such a
  *     batch; null for none
  * @param afterJob the job that must succeed first; null for none
- * @param reuse true in a request or a job's template whose tasks have a {@link StepId}; else null
+ * @param reuse true in a request or a job's template whose tasks are steps; else null
  */
 public record Scheduling(
     int retries,

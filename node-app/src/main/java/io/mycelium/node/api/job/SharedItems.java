@@ -1,11 +1,11 @@
 package io.mycelium.node.api.job;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
-import io.mycelium.actors.task.body.ItemId;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.distribution.Digest;
@@ -53,7 +53,7 @@ public final class SharedItems {
     SharedTasks.Asker asker =
         new SharedTasks.Asker(
             new Principal(by.name(), Role.valueOf(by.role())),
-            SharedTasks.traceOf(ItemId.ITEM_PREFIX + name, by.trace()),
+            SharedTasks.traceOf(TaskOrigin.OfJob.idOf(name.value()), by.trace()),
             recipe,
             settings,
             job.plan().isErasable());

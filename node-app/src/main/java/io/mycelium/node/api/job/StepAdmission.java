@@ -1,10 +1,10 @@
 package io.mycelium.node.api.job;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.step.Recipe;
 import io.mycelium.actors.step.StoredTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Steps;
@@ -59,7 +59,7 @@ public final class StepAdmission {
 
     /** Differs for each submission and retry. */
     public String trace() {
-      return SharedTasks.traceOf(id.value(), task.state().order().cause().trace());
+      return SharedTasks.traceOf(id, task.state().order().cause().trace());
     }
   }
 
@@ -125,7 +125,7 @@ public final class StepAdmission {
     Recipe recipe = recipes.of(component, VersionRange.parse(step.versions()), step.operation());
     Work work = work(step, recipe);
     JobPlan plan = new JobPlan(recipe.task(work), List.of(), 0);
-    TaskId example = StepId.of(recipe.key(work, ""), 1);
+    TaskId example = TaskOrigin.Step.idOf(recipe.key(work, ""), 1);
     Submitter by = new Submitter(who.name(), who.role().name(), run.trace());
     var _ =
         submits

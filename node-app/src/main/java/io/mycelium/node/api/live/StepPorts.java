@@ -2,6 +2,7 @@ package io.mycelium.node.api.live;
 
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobPlan;
@@ -15,7 +16,6 @@ import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.SharedWaits;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.FileLists;
@@ -310,7 +310,7 @@ public final class StepPorts {
       List<CompletableFuture<TaskReply>> ends =
           tasks.stream()
               .map(TaskId::new)
-              .filter(StepId::isOne)
+              .filter(task -> TaskOrigin.claimedBy(task) instanceof TaskOrigin.Step)
               .map(task -> waits.endOf(task, ports.context().entities()))
               .toList();
       CompletableFuture.anyOf(ends.toArray(CompletableFuture[]::new))

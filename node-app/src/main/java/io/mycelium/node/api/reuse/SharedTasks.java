@@ -2,6 +2,7 @@ package io.mycelium.node.api.reuse;
 
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Launch;
@@ -89,8 +90,9 @@ public final class SharedTasks {
   }
 
   /** The trace for a request of a run or a job, which begins with its name. */
-  public static String traceOf(String name, String request) {
-    return name + " " + Digest.of(request.getBytes(StandardCharsets.UTF_8)).shortForm();
+  public static String traceOf(TaskId starter, String request) {
+    return TaskOrigin.Step.trace(
+        starter, Digest.of(request.getBytes(StandardCharsets.UTF_8)).shortForm());
   }
 
   /** Answers a submission with the option {@code reuse}, whose files the caller has checked. */
