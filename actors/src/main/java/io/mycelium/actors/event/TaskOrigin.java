@@ -145,6 +145,11 @@ public sealed interface TaskOrigin {
 
     /** The command if the owner has cancelled the task before the submission arrived. */
     String WITHDRAWAL = "withdraw-task";
+
+    /** Whether the task with this cause is one; no other submission has such a cause. */
+    static boolean isSubmittedWith(Cause submission) {
+      return submission.command().equals(COMMAND) || submission.command().equals(WITHDRAWAL);
+    }
   }
 
   /** A replica of a service: {@code service.NAME.N}. */
@@ -174,9 +179,9 @@ public sealed interface TaskOrigin {
         switch (claimed) {
           case Direct _ -> true;
           case OfJob _ -> command.equals(OfJob.COMMAND);
-          case Step _ -> command.equals(Step.COMMAND);
+          case Step _ -> Step.isSubmittedWith(submission);
           case ScheduledRun _ -> command.equals(ScheduledRun.COMMAND);
-          case Endless _ -> command.equals(Endless.COMMAND) || command.equals(Endless.WITHDRAWAL);
+          case Endless _ -> Endless.isSubmittedWith(submission);
         };
     return confirmed ? claimed : new Direct(task);
   }

@@ -56,7 +56,7 @@ final class RunnerClient {
             work.options().priority(),
             work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0,
             content.isErasable(),
-            running.order().origin() instanceof TaskOrigin.Endless,
+            TaskOrigin.Endless.isSubmittedWith(running.order().cause()),
             running.order().lane(),
             work.options().batch() != null));
   }
