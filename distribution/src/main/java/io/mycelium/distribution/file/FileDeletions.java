@@ -27,6 +27,10 @@ public record FileDeletions(Path root) {
   private static final Logger LOG = LoggerFactory.getLogger(FileDeletions.class);
   private static final int NAME_DIGITS = 32;
   private static final String DAMAGED = ".damaged";
+  private static final String ERASED = ".erased";
+
+  /** The time of the marker. It is no whole second, so that rounding changes it too. */
+  private static final long MARKER_MS = 1_000_000_000_001L;
 
   private Path folder() {
     return root.resolve("deleted");
@@ -34,6 +38,11 @@ public record FileDeletions(Path root) {
 
   private Path expired() {
     return folder().resolve("expired");
+  }
+
+  /** An empty file with a fixed time, which shows whether the folder has kept its times. */
+  private Path marker() {
+    return root.resolve("times.marker");
   }
 
   private Path path(Digest digest) {
@@ -57,7 +66,7 @@ public record FileDeletions(Path root) {
   }
 
   private Path erasure(Digest digest) {
-    return folder().resolve(digest.hex() + ".erased");
+    return folder().resolve(digest.hex() + ERASED);
   }
 
   /** Copies that were last stored up to this time are erased; far in the past if none is. */
@@ -66,12 +75,27 @@ public record FileDeletions(Path root) {
   }
 
   void noteErasure(Digest digest, long untilMs) throws IOException {
+    touch(marker(), MARKER_MS);
     touch(erasure(digest), Math.max(untilMs, erasedUntilMs(digest)));
   }
 
   /** Lets the node take copies of an erased file again. */
   public void forgetErasure(Digest digest) {
     var _ = erasure(digest).toFile().delete();
+  }
+
+  /** Lets the node take copies of all erased files again. */
+  public void forgetErasures() throws IOException {
+    for (Digest digest : recorded(ERASED)) {
+      Files.deleteIfExists(erasure(digest));
+    }
+  }
+
+  /** In a folder that was copied without its times, erasures would also cover later files. */
+  void forgetErasuresIfTimesChanged() throws IOException {
+    if (modifiedMs(marker(), 0) != MARKER_MS) {
+      forgetErasures();
+    }
   }
 
   private Path damage(Digest digest) {
@@ -94,10 +118,14 @@ public record FileDeletions(Path root) {
 
   /** The files whose copies were deleted for their damage. */
   public List<Digest> damaged() {
+    return recorded(DAMAGED);
+  }
+
+  private List<Digest> recorded(String suffix) {
     return Stream.ofNullable(folder().toFile().list())
         .flatMap(Stream::of)
-        .filter(name -> name.endsWith(DAMAGED))
-        .map(name -> name.replace(DAMAGED, ""))
+        .filter(name -> name.endsWith(suffix))
+        .map(name -> name.replace(suffix, ""))
         .filter(FileFolder.NAME.asMatchPredicate())
         .sorted()
         .map(Digest::new)

@@ -80,6 +80,7 @@ public final class FileFolder {
     this.deletions = new FileDeletions(root);
     this.fresh = new FreshlyVerified(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
     try {
+      deletions.forgetErasuresIfTimesChanged();
       FileTree.delete(root.resolve("drafts"));
       Files.createDirectories(root.resolve("drafts"));
       Files.write(root.resolve("drafts/empty"), new byte[0]);

@@ -132,4 +132,25 @@ final class FileDeletionsTest extends FileFleetFixture {
     keep(node, content);
     assertThat(deletions.explains(digest, nowMs)).isFalse();
   }
+
+  @Test
+  void fileStoredAfterItsErasure_survivesACopyOfTheFolderWithoutTimes() throws IOException {
+    FileFleet.Node node = fleet.start("a");
+    byte[] content = bytes(9);
+    StoredFile file = keep(node, content);
+    node.folder.erase(file.digest(), node.folder.nowMs());
+    fleet.after(Duration.ofHours(1));
+    keep(node, content);
+    node.stop();
+
+    try (Stream<Path> copied = Files.walk(node.directory)) {
+      for (Path path : copied.toList()) {
+        Files.setLastModifiedTime(path, FileTime.fromMillis(node.folder.nowMs()));
+      }
+    }
+    FileFleet.Node moved = fleet.start("a");
+    fleet.after(Duration.ofHours(1));
+
+    assertThat(fleet.holders(file)).containsExactly(moved);
+  }
 }
