@@ -6,6 +6,7 @@ import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.file.FileDeletions;
 import io.mycelium.distribution.source.DirectoryTarget;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FinishedFiles;
@@ -104,6 +105,9 @@ public final class JournalRestore {
       moveAll(List.of(folders.taskList()), aside);
       // These saved views would not notice a change to an event before their last one.
       moveAll(List.of(folders.timeline(), folders.fileIndex(), folders.replayPoints()), aside);
+      // Later erasures are undone. The node reads the earlier ones from the journal again.
+      moveAll(List.of(folders.appliedErasures()), aside);
+      new FileDeletions(folders.files()).forgetErasures();
       moveAll(CheckpointFile.filesOf(node), aside);
       CheckpointFile.recordRestore(node, now);
       // INVARIANT: last, since the node refuses the new journal as long as it has these.

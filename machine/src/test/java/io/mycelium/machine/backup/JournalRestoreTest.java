@@ -2,6 +2,11 @@ package io.mycelium.machine.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.journal.JournalSetup;
@@ -11,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,7 @@ final class JournalRestoreTest {
             "members.json",
             "timeline.cache",
             "references.cache",
+            "erasures.applied",
             "audit.cache");
     for (String name : lost) {
       Files.writeString(node.resolve(name), "later");
@@ -51,5 +58,26 @@ final class JournalRestoreTest {
     }
     assertThat(volume).hasContent("kept");
     assertThat(JournalSetup.current(root)).contains(keyspace);
+  }
+
+  @Test
+  void accept_letsTheNodeTakeAFileWhoseErasureIsUndone(@TempDir Path root) throws IOException {
+    SecureRandom random = new SecureRandom();
+    FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
+    fleet.admit("node-1", InstantSource.system(), random);
+    FileFolder folder =
+        new FileFolder(
+            fleet.node("node-1").resolve("files"),
+            new FileLimits(1 << 20, 0, Duration.ofDays(14), Duration.ZERO),
+            _ -> 1L << 40,
+            InstantSource.system());
+    byte[] content = {1};
+    long storedMs = folder.nowMs();
+    folder.erase(Digest.of(content), storedMs + 1);
+
+    JournalRestore.accept(fleet, CassandraServer.settings("cassandra://127.0.0.1:9042/restored"));
+    InlineFiles.store(folder, List.of(content), file -> FileCopy.of(file, storedMs, storedMs));
+
+    assertThat(folder.find(Digest.of(content))).isPresent();
   }
 }
