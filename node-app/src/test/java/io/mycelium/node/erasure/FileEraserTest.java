@@ -186,6 +186,18 @@ final class FileEraserTest {
         .anyMatch(note -> note.contains("repeat the command"));
   }
 
+  @Test
+  void nodeThatHasLeft_isReportedAsOutOfReach() {
+    Tally tally = new Tally();
+    Erasure order = new Erasure(new TaskId("ada"), true, 1, List.of(OTHER), List.of(), 0);
+
+    new ErasureOrders(relay, Set::of, Set::of)
+        .send(order, new ErasureLog(h2.store().reader(), entries::add), tally);
+
+    assertThat(tally.result(List.of()).pendingNodes()).isEmpty();
+    assertThat(tally.result(List.of()).notes()).singleElement().asString().contains("have left");
+  }
+
   /** Starts a second node, which takes orders but answers no survey. */
   private FileFolder connect(Path root) {
     FileFolder disk = new FileFolder(root.resolve("files"), LIMITS, _ -> 1L << 40, () -> now);

@@ -241,10 +241,13 @@ public final class FileKeeper {
         List<FileCopy> own = folder.list(group);
         FilePeers.Survey survey = survey(own);
         for (FileCopy copy : own) {
-          if (nodes.isSurplus(copy.file().digest(), survey.holders(copy.file()))) {
+          Facts file = facts(copy, survey, open, nodes);
+          // Other copies of a file that was erased and stored again may be about to go.
+          if (nodes.isSurplus(
+              copy.file().digest(), survey.holders(copy.file(), file.erasedUntilMs()))) {
             folder.removeSurplus(copy);
           } else {
-            var _ = carryOut(facts(copy, survey, open, nodes), times);
+            var _ = carryOut(file, times);
           }
         }
       }

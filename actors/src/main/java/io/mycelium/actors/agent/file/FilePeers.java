@@ -7,6 +7,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileDecisions;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
@@ -67,8 +68,14 @@ public record FilePeers(
   public record Survey(Map<Digest, Map<NodeId, FileCopy>> copies, Set<NodeId> answered) {
     /** The nodes that have the file in its size. */
     public Set<NodeId> holders(StoredFile file) {
+      return holders(file, Long.MIN_VALUE);
+    }
+
+    /** The same without the copies that an erasure up to this time covers. */
+    Set<NodeId> holders(StoredFile file, long erasedUntilMs) {
       return copies.getOrDefault(file.digest(), Map.of()).entrySet().stream()
           .filter(each -> each.getValue().file().equals(file))
+          .filter(each -> !FileDecisions.isErased(each.getValue(), erasedUntilMs))
           .map(Map.Entry::getKey)
           .collect(Collectors.toSet());
     }

@@ -9,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +72,22 @@ final class ErasedFilesTest extends FileFleetFixture {
     fleet.holders(file).forEach(node -> node.folder.erase(file.digest(), untilMs));
 
     assertThat(fleet.holders(file)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void fileStoredAgain_isNoSurplusBesideErasedCopies(int told) throws IOException {
+    Path source = Files.write(temp.resolve("input"), bytes(9));
+    List<Node> nodes = Stream.of("a", "b", "c").map(fleet::start).toList();
+    StoredFile file = nodes.stream().map(node -> node.files.add(source)).toList().getFirst();
+    Node node = nodes.get(told);
+    node.folder.erase(file.digest(), node.folder.nowMs());
+    node.files.add(source);
+    fleet.neededTakesMs = HOUR.toMillis();
+
+    node.keeper.makeRoom(() -> false);
+
+    assertThat(node.has(file)).isTrue();
   }
 
   @Test
