@@ -24,5 +24,9 @@
       <groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${project.version}</version>
+      <type>test-jar</type><scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

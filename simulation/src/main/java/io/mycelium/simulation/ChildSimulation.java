@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs {@code simulate} in a new JVM. */
 final class ChildSimulation {
@@ -21,6 +22,13 @@ final class ChildSimulation {
   /** The lines of its output; the classes in {@code overlay} replace those of the program. */
   static List<String> run(Path overlay, String... options)
       throws IOException, InterruptedException {
+    Stream<String> main = Stream.of(Mycelium.class.getName(), "simulate");
+    return run(overlay, Stream.concat(main, Stream.of(options)).toList());
+  }
+
+  /** The same for a main class with its arguments. */
+  static List<String> run(Path overlay, List<String> main)
+      throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -30,10 +38,8 @@ final class ChildSimulation {
                 "-XX:TieredStopAtLevel=1",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-cp",
-                overlay + File.pathSeparator + CLASS_PATH,
-                Mycelium.class.getName(),
-                "simulate"));
-    command.addAll(List.of(options));
+                overlay + File.pathSeparator + CLASS_PATH));
+    command.addAll(main);
     Process child =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try (BufferedReader output = child.inputReader()) {

@@ -72,9 +72,7 @@ enum PlantedBug {
   private final String wrong;
 
   PlantedBug(String source, String right, String wrong) {
-    String module =
-        source.startsWith("node/") ? "node-app" : source.substring(0, source.indexOf('/'));
-    this.source = "%s/src/main/java/io/mycelium/%s.java".formatted(module, source);
+    this.source = source;
     this.right = right;
     this.wrong = wrong;
   }
@@ -111,11 +109,19 @@ enum PlantedBug {
 
   /** Compiles the edited source into a folder. */
   void compile(Path checkout, Path classes) throws IOException {
-    Path original = checkout.resolve(source);
+    compile(checkout, classes, source, right, wrong);
+  }
+
+  static void compile(Path checkout, Path classes, String source, String right, String wrong)
+      throws IOException {
+    String module =
+        source.startsWith("node/") ? "node-app" : source.substring(0, source.indexOf('/'));
+    Path original =
+        checkout.resolve("%s/src/main/java/io/mycelium/%s.java".formatted(module, source));
     String text = Files.readString(original);
     if (!text.contains(right)) {
       throw new IllegalStateException(
-          "%s no longer has '%s'; update %s".formatted(source, right, this));
+          "%s no longer has '%s'; update its planted bug".formatted(source, right));
     }
     // The program's class path lacks the annotations.
     String edited = text.replace(right, wrong).replaceAll("import org.jspecify.*|@Nullable ", "");
@@ -133,7 +139,7 @@ enum PlantedBug {
                 classes.toString(),
                 copy.toString())
         != 0) {
-      throw new IllegalStateException(copy + " does not compile; update " + this);
+      throw new IllegalStateException(copy + " does not compile; update its planted bug");
     }
   }
 }

@@ -23,11 +23,15 @@ final class ScratchFolders {
   private final Map<NodeId, Path> folders = new HashMap<>();
 
   Path of(Machine machine) {
-    return folders.computeIfAbsent(machine.id, _ -> create(ROOT));
+    return folders.computeIfAbsent(machine.id, _ -> create());
   }
 
   void close() {
     folders.values().forEach(ScratchFolders::delete);
+  }
+
+  static Path create() {
+    return create(ROOT);
   }
 
   private static Path create(Path parent) {
@@ -38,7 +42,7 @@ final class ScratchFolders {
     }
   }
 
-  private static void delete(Path folder) {
+  static void delete(Path folder) {
     try {
       FileTree.delete(folder);
     } catch (IOException e) {

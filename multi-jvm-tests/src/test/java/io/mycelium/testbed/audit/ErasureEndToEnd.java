@@ -121,7 +121,7 @@ final class ErasureEndToEnd {
     assertThat(refused("job output lines --output-dir WORK/rest")).contains("was erased");
     assertThat(work.resolve("rest/line-1/stdout")).content().contains("Lovelace-1");
 
-    assertThat(done("job erase lines")).contains("erased job lines (4 tasks)");
+    assertThat(done("job erase lines")).contains("erased job lines (4 tasks)", "earlier backups");
     assertThat(done("describe job lines")).contains("erased");
     assertThat(List.of(run, "job retry lines", "job output lines --output-dir WORK/none"))
         .allSatisfy(command -> assertThat(refused(command)).contains("job lines was erased"));
