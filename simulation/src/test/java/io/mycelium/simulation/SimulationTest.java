@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +60,28 @@ final class SimulationTest {
     assertThat(result.story().lines())
         .noneMatch(line -> line.contains("task.failed"))
         .anyMatch(line -> line.matches(".*attempt [2-9] of job.* runs on n3"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tool, 0", "lib, 1"})
+  @Tag("slow")
+  void newVersion_restartsALongJavaTask_butNoProgram(String component, int restarts) {
+    Simulation.Result result =
+        Simulation.run(
+            Scenario.parse(
+                """
+                seed 1 nodes 1
+                at 20000 task %1$s for 700000 x1
+                at 30000 publish %1$s for 1000000 x1
+                at 31000 task %1$s for 1000 x1
+                """
+                    .formatted(component)));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.story().lines())
+        .anyMatch(line -> line.contains("replaced by 1.3.0"))
+        .filteredOn(line -> line.contains("task.attempt-lost"))
+        .hasSize(restarts);
   }
 
   @ParameterizedTest

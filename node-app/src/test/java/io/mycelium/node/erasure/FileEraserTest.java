@@ -8,6 +8,7 @@ import io.mycelium.actors.agent.file.FileNodes;
 import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
@@ -21,7 +22,6 @@ import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
-import io.mycelium.actors.task.body.StepId;
 import io.mycelium.actors.task.body.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -30,6 +30,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.SignedLog;
+import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
@@ -38,11 +39,13 @@ import io.mycelium.distribution.file.InlineFiles;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.machine.settings.LogSettings;
-import io.mycelium.node.api.job.RetryFiles;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
+import io.mycelium.node.reference.FileIndex;
+import io.mycelium.node.reference.ReferenceReader;
+import io.mycelium.node.reference.ReferenceSearch;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +78,7 @@ final class FileEraserTest {
   private final FileFolder folder;
   private final FileDownloads downloads;
   private final FleetFiles files;
+  private final FileIndex index;
   private final Set<NodeId> members = new HashSet<>();
   private final Set<NodeId> known = new HashSet<>();
   private final List<Erasure> entries = new ArrayList<>();
@@ -100,6 +104,11 @@ final class FileEraserTest {
     files =
         new FleetFiles(
             peers, new FileFetcher(peers, downloads, _ -> fail("there is no other node")));
+    index =
+        new FileIndex(
+            new SavedFile(node.resolve("index"), h2.store().reader(), () -> ""),
+            files::read,
+            () -> now);
   }
 
   @AfterEach
@@ -114,7 +123,7 @@ final class FileEraserTest {
     StoredFile file = files.add(Files.writeString(temp.resolve("ada"), "Ada"));
     List<TaskFile> lists =
         ListedFiles.pack(List.of(TaskFile.of("ada", file)), 0, list -> files.write(List.of(list)));
-    TaskId step = StepId.of(file.digest(), 1);
+    TaskId step = TaskOrigin.Step.idOf(file.digest(), 1);
     var _ = keys.find(step, true).toCompletableFuture().join();
     beforeDeletion =
         () -> {
@@ -175,6 +184,18 @@ final class FileEraserTest {
 
     assertThat(erase(target(List.of(), List.of(upload("Ada")))).notes())
         .anyMatch(note -> note.contains("repeat the command"));
+  }
+
+  @Test
+  void nodeThatHasLeft_isReportedAsOutOfReach() {
+    Tally tally = new Tally();
+    Erasure order = new Erasure(new TaskId("ada"), true, 1, List.of(OTHER), List.of(), 0);
+
+    new ErasureOrders(relay, Set::of, Set::of)
+        .send(order, new ErasureLog(h2.store().reader(), entries::add), tally);
+
+    assertThat(tally.result(List.of()).pendingNodes()).isEmpty();
+    assertThat(tally.result(List.of()).notes()).singleElement().asString().contains("have left");
   }
 
   /** Starts a second node, which takes orders but answers no survey. */
@@ -276,11 +297,12 @@ final class FileEraserTest {
             (task, _) -> new TaskReply.Unknown(task),
             keys,
             new FileEraser(
-                journal,
-                keys,
                 files,
-                () -> Optional.of(Set.of()),
-                new RetryFiles(journal, plans, files::read),
+                new ReferenceSearch(
+                    new ReferenceReader(journal, plans, files::read, _ -> true, _ -> false),
+                    journal,
+                    index,
+                    task -> keys.read(task).isPresent()),
                 new ErasureOrders(relay, () -> members, () -> known),
                 _ -> {}))
         .erase(target, new ErasureLog(journal, this::appendAndApply), tally);

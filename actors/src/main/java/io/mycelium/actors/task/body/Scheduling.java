@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param batch in the template of a job, how many items share a task; a task that has it is such a
  *     batch; null for none
  * @param afterJob the job that must succeed first; null for none
- * @param reuse true in a request or a job's template whose tasks have a {@link StepId}; else null
+ * @param reuse true in a request or a job's template whose tasks are steps; else null
  * @param lostAfter how long the fleet waits for a paused attempt; null for the fleet's setting
  */
 public record Scheduling(

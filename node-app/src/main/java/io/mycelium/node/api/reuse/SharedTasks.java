@@ -2,6 +2,7 @@ package io.mycelium.node.api.reuse;
 
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.Launch;
@@ -89,8 +90,9 @@ public final class SharedTasks {
   }
 
   /** The trace for a request of a run or a job, which begins with its name. */
-  public static String traceOf(String name, String request) {
-    return name + " " + Digest.of(request.getBytes(StandardCharsets.UTF_8)).shortForm();
+  public static String traceOf(TaskId starter, String request) {
+    return TaskOrigin.Step.trace(
+        starter, Digest.of(request.getBytes(StandardCharsets.UTF_8)).shortForm());
   }
 
   /** Answers a submission with the option {@code reuse}, whose files the caller has checked. */
@@ -159,7 +161,7 @@ public final class SharedTasks {
     return search.find(asker, key, work);
   }
 
-  /** Starts the retention of a successful task's outputs anew, unless they or the task are gone. */
+  /** Renews the retention of a successful task's outputs, unless they or the task are gone. */
   private Optional<String> whyGone(StoredTask task) {
     if (!task.hasSucceeded()) {
       return Optional.empty();
