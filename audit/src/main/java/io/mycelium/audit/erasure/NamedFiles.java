@@ -44,6 +44,9 @@ public record NamedFiles(List<TaskFile> inputs, List<TaskFile> produced) {
           TaskEvent.Retried _,
           TaskEvent.IsolationRaised _,
           TaskEvent.Held _,
+          TaskEvent.Adoptable _,
+          TaskEvent.Paused _,
+          TaskEvent.Adopted _,
           TaskEvent.Preferred _,
           TaskEvent.CancelRequested _,
           TaskEvent.StaleRefused _ ->
