@@ -92,8 +92,8 @@ public record JobAdmission(
     Optional<Outcome> refusal = policy.refusal(task, body, principal(by));
     refusal
         .filter(
-            is ->
-                is instanceof Outcome.Refused refused
+            outcome ->
+                outcome instanceof Outcome.Refused refused
                     && refused.reason() != Outcome.Reason.FORBIDDEN)
         .ifPresent(Outcome::orThrow);
     return refusal.isEmpty();

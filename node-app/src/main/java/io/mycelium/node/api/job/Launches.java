@@ -148,7 +148,7 @@ public record Launches(
   Optional<Launch> status(String run) {
     return jobs.find(new JobName(run))
         .map(job -> jobStatus(job.state()))
-        .or(() -> taskStatus(new TaskId(run)).filter(_ -> !isForeign(run)));
+        .or(() -> isForeign(run) ? Optional.empty() : taskStatus(new TaskId(run)));
   }
 
   /** The id of the only or first task of a run. */

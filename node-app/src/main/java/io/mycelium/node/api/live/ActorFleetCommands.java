@@ -42,10 +42,10 @@ import io.mycelium.node.api.release.StatementOrders;
 import io.mycelium.node.api.reuse.SharedTasks;
 import io.mycelium.node.api.service.ResidentOrders;
 import io.mycelium.node.api.service.RuleChecks;
-import io.mycelium.node.api.service.ServiceQueries;
 import io.mycelium.node.api.task.BatchedItems;
 import io.mycelium.node.api.task.InputFiles;
 import io.mycelium.node.api.task.NeededResidents;
+import io.mycelium.node.api.task.ReservedIds;
 import io.mycelium.node.api.task.SubmissionPace;
 import io.mycelium.node.api.task.TaskAdmission;
 import io.mycelium.node.api.task.TaskBodies;
@@ -199,14 +199,15 @@ final class ActorFleetCommands implements FleetCommands {
     return admission
         .refusal(task, body, who)
         .or(this::refusalOfErasure)
-        // A repeated submission is answered by its task, also after its files have expired.
-        .or(
-            () ->
-                prerequisites
-                    .refusalOfId(task, this::ownerOf)
-                    .or(() -> prerequisites.refusal(task, body.work()))
-                    .filter(_ -> describe(task).isEmpty()))
+        .or(() -> refusalOfNewTask(task, body))
         .or(() -> addResidents(body, who));
+  }
+
+  /** A repeated submission is answered by its task, also after its files have expired. */
+  private Optional<Outcome> refusalOfNewTask(TaskId task, NetworkTask body) {
+    Optional<Outcome> refusal =
+        new ReservedIds(asking).refusal(task).or(() -> prerequisites.refusal(task, body.work()));
+    return refusal.isPresent() && describe(task).isEmpty() ? refusal : Optional.empty();
   }
 
   private Optional<Outcome.Refused> refusalOfErasure() {
@@ -302,21 +303,10 @@ final class ActorFleetCommands implements FleetCommands {
     return order(task, replyTo -> new TaskCommand.Cancel(cause, replyTo));
   }
 
-  /** The kind of the owner, if that is a resident or a service that exists. */
-  private Optional<String> ownerOf(TaskOrigin origin) {
-    if (origin instanceof TaskOrigin.Resident(String name, _)) {
-      return residents.describe(new ResidentName(name)).map(_ -> "resident");
-    }
-    return origin instanceof TaskOrigin.Replica(String name, _)
-            && ServiceQueries.exists(asking, name)
-        ? Optional.of("service")
-        : Optional.empty();
-  }
-
   @Override
   public Outcome retry(TaskId task, Principal who) {
     TaskOrigin origin = asking.originOf(task);
-    Optional<String> owner = ownerOf(origin);
+    Optional<String> owner = new ReservedIds(asking).endlessOwner(origin);
     if (owner.isPresent()) {
       return refused(
           Outcome.Reason.CONFLICT,

@@ -185,7 +185,8 @@ public final class StepPorts {
     @Override
     public List<Entry> inputs(TaskId run) {
       return within(
-          run, is -> ListedFiles.entries(is.task().state().order().body().work().files()));
+          run,
+          current -> ListedFiles.entries(current.task().state().order().body().work().files()));
     }
 
     @Override
@@ -196,7 +197,7 @@ public final class StepPorts {
               FileLists.encode(
                   FileLists.expand(
                       List.of(list.named("./list-1")),
-                      is -> files.read(TaskFile.of(is).content()))));
+                      entry -> files.read(TaskFile.of(entry).content()))));
     }
 
     @Override
@@ -214,8 +215,9 @@ public final class StepPorts {
     public Resolved resolve(TaskId run, Step step) {
       return within(
           run,
-          is -> {
-            StepAdmission.Admitted admitted = admission.admit(is, asRecorded(is, step), false);
+          current -> {
+            StepAdmission.Admitted admitted =
+                admission.admit(current, asRecorded(current, step), false);
             Recipe recipe = admitted.asker().recipe();
             long places = Processors.places(recipe.task(admitted.work()), ports.regions().view());
             return new Resolved(
@@ -235,9 +237,12 @@ public final class StepPorts {
               steps ->
                   steps.steps().stream()
                       .filter(
-                          is ->
-                              steps.request().equals(run.trace()) && is.name().equals(step.name()))
-                      .map(is -> is.release().substring(is.release().indexOf('@') + 1))
+                          recorded ->
+                              steps.request().equals(run.trace())
+                                  && recorded.name().equals(step.name()))
+                      .map(
+                          recorded ->
+                              recorded.release().substring(recorded.release().indexOf('@') + 1))
                       .findFirst()
                       .orElse(step.versions()));
       return new Step(
@@ -254,10 +259,12 @@ public final class StepPorts {
     public List<Status> start(TaskId run, Step step, List<Item> items, boolean dryRun) {
       return within(
           run,
-          is -> {
-            StepAdmission.Admitted admitted = admission.admit(is, step, !dryRun);
+          current -> {
+            StepAdmission.Admitted admitted = admission.admit(current, step, !dryRun);
             boolean submits =
-                !dryRun && is.task().state() instanceof TaskState.Running now && !now.cancelling();
+                !dryRun
+                    && current.task().state() instanceof TaskState.Running now
+                    && !now.cancelling();
             return bounded(
                 items.stream()
                     .gather(
@@ -325,7 +332,7 @@ public final class StepPorts {
               .filter(reply -> reply instanceof TaskReply.Description task && task.hasEnded())
               .map(TaskReply.Description.class::cast)
               .toList();
-      return ended.isEmpty() ? List.of() : within(run, is -> statuses(is, ended));
+      return ended.isEmpty() ? List.of() : within(run, current -> statuses(current, ended));
     }
 
     /** The run knows which of these tasks are its own. */
@@ -355,15 +362,18 @@ public final class StepPorts {
       var _ =
           within(
               run,
-              is -> {
-                if (attempt != is.task().state().attempt()) {
+              current -> {
+                if (attempt != current.task().state().attempt()) {
                   throw new IllegalStateException(
                       "attempt %d of %s is over".formatted(attempt, run));
                 }
                 StepsRecorded event =
                     new StepsRecorded(
-                        attempt, is.trace(), steps.stream().map(StepsRecorded.Step::of).toList());
-                Cause cause = new Cause("component:" + component, "record-steps", run, is.trace());
+                        attempt,
+                        current.trace(),
+                        steps.stream().map(StepsRecorded.Step::of).toList());
+                Cause cause =
+                    new Cause("component:" + component, "record-steps", run, current.trace());
                 return ports
                     .asking()
                     .<StepLogCommand, StepLogActor.Stored>untilAnswered(

@@ -331,7 +331,9 @@ public final class EntityChecks {
     }
     found.addAll(expiredTokens.find(parts.settings().get().acceptUntil(), clock.instant()));
     long logins =
-        tokens.stream().filter(is -> is.principal().name().startsWith(Principal.PERSON)).count();
+        tokens.stream()
+            .filter(token -> token.principal().name().startsWith(Principal.PERSON))
+            .count();
     Caps.of(
             "tokens",
             tokens.size() - logins,

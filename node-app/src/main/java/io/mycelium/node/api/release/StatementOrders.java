@@ -93,7 +93,9 @@ public final class StatementOrders {
         boolean known = removesThisNode || KnownLog.await(registry, index) || registry.obeys(index);
         String policy =
             publication(index)
-                .flatMap(is -> releases.outlook(is.component(), is.version(), barrier(is)))
+                .flatMap(
+                    release ->
+                        releases.outlook(release.component(), release.version(), barrier(release)))
                 .orElse(null);
         yield Outcome.done(
             Long.toString(index),

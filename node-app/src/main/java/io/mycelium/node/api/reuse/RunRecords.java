@@ -106,7 +106,7 @@ public final class RunRecords {
     if (task.isEmpty() && !tasks.isArchived(run)) {
       throw KindRefusals.missing(ResourceKind.TASKS, run);
     }
-    return task.filter(is -> is.state() instanceof TaskState.Open).isPresent();
+    return task.filter(stored -> stored.state() instanceof TaskState.Open).isPresent();
   }
 
   private static Tally tally(StepsRecorded.Step step, RunSteps steps) {

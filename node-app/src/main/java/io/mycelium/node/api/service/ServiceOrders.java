@@ -157,7 +157,7 @@ public final class ServiceOrders {
                         rival));
           }
           List<String> kept =
-              its.hosts().stream().filter(is -> !rule.hosts().contains(is)).toList();
+              its.hosts().stream().filter(host -> !rule.hosts().contains(host)).toList();
           rest.put(rival, its.withHosts(kept));
         });
     return rest;

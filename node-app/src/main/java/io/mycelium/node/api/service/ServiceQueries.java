@@ -59,11 +59,6 @@ public record ServiceQueries(EntityClient asking) implements Listing {
     return find(asking, new ServiceName(name).value()).map(ServiceQueries::shown);
   }
 
-  /** Whether a service exists. */
-  public static boolean exists(EntityClient asking, String name) {
-    return find(asking, name).isPresent();
-  }
-
   static Optional<ServiceReply.Description> find(EntityClient asking, String name) {
     return described(asking.untilAnswered(ServiceCommand.KEY, name, ServiceCommand.Describe::new));
   }

@@ -1,14 +1,11 @@
 package io.mycelium.node.api.task;
 
 import io.mycelium.actors.event.Feature;
-import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
-import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.task.PredecessorDecisions;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -23,7 +20,6 @@ import io.mycelium.node.api.entity.EntityClient;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,32 +55,6 @@ public record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
   /** The same for a retry, whose work has the files of the predecessors that it has heard of. */
   public Optional<Outcome> refusalOfRetry(TaskId task, Work work) {
     return refusalOfInputs(task, work, true);
-  }
-
-  /** Refuses an id that other work would take for its own task. */
-  public Optional<Outcome> refusalOfId(
-      TaskId task, Function<TaskOrigin, Optional<String>> endlessOwner) {
-    Optional<String> reservedFor =
-        switch (TaskOrigin.claimedBy(task)) {
-          case TaskOrigin.Direct _ -> Optional.empty();
-          case TaskOrigin.Step _ -> Optional.of("work that is reused");
-          case TaskOrigin.ScheduledRun run ->
-              asking
-                  .names(ScheduleActor.KEY)
-                  .first(run.schedule())
-                  .map(_ -> "the runs of schedule " + run.schedule());
-          case TaskOrigin.OfJob id ->
-              new BatchedItems(asking)
-                  .planOf(id)
-                  .filter(plan -> JobName.isReserved(id, plan))
-                  .map(_ -> "the items of job " + id.job());
-          case TaskOrigin.Endless id -> endlessOwner.apply(id).map("the tasks of a "::concat);
-        };
-    return reservedFor.flatMap(
-        owner ->
-            refused(
-                Outcome.Reason.CONFLICT,
-                "task id '%s' is reserved for %s; choose another id".formatted(task, owner)));
   }
 
   /** Refuses work that is bound to a node which has never started. */

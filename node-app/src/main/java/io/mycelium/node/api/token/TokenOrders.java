@@ -131,7 +131,8 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     try {
       FleetTokens.requireNew(before, owner.name());
     } catch (WardenException e) {
-      boolean taken = before.stream().anyMatch(is -> is.principal().name().equals(owner.name()));
+      boolean taken =
+          before.stream().anyMatch(each -> each.principal().name().equals(owner.name()));
       return refused(taken ? Outcome.Reason.CONFLICT : Outcome.Reason.INVALID, e);
     }
     return issue(
@@ -172,7 +173,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     try {
       named = FleetTokens.revocable(before, name);
     } catch (WardenException e) {
-      boolean known = before.stream().anyMatch(is -> is.principal().name().equals(name));
+      boolean known = before.stream().anyMatch(each -> each.principal().name().equals(name));
       return refused(known ? Outcome.Reason.CONFLICT : Outcome.Reason.NOT_FOUND, e);
     }
     var _ =
