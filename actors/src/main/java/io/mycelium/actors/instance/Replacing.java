@@ -30,6 +30,7 @@ final class Replacing {
   private final Deferring deferring;
   private final Map<Lease, VersionRange> asked = new HashMap<>();
   private final Timestamps<Lease> draining = new Timestamps<>();
+  private final Set<Lease> rolledBack = new HashSet<>();
 
   Replacing(ComponentId component, Releases releases, Deferring deferring) {
     this.component = component;
@@ -157,12 +158,15 @@ final class Replacing {
   void endOverdue(PendingEvents draft, long nowNanos, @Nullable Duration setting) {
     ComponentState state = draft.state();
     Duration deadline = Objects.requireNonNullElse(setting, AUTO_DEADLINE);
-    List<Lease> limited =
+    List<Lease> all =
         state.slots().stream()
             .filter(slot -> slot.phase() == Slot.Phase.DRAINING)
             .flatMap(slot -> state.leasesOf(slot.generation()).stream())
-            .filter(lease -> setting != null || !mayFinish(state, lease))
             .toList();
+    rolledBack.retainAll(new HashSet<>(all));
+    all.forEach(lease -> noteRollback(state, lease));
+    List<Lease> limited =
+        all.stream().filter(lease -> setting != null || !mayFinish(state, lease)).toList();
     draining.retain(new HashSet<>(limited), nowNanos);
     for (Lease lease : limited) {
       Duration drained = Duration.ofNanos(draining.nanos(lease, nowNanos));
@@ -186,16 +190,23 @@ final class Replacing {
    * residents ask for exactly one version, so only a yank drains their slots.
    */
   private boolean mayFinish(ComponentState state, Lease lease) {
-    if (!releases.isProgram(component, lease.version())
-        || state.bundle(lease.version()).filter(Bundle::yanked).isPresent()) {
-      return false;
-    }
+    return releases.isProgram(component, lease.version())
+        && state.bundle(lease.version()).filter(Bundle::yanked).isEmpty()
+        && !rolledBack.contains(lease);
+  }
+
+  /** Only a return to the lease's version undoes its rollback; a newer version does not. */
+  private void noteRollback(ComponentState state, Lease lease) {
     VersionRange range = asked.get(lease);
-    boolean isRolledBack =
-        range != null
-            && releases.choose(component, range, LeaseDecisions.held(state))
-                instanceof Releases.Choice.Take take
-            && take.release().version().compareTo(lease.version()) < 0;
-    return !isRolledBack;
+    if (range != null
+        && releases.choose(component, range, LeaseDecisions.held(state))
+            instanceof Releases.Choice.Take take) {
+      int order = take.release().version().compareTo(lease.version());
+      if (order < 0) {
+        rolledBack.add(lease);
+      } else if (order == 0) {
+        rolledBack.remove(lease);
+      }
+    }
   }
 }

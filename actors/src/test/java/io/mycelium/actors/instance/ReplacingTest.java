@@ -239,17 +239,42 @@ class ReplacingTest {
     assertThat(lost).singleElement().asString().startsWith("old:");
   }
 
-  @Test
-  void programsTask_afterARollback_endsOnlyOnTheNewerVersion() {
+  private void twoIsRolledBack() {
     isProgramWithDefaults();
     twoIsLoaded();
     x.sweep();
     x.releases.pin(ONE);
     x.sweep();
     x.loaded(3);
+    x.sweep();
+  }
+
+  @Test
+  void programsTask_afterARollback_endsOnlyOnTheNewerVersion() {
+    twoIsRolledBack();
     sweepAfter(DRAIN);
 
     assertThat(lost).singleElement().asString().startsWith("new:");
+  }
+
+  @Test
+  void programsTask_afterARollback_endsAlsoIfAFixFollowsSoon() {
+    twoIsRolledBack();
+    Version fix = Version.parse("3.0.0");
+    x.releases.publish(x.id.component(), fix);
+    x.releases.pin(fix);
+    sweepAfter(DRAIN);
+
+    assertThat(lost).singleElement().asString().startsWith("new:");
+  }
+
+  @Test
+  void programsTask_afterARollbackThatIsUndone_goesOn() {
+    twoIsRolledBack();
+    x.releases.pin(Version.parse("2.0.0"));
+    sweepAfter(DRAIN);
+
+    assertThat(lost).isEmpty();
   }
 
   @Test
