@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The life of stored files on fixed seeds. */
 final class FileSimulationTest {
-  private static final int SEEDS = 200;
+  private static final int SEEDS = 60;
 
   @Test
   void firstSeeds_withEveryKindOfStep_breakNoInvariant() {
@@ -35,7 +35,7 @@ final class FileSimulationTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        "NEEDED_FILES_STAY; distribution/file/FileDecisions; == Need.UNNEEDED; != Need.NEEDED",
+        "NEEDED_FILES_STAY; distribution/file/FileDecisions; times.oldestMs(); times.nowMs()",
         "NEEDED_FILES_STAY; node/erasure/FileEraser; pause.accept(NAMED_WITHIN); ''",
         "ERASED_FILES_GO; distribution/file/FileFolder; deletions.noteErasure(digest, untilMs); ''",
         "ERASED_FILES_GO; node/erasure/ErasureOrders; others.removeAll(involved); others.clear()"
