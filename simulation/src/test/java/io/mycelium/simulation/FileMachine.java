@@ -106,7 +106,10 @@ final class FileMachine implements WorkerFiles.Members {
             work,
             root.resolve("applied"),
             new ErasureFollower.Nodes(
-                local::apply,
+                entry -> {
+                  eraser(() -> {}).spareUsed(entry.files(), entry.untilMs());
+                  return local.apply(entry);
+                },
                 (worker, entry) -> network.find(worker).map(node -> node.local.apply(entry)),
                 network::memberIds,
                 network::ids),
@@ -148,17 +151,20 @@ final class FileMachine implements WorkerFiles.Members {
 
   /** A keeper whose pass is due. The action runs after it has read the references. */
   FileKeeper keeper(Runnable meanwhile) {
-    return new FileKeeper(
-        files,
-        new FileUploads(folder),
-        LIMITS,
-        () -> {
-          Optional<Set<Digest>> needed =
-              references.reader().ofOpenWork().map(found -> found.files(_ -> true));
-          meanwhile.run();
-          return needed;
-        },
-        this::now);
+    FileKeeper keeper =
+        new FileKeeper(
+            files,
+            new FileUploads(folder),
+            LIMITS,
+            () -> {
+              Optional<Set<Digest>> needed =
+                  references.reader().ofOpenWork().map(found -> found.files(_ -> true));
+              meanwhile.run();
+              return needed;
+            },
+            this::now);
+    keeper.eraseBy(eraser(() -> {})::eraseAgain);
+    return keeper;
   }
 
   /** An eraser. The action runs between its search for references and its first order. */

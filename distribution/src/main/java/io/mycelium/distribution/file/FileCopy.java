@@ -34,6 +34,16 @@ public record FileCopy(StoredFile file, long keptAtMs, @Nullable Long storedAtMs
         file, Math.max(keptAtMs, other.keptAtMs), Math.max(lastStoredMs(), other.lastStoredMs()));
   }
 
+  /** This copy, last stored later than this time. */
+  public FileCopy storedAfter(long timeMs) {
+    return of(file, keptAtMs, Math.max(lastStoredMs(), timeMs + 1));
+  }
+
+  /** Merges a new copy. A future time advances too, since a running erasure may have adopted it. */
+  FileCopy storedAgain(FileCopy fresh) {
+    return (lastStoredMs() > fresh.keptAtMs ? storedAfter(lastStoredMs()) : this).merged(fresh);
+  }
+
   /** This copy with a retention that begins no later than this time. */
   FileCopy keptBy(long timeMs) {
     return of(file, Math.min(keptAtMs, timeMs), lastStoredMs());

@@ -23,6 +23,9 @@ public final class FileDecisions {
     /** The retention begins now instead of in the future. */
     RESTART,
     EXPIRE,
+    /** An erasure covers the copy, but open work needs it, so it counts as stored later. */
+    SPARE,
+    /** An erasure covers the copy, which goes unless ended work uses it. */
     ERASE
   }
 
@@ -78,7 +81,9 @@ public final class FileDecisions {
     long ownMs = file.own().keptAtMs();
     boolean unneeded = file.need() == Need.UNNEEDED;
     if (isErased(file.own(), file.erasedUntilMs())) {
-      return new Decision(unneeded ? Action.ERASE : Action.KEEP, ownMs, false);
+      return file.need() == Need.NEEDED
+          ? new Decision(Action.SPARE, ownMs, file.lacksCopy())
+          : new Decision(unneeded ? Action.ERASE : Action.KEEP, ownMs, false);
     }
     if (ownMs - times.nowMs() > MAX_SKEW.toMillis()) {
       // The present time may be the wrong one, and its correction would then expire all files.

@@ -66,6 +66,7 @@ public final class FileFolder {
   private final InstantSource clock;
   private final FileQuota quota;
   private final FileDeletions deletions;
+  private final FileClaims claims = new FileClaims();
   private final FreshlyVerified fresh;
   private final boolean forcesGroups;
   private final String draftPrefix = "drafts/" + UUID.randomUUID() + "-";
@@ -324,7 +325,7 @@ public final class FileFolder {
 
   /** Counts a copy as stored now, because a client or new work has asked for it. */
   public Optional<FileCopy> storeAgain(Digest digest) {
-    return update(digest, own -> own.merged(newCopy(own.file())));
+    return update(digest, own -> own.storedAgain(newCopy(own.file())));
   }
 
   /** Notes a use of this node's copy, if it has one, and changes its times. */
@@ -394,6 +395,11 @@ public final class FileFolder {
     delete(digest, read.size());
     deletions.noteDamage(digest, read.lastModifiedTime().toMillis());
     return false;
+  }
+
+  /** The files that work on this node is about to name. */
+  public FileClaims claims() {
+    return claims;
   }
 
   /** The record of the copies that this node has deleted. */

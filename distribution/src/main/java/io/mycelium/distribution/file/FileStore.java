@@ -1,6 +1,7 @@
 package io.mycelium.distribution.file;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.download.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,9 @@ public interface FileStore {
    * starts its retention anew. The files may be on any node, so this also checks that they exist.
    */
   void keep(Collection<StoredFile> files);
+
+  /** Protects an attempt's outputs from erasures while its task is open. Call it before keep. */
+  default void claim(TaskId task, Collection<StoredFile> outputs) {}
 
   /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
   default void keepAll(List<StoredFile> files) {

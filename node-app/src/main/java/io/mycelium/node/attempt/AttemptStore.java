@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.ListedFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
@@ -199,7 +200,7 @@ public final class AttemptStore {
    * @param found the files, in the order of their names
    * @param wait whether to wait for nodes that do not answer
    */
-  List<TaskFile> collect(Map<String, Path> found, boolean wait, Steps steps) {
+  List<TaskFile> collect(TaskId task, Map<String, Path> found, boolean wait, Steps steps) {
     if (found.isEmpty()) {
       return List.of();
     }
@@ -212,11 +213,12 @@ public final class AttemptStore {
     for (List<String> names :
         found.keySet().stream().gather(Gatherers.windowFixed(ADDED_AT_ONCE)).toList()) {
       steps.progress(1, "storing output %d of %d".formatted(outputs.size() + 1, found.size()));
-      Iterator<StoredFile> added = addOutputs(names.stream().map(found::get).toList()).iterator();
+      Iterator<StoredFile> added =
+          addOutputs(task, names.stream().map(found::get).toList()).iterator();
       names.forEach(name -> outputs.add(TaskFile.of(name, added.next())));
     }
     steps.progress(1, "copying the outputs to a second node");
-    List<TaskFile> packed = outputs.size() > FileNames.MAX_FILES ? packed(outputs) : outputs;
+    List<TaskFile> packed = outputs.size() > FileNames.MAX_FILES ? packed(task, outputs) : outputs;
     run.accept(
         () ->
             files.keep(
@@ -225,20 +227,20 @@ public final class AttemptStore {
   }
 
   /** The node's own outputs stay outside of the lists, where readers look for them. */
-  private List<TaskFile> packed(List<TaskFile> outputs) {
+  private List<TaskFile> packed(TaskId task, List<TaskFile> outputs) {
     Set<String> own = Set.of(KilledMarker.NAME, StdoutFile.NAME, StdoutFile.OTHER_NAME);
     List<TaskFile> listed = outputs.stream().filter(file -> !own.contains(file.name())).toList();
     return Stream.concat(
-            ListedFiles.pack(listed, 0, this::addList).stream(),
+            ListedFiles.pack(listed, 0, list -> addList(task, list)).stream(),
             outputs.stream().filter(file -> own.contains(file.name())))
         .toList();
   }
 
-  private void addList(byte[] list) {
+  private void addList(TaskId task, byte[] list) {
     try {
       Path file = Files.createTempFile(root, "list", null);
       try {
-        var _ = addOutputs(List.of(Files.write(file, list)));
+        var _ = addOutputs(task, List.of(Files.write(file, list)));
       } finally {
         Files.delete(file);
       }
@@ -260,9 +262,11 @@ public final class AttemptStore {
     }
   }
 
-  private List<StoredFile> addOutputs(List<Path> outputs) {
+  private List<StoredFile> addOutputs(TaskId task, List<Path> outputs) {
     try {
-      return files.addAll(outputs);
+      List<StoredFile> added = files.addAll(outputs);
+      files.claim(task, added);
+      return added;
     } catch (FileStoreException e) {
       throw e.reason() == FileStoreException.Reason.NO_ROOM ? new NoRoomHere(e) : e;
     }

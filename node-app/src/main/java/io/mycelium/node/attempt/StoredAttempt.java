@@ -270,7 +270,8 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     BatchAttempt items = batch;
     SortedMap<String, Path> found =
         items == null ? AttemptStore.outputsIn(new AttemptFolders(folder)) : items.outputs();
-    interruptibly(() -> outputs.addAll(store.collect(found, wait, runner::progress)));
+    interruptibly(
+        () -> outputs.addAll(store.collect(call.holder().task(), found, wait, runner::progress)));
   }
 
   /** Whether a failed program has printed something, and has not filled the disk with that. */

@@ -73,6 +73,7 @@ public final class ErasureWiring {
                 task -> keys.read(task).isPresent()),
             new ErasureOrders(relay, members, known),
             Deadline::pauseUnlessInterrupted);
+    files.eraseBy(deleter::eraseAgain);
     context.repeatBlocking(
         "following erasures",
         FOLLOW_EVERY,
@@ -80,7 +81,10 @@ public final class ErasureWiring {
             archived,
             context.folders().appliedErasures(),
             new ErasureFollower.Nodes(
-                erasure -> local.apply(targets.withoutLaterTasks(erasure)),
+                erasure -> {
+                  deleter.spareUsed(erasure.files(), erasure.untilMs());
+                  return local.apply(targets.withoutLaterTasks(erasure));
+                },
                 (worker, erasure) ->
                     relay.reachable().contains(worker)
                         ? LocalErasure.on(worker, targets.withoutLaterTasks(erasure), relay)

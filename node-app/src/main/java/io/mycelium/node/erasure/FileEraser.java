@@ -5,11 +5,15 @@ import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileDecisions;
 import io.mycelium.distribution.file.FileFolder;
-import io.mycelium.distribution.file.FileReference;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.reference.ReferenceSearch;
+import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the files and logs of tasks whose keys are gone, unless other work has them. Blocks.
@@ -28,7 +34,9 @@ import java.util.stream.Collectors;
 public record FileEraser(
     FleetFiles files, ReferenceSearch references, ErasureOrders orders, Consumer<Duration> pause)
     implements TaskEraser.StoredFiles {
-  /** Work stores its files first, and within this time writes the event that names them. */
+  private static final Logger LOG = LoggerFactory.getLogger(FileEraser.class);
+
+  /** The time that work without a claim gets to name a file, as on a node before 0.4.0. */
   private static final Duration NAMED_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration SURVEY_LIMIT = Duration.ofSeconds(5);
@@ -49,7 +57,7 @@ public record FileEraser(
         new TaskTraces(erasure.attempts(), Set.copyOf(erasure.nodes()), Set.copyOf(further));
     Tally tally = new Tally();
     // An entry for files that stay would make the node name them again, without end.
-    if (!further.isEmpty() && !kept(traces, tally).keySet().containsAll(further)) {
+    if (!further.isEmpty() && !kept(traces.files(), tally).keySet().containsAll(further)) {
       delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally);
     }
   }
@@ -61,7 +69,7 @@ public record FileEraser(
     for (List<TaskEraser.Group> left = groups; !left.isEmpty(); ) {
       TaskTraces all = TaskTraces.ofAll(left.stream().map(TaskEraser.Group::traces).toList());
       long untilMs = awaitNewWork(all.files());
-      staying.putAll(kept(all, tally));
+      staying.putAll(kept(all.files(), tally));
       List<TaskEraser.Group> again = new ArrayList<>();
       for (TaskEraser.Group group : left) {
         List<Digest> going =
@@ -99,9 +107,52 @@ public record FileEraser(
   }
 
   /** The files that are kept, each with the work that needs it. */
-  private Map<Digest, String> kept(TaskTraces traces, Tally tally) {
-    return references.find(traces.files(), tally::read).strongest().values().stream()
-        .collect(Collectors.toMap(FileReference::digest, FileReference::owner));
+  private Map<Digest, String> kept(Set<Digest> some, Tally tally) {
+    // INVARIANT: claims are read first. Work whose claim has ended by then has written its event.
+    List<ClaimSurvey.Claim> claims = new ClaimSurvey(orders.relay()).to(some);
+    Set<String> open = claims.isEmpty() ? Set.of() : references.openTasks();
+    Map<Digest, String> kept = new HashMap<>();
+    for (ClaimSurvey.Claim claim : claims) {
+      if (open.contains(claim.owner())) {
+        kept.put(claim.file(), "task " + claim.owner());
+      } else if (claim.owner().equals(FileClaims.SUBMISSION)) {
+        kept.put(claim.file(), claim.owner());
+      }
+    }
+    references
+        .find(some, tally::read)
+        .strongest()
+        .forEach((file, reference) -> kept.put(file, reference.owner()));
+    return kept;
+  }
+
+  /**
+   * Call it before this member applies an earlier erasure. Later work may use a file whose copy has
+   * lost its later time, as one from a backup has. Fails if the references can't be read.
+   */
+  public void spareUsed(List<Digest> erased, long untilMs) {
+    FileFolder folder = files.peers().folder();
+    Set<Digest> covered =
+        erased.stream()
+            .flatMap(file -> folder.find(file).stream())
+            .filter(copy -> FileDecisions.isErased(copy, untilMs))
+            .map(copy -> copy.file().digest())
+            .collect(Collectors.toSet());
+    if (!covered.isEmpty()) {
+      kept(covered, new Tally())
+          .keySet()
+          .forEach(file -> folder.update(file, own -> own.storedAfter(untilMs)));
+    }
+  }
+
+  /** Deletes this member's copy of a file that is back after its erasure, unless work uses it. */
+  public void eraseAgain(Digest file, long untilMs) {
+    try {
+      spareUsed(List.of(file), untilMs);
+      files.peers().folder().erase(file, untilMs);
+    } catch (UnavailableException | JournalUnavailableException | FileStoreException e) {
+      LOG.warn("the erased file {} stays until the next pass: {}", file, e.getMessage());
+    }
   }
 
   /**

@@ -32,7 +32,7 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
   /** The answer is a JSON array of these, or from version 0.2.0 the empty text. */
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
-  private static final int DONE = 200;
+  static final int DONE = 200;
   private static final int FAILED = 503;
 
   /** Returns the further files of the task that the fleet may have, and that no event may name. */
@@ -52,6 +52,9 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
 
   /** Runs the request of a member. */
   public RelayEndpoint.Answer serve(RelayEndpoint.Request request) {
+    if (request.query().containsKey(ClaimSurvey.FILES)) {
+      return new RelayEndpoint.Answer(DONE, ClaimSurvey.answer(files.claims(), request.query()));
+    }
     try {
       List<Digest> further = apply(Erasure.parse(request.query().getOrDefault(Erasure.KEY, "")));
       return new RelayEndpoint.Answer(DONE, Json.write(further.stream().map(Digest::hex).toList()));

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -191,6 +192,11 @@ public final class FileWiring {
               : FileStoreException.Reason.INVALID,
           refusal.message());
     }
+  }
+
+  /** See {@link FileKeeper#eraseBy}. */
+  public void eraseBy(ObjLongConsumer<Digest> eraser) {
+    keeper.eraseBy(eraser);
   }
 
   /** The uploads in progress. */

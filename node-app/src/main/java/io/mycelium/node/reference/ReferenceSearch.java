@@ -9,6 +9,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileReference;
 import io.mycelium.distribution.file.FileReference.Reason;
 import io.mycelium.distribution.file.FileReferences;
+import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
@@ -72,6 +73,11 @@ public record ReferenceSearch(
           }
         });
     return new FileReferences(open.index(), found);
+  }
+
+  /** The ids of the tasks that have not ended. Blocks. */
+  public Set<String> openTasks() {
+    return Set.copyOf(new EntityNames(journal, TaskActor.KEY).open());
   }
 
   /** The entity of an event; empty if sealing has removed the event, or if its task is erased. */

@@ -1,6 +1,7 @@
 package io.mycelium.node.worker;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
@@ -100,6 +101,11 @@ public final class WorkerFiles implements FileStore {
   @Override
   public void prefetch(Collection<StoredFile> files) {
     downloads.prefetch(files);
+  }
+
+  @Override
+  public void claim(TaskId task, Collection<StoredFile> outputs) {
+    folder.claims().addOutputs(task, outputs);
   }
 
   @Override

@@ -8,16 +8,12 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
-import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
-import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.erasure.LocalErasure;
 import io.mycelium.node.log.LogFolder;
@@ -33,9 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -165,6 +159,17 @@ class StoredAttemptTest {
     String end = runner.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     Awaitility.await().atMost(PATIENCE).until(() -> Files.notExists(folder));
     return end;
+  }
+
+  @Test
+  void outputs_stayClaimedForTheirTask_afterTheReport() throws IOException {
+    startWithOutput(() -> {}).succeeded(new byte[0]);
+    assertThat(end()).isEqualTo("succeeded");
+
+    List<String> owners = new ArrayList<>();
+    files.disk.claims().forEach(List.of(stdout("text").digest()), (_, owner) -> owners.add(owner));
+
+    assertThat(owners).containsExactly("t");
   }
 
   @Test
@@ -423,39 +428,6 @@ class StoredAttemptTest {
     var _ = start(List.of(present, new TaskFile("b", 1, Digest.of(new byte[1]))), () -> {});
 
     assertThat(end()).isEqualTo("[inputs-unavailable] absent");
-  }
-
-  /** A real folder of files, whose second node answers unless it is alone. */
-  private static final class OneDisk implements FileStore {
-    private final FileFolder disk;
-    volatile boolean alone;
-
-    OneDisk(FileFolder disk) {
-      this.disk = disk;
-    }
-
-    @Override
-    public StoredFile add(Path file) {
-      return disk.add(file);
-    }
-
-    @Override
-    public void keep(Collection<StoredFile> kept) {
-      if (alone) {
-        throw new FileStoreException(FileStoreException.Reason.UNAVAILABLE, "alone");
-      }
-    }
-
-    @Override
-    public Path fetch(StoredFile file, Progress progress) {
-      return disk.open(file.digest())
-          .orElseThrow(() -> new FileStoreException(FileStoreException.Reason.ABSENT, "absent"));
-    }
-
-    @Override
-    public Map<NodeId, Long> holders(Collection<StoredFile> sought) {
-      return Map.of();
-    }
   }
 
   private static final class Heard implements SlotTasks.Listener {

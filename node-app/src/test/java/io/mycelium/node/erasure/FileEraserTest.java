@@ -7,6 +7,7 @@ import io.mycelium.actors.agent.file.FileFetcher;
 import io.mycelium.actors.agent.file.FileNodes;
 import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.instance.ListedFiles;
@@ -20,6 +21,8 @@ import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.keyvalue.KeyValueEvent;
 import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
@@ -32,6 +35,7 @@ import io.mycelium.audit.proof.H2Log;
 import io.mycelium.audit.proof.SignedLog;
 import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
@@ -198,9 +202,81 @@ final class FileEraserTest {
     assertThat(tally.result(List.of()).notes()).singleElement().asString().contains("have left");
   }
 
+  @Test
+  void inputOfASlowSubmission_staysUntilItReturns(@TempDir Path temp) {
+    connect(temp, folder);
+    TaskFile input = upload("Ada");
+    Target other = target(List.of(), List.of(input));
+
+    TasksApi.ErasureFacts meanwhile =
+        FileClaims.during(
+            () -> {
+              files.keepAll(List.of(input.content()));
+              now = now.plusSeconds(60);
+              return erase(other);
+            });
+
+    assertThat(folder.has(input.content())).isTrue();
+    assertThat(meanwhile.keptFiles()).containsValue(FileClaims.SUBMISSION);
+    var _ = erase(other);
+    assertThat(folder.has(input.content())).isFalse();
+  }
+
+  @Test
+  void outputThatNoEventNames_staysOnlyForAnOpenTask(@TempDir Path temp) {
+    FileClaims ofWorker = connect(temp).claims();
+    List<TaskFile> outputs = List.of(upload("Ada"), upload("Grace"));
+    for (int number = 0; number < 300; number++) {
+      ofWorker.addOutputs(new TaskId("ended-" + number), TaskFile.contents(outputs));
+    }
+    TaskId slow = new TaskId("slow");
+    log.write(
+        "Task|slow",
+        TaskActor.EVENTS,
+        List.of(
+            new TaskEvent.Submitted(
+                slow,
+                reading(List.of()),
+                FileFolder.EMPTY.digest(),
+                Cause.of("ada", "submit"),
+                new byte[32])));
+    ofWorker.addOutputs(slow, List.of(outputs.getFirst().content()));
+    now = now.plusSeconds(60);
+
+    TasksApi.ErasureFacts facts = erase(target(List.of(), outputs));
+
+    assertThat(outputs).map(file -> folder.has(file.content())).containsExactly(true, false);
+    assertThat(facts.keptFiles()).containsValue("task slow");
+  }
+
+  @Test
+  void copiesWithTimesBeforeAnErasure_stayOnlyIfWorkUsesThem() {
+    List<TaskFile> restored = List.of(upload("Ada"), upload("Grace"));
+    cancelledJob(List.of(upload("item")), restored.getFirst());
+
+    restored.forEach(file -> eraser().eraseAgain(file.digest(), now.toEpochMilli()));
+
+    assertThat(restored).map(file -> folder.has(file.content())).containsExactly(true, false);
+  }
+
+  @Test
+  void fileStoredDuringAnErasure_thatHasAdoptedAFutureTime_stays() {
+    TaskFile input = upload("Ada");
+    now = now.minusSeconds(3_600);
+    beforeDeletion = () -> files.keep(List.of(input.content()));
+
+    var _ = erase(target(List.of(), List.of(input)));
+
+    assertThat(folder.has(input.content())).isTrue();
+  }
+
   /** Starts a second node, which takes orders but answers no survey. */
   private FileFolder connect(Path root) {
     FileFolder disk = new FileFolder(root.resolve("files"), LIMITS, _ -> 1L << 40, () -> now);
+    return connect(root, disk);
+  }
+
+  private FileFolder connect(Path root, FileFolder disk) {
     LogSettings settings = new LogSettings(1 << 20, 1 << 20, LIMITS.retention());
     LocalErasure local =
         new LocalErasure(disk, new LogFolder(root.resolve("logs"), settings, () -> now), root);
@@ -258,16 +334,7 @@ final class FileEraserTest {
                         .toList()));
     Digest digest = ItemPageActor.digest(page);
     log.write("ItemPage|" + digest.hex(), ItemPageActor.EVENTS, List.of(page));
-    Work work =
-        new Work(
-            "run",
-            new byte[1],
-            Work.Requirements.NONE,
-            new Work.OnCutOff.Stop(),
-            Duration.ofHours(1));
-    NetworkTask template =
-        new NetworkTask.RunComponent(
-            new ComponentId("c"), VersionRange.ANY, work.withFiles(List.of(common)));
+    NetworkTask template = reading(List.of(common));
     JobPlan plain =
         new JobPlan(template, List.of(new JobPlan.Page(digest, items.size(), 1, true)), 1);
     JobPlan plan = plans.encrypted(PlanKeys.owner(new JobName("later")), plain, null);
@@ -283,6 +350,18 @@ final class FileEraserTest {
     return plan;
   }
 
+  private static NetworkTask reading(List<TaskFile> inputs) {
+    Work work =
+        new Work(
+            "run",
+            new byte[1],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Stop(),
+            Duration.ofHours(1));
+    return new NetworkTask.RunComponent(
+        new ComponentId("c"), VersionRange.ANY, work.withFiles(inputs));
+  }
+
   private static Target target(List<TaskId> tasks, List<TaskFile> inputs) {
     return new Target(
         new TaskId("job.people"), tasks, Set.copyOf(inputs), List.of(), () -> {}, List.of());
@@ -296,17 +375,22 @@ final class FileEraserTest {
             () -> log.proof().withSealed(Instant.MAX),
             (task, _) -> new TaskReply.Unknown(task),
             keys,
-            new FileEraser(
-                files,
-                new ReferenceSearch(
-                    new ReferenceReader(journal, plans, files::read, _ -> true, _ -> false),
-                    journal,
-                    index,
-                    task -> keys.read(task).isPresent()),
-                new ErasureOrders(relay, () -> members, () -> known),
-                _ -> {}))
+            eraser())
         .erase(target, new ErasureLog(journal, this::appendAndApply), tally);
     return tally.result(List.of());
+  }
+
+  private FileEraser eraser() {
+    JournalReader journal = h2.store().reader();
+    return new FileEraser(
+        files,
+        new ReferenceSearch(
+            new ReferenceReader(journal, plans, files::read, _ -> true, _ -> false),
+            journal,
+            index,
+            task -> keys.read(task).isPresent()),
+        new ErasureOrders(relay, () -> members, () -> known),
+        _ -> {});
   }
 
   private void appendAndApply(Erasure entry) {

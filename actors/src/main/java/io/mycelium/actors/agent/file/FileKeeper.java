@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -68,6 +69,7 @@ public final class FileKeeper {
   private long lossesCheckedMs;
   private volatile long singleCopies;
   private volatile List<Digest> lost = List.of();
+  private volatile ObjLongConsumer<Digest> eraser = (_, _) -> {};
 
   /**
    * A keeper.
@@ -90,6 +92,14 @@ public final class FileKeeper {
     this.needed = needed;
     this.settled = settled;
     this.known = new HashSet<>(peers.names().get().keySet());
+  }
+
+  /**
+   * Sets the action for a copy that the erasure of the given time covers. Ended work may use the
+   * file, which the keeper can't tell, so without an action the copy stays.
+   */
+  public void eraseBy(ObjLongConsumer<Digest> action) {
+    eraser = action;
   }
 
   /** Makes a pass if one is due: regularly, and soon after the nodes have changed. One caller. */
@@ -210,7 +220,8 @@ public final class FileKeeper {
       case RENEW -> folder.renew(digest, decision.keptAtMs());
       case RESTART -> folder.update(digest, own -> folder.newCopy(own.file()));
       case EXPIRE -> folder.remove(file.own());
-      case ERASE -> folder.erase(digest, file.erasedUntilMs());
+      case SPARE -> folder.update(digest, own -> own.storedAfter(file.erasedUntilMs()));
+      case ERASE -> eraser.accept(digest, file.erasedUntilMs());
     }
     return decision.copy() ? folder.find(digest) : Optional.empty();
   }

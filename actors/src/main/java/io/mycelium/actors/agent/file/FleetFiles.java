@@ -2,6 +2,7 @@ package io.mycelium.actors.agent.file;
 
 import io.mycelium.actors.agent.file.FileEndpoint.Reply;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
@@ -58,7 +59,13 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   @Override
+  public void claim(TaskId task, Collection<StoredFile> outputs) {
+    peers.folder().claims().addOutputs(task, outputs);
+  }
+
+  @Override
   public void keep(Collection<StoredFile> files) {
+    peers.folder().claims().addInputs(files);
     List<StoredFile> sought = new ArrayList<>();
     List<StoredFile> here = new ArrayList<>();
     FileCopy times = FileCopy.of(FileFolder.EMPTY, 0, 0);
@@ -113,6 +120,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
 
   /** Starts the retention of files anew, and returns those that have too few copies or none. */
   public List<StoredFile> lacking(List<StoredFile> files) {
+    peers.folder().claims().addInputs(files);
     FilePeers.Survey survey = peers.survey(digests(files), true, FilePeers.ANSWER_LIMIT);
     FileNodes nodes = peers.nodes().get();
     return files.stream()

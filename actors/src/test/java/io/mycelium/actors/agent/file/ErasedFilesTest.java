@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.file.FileFleet.Node;
+import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.StoredFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,9 +101,27 @@ final class ErasedFilesTest extends FileFleetFixture {
     node.stop();
 
     Files.move(backup, path);
-    fleet.start("a");
+    Node restarted = fleet.start("a");
+    restarted.keeper.eraseBy(restarted.folder::erase);
     fleet.after(Duration.ZERO);
 
     assertThat(fleet.holders(file)).isEmpty();
+  }
+
+  @Test
+  void neededFile_thatHasLostItsLaterTime_getsItsSecondCopy() throws IOException {
+    Node node = fleet.start("a");
+    byte[] content = bytes(9);
+    StoredFile file = keep(node, content);
+    long untilMs = node.folder.nowMs();
+    node.folder.erase(file.digest(), untilMs);
+    keep(node, content);
+    node.folder.update(file.digest(), _ -> FileCopy.of(file, untilMs, untilMs));
+    fleet.start("b").folder.erase(file.digest(), untilMs);
+
+    fleet.needed = Optional.of(Set.of(file.digest()));
+    fleet.after(HOUR);
+
+    assertThat(fleet.holders(file)).hasSize(2);
   }
 }

@@ -13,6 +13,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Resource;
@@ -38,6 +39,10 @@ public record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs,
 
   /** Starts a job, unless the same one exists. */
   public Resource submit(JobBody job, Submitter by) {
+    return FileClaims.during(() -> admitAndSubmit(job, by));
+  }
+
+  private Resource admitAndSubmit(JobBody job, Submitter by) {
     JobName name = new JobName(job.name());
     if (TaskOrigin.ScheduledRun.ofJob(name.value()).isPresent()) {
       throw new IllegalArgumentException(

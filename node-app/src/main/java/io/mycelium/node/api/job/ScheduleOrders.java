@@ -16,6 +16,7 @@ import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.body.Scheduling;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.option.TaskOptionTable;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Resource;
@@ -98,6 +99,10 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
 
   /** Adds or replaces a schedule. */
   public Resource add(ScheduleBody body, Submitter by) {
+    return FileClaims.during(() -> admitAndAdd(body, by));
+  }
+
+  private Resource admitAndAdd(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
     ScheduleRule rule = rule(body, by, !body.replace());
     requireVersion(rule);

@@ -18,6 +18,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PinOrder;
 import io.mycelium.fleet.api.PolicyOrder;
@@ -157,6 +158,11 @@ final class ActorFleetCommands implements FleetCommands {
 
   /** Admits and submits a task; {@code finish} may replace the reply of its entity. */
   private Outcome accept(
+      TaskId task, NetworkTask body, Cause cause, Principal who, UnaryOperator<TaskReply> finish) {
+    return FileClaims.during(() -> admitAndSubmit(task, body, cause, who, finish));
+  }
+
+  private Outcome admitAndSubmit(
       TaskId task, NetworkTask body, Cause cause, Principal who, UnaryOperator<TaskReply> finish) {
     if (body.work().options().batch() != null) {
       return refused(Outcome.Reason.INVALID, JobAdmission.NO_BATCH);

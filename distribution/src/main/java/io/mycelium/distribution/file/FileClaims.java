@@ -1,0 +1,104 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * The files that work on this node has stored, and that its events may not name yet. An erasure
+ * leaves them. Claims are in memory only, like the requests and outcomes that they serve.
+ * Thread-safe.
+ */
+public final class FileClaims {
+  /** The owner of a submission's claims. No task has this id. */
+  public static final String SUBMISSION = "a submission in progress";
+
+  /** A node is not told when an outcome is recorded, so it keeps the latest claims of attempts. */
+  private static final long MAX_BYTES = 2 << 20;
+
+  private static final ScopedValue<List<Runnable>> RELEASES = ScopedValue.newInstance();
+
+  private final Set<Claim> ofSubmissions = new HashSet<>();
+  private final Deque<Claim> ofAttempts = new ArrayDeque<>();
+  private long bytes;
+
+  private static final class Claim {
+    private final String owner;
+    private final long[] keys;
+
+    Claim(String owner, Collection<StoredFile> files) {
+      this.owner = owner;
+      this.keys = files.stream().map(StoredFile::digest).mapToLong(FileClaims::keyOf).toArray();
+    }
+
+    long bytes() {
+      return 128 + (long) Long.BYTES * keys.length;
+    }
+  }
+
+  FileClaims() {}
+
+  /** 64 bits of a digest. A collision can only make a file stay. */
+  private static long keyOf(Digest digest) {
+    return HexFormat.fromHexDigitsToLong(digest.hex(), 0, 16);
+  }
+
+  /** Runs a submission. The files that this thread keeps meanwhile are claimed until it returns. */
+  public static <T> T during(Supplier<T> submission) {
+    List<Runnable> releases = new ArrayList<>();
+    try {
+      return ScopedValue.where(RELEASES, releases).call(submission::get);
+    } finally {
+      releases.forEach(Runnable::run);
+    }
+  }
+
+  /** Claims files for the submission that this thread runs, if it runs one. */
+  public synchronized void addInputs(Collection<StoredFile> files) {
+    if (RELEASES.isBound()) {
+      Claim claim = new Claim(SUBMISSION, files);
+      ofSubmissions.add(claim);
+      RELEASES.get().add(() -> release(claim));
+    }
+  }
+
+  private synchronized void release(Claim claim) {
+    ofSubmissions.remove(claim);
+  }
+
+  /** Claims the outputs of an attempt. The claim counts for as long as its task is open. */
+  public synchronized void addOutputs(TaskId task, Collection<StoredFile> files) {
+    ofAttempts.add(new Claim(task.value(), files));
+    bytes += ofAttempts.getLast().bytes();
+    while (bytes > MAX_BYTES) {
+      bytes -= ofAttempts.removeFirst().bytes();
+    }
+  }
+
+  /** Visits each claim to one of these files, with a task's id or {@link #SUBMISSION}. */
+  public synchronized void forEach(Collection<Digest> files, BiConsumer<Digest, String> visitor) {
+    Map<Long, Digest> sought = new HashMap<>();
+    files.forEach(file -> sought.put(keyOf(file), file));
+    List<Claim> all = new ArrayList<>(ofSubmissions);
+    all.addAll(ofAttempts);
+    for (Claim claim : all) {
+      for (long key : claim.keys) {
+        Digest file = sought.get(key);
+        if (file != null) {
+          visitor.accept(file, claim.owner);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.mycelium.node.erasure;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.erasure.Erasure;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileClaims;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.node.log.RelayedLogs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Asks the reachable nodes for their {@link FileClaims}. The question travels with an erasure of
+ * nothing, to which a node before 0.4.0 answers with no claims. Blocks.
+ */
+record ClaimSurvey(RelayedLogs.Relay relay) {
+  /** The parameter with the digests in question. */
+  static final String FILES = "claims-to";
+
+  private static final String AFTER = "after";
+  private static final int PAGE = 250;
+  private static final int AT_ONCE = 16;
+  private static final String NOTHING =
+      new Erasure(new TaskId("none"), true, 0, List.of(), List.of(), 0).json();
+
+  /** The owner is a task's id or {@link FileClaims#SUBMISSION}. */
+  record Claim(Digest file, String owner) {}
+
+  /** One page of a node's claims: a sorted JSON array of texts, each a digest and an owner. */
+  static String answer(FileClaims claims, Map<String, String> query) {
+    NavigableSet<String> lines = new TreeSet<>();
+    claims.forEach(
+        Stream.of(query.getOrDefault(FILES, "").split(",")).map(Digest::new).toList(),
+        (file, owner) -> lines.add(file.hex() + " " + owner));
+    return Json.write(
+        lines.tailSet(query.getOrDefault(AFTER, ""), false).stream().limit(PAGE).toList());
+  }
+
+  List<Claim> to(Set<Digest> files) {
+    return relay.reachable().stream()
+        .gather(Gatherers.mapConcurrent(AT_ONCE, node -> ask(node, files)))
+        .flatMap(List::stream)
+        .map(line -> line.split(" ", 2))
+        .map(parts -> new Claim(new Digest(parts[0]), parts[1]))
+        .toList();
+  }
+
+  private List<String> ask(NodeId node, Set<Digest> files) {
+    List<String> lines = new ArrayList<>();
+    for (List<Digest> part :
+        files.stream().gather(Gatherers.windowFixed(Erasure.MAX_FILES)).toList()) {
+      String digests = part.stream().map(Digest::hex).collect(Collectors.joining(","));
+      List<String> page = List.of("");
+      do {
+        Map<String, String> query =
+            Map.of(Erasure.KEY, NOTHING, FILES, digests, AFTER, page.getLast());
+        RelayEndpoint.Answer answer =
+            relay
+                .call(node, new RelayEndpoint.Request(LocalErasure.ROUTE, Map.of(), query, "", ""))
+                .orElse(null);
+        if (answer == null || answer.status() != LocalErasure.DONE) {
+          return lines;
+        }
+        page = Json.literal(answer.json()).valueStream().map(JsonNode::asText).toList();
+        lines.addAll(page);
+      } while (page.size() == PAGE);
+    }
+    return lines;
+  }
+}
