@@ -38,16 +38,26 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
   /** Returns the further files of the task that the fleet may have, and that no event may name. */
   public List<Digest> apply(Erasure erasure) {
     List<Digest> further = new ArrayList<>();
+    List<Digest> covered =
+        erasure.files().stream().filter(file -> !isNewer(file, erasure)).toList();
     for (TaskId task : erasure.tasks()) {
       for (long number = 1; number <= erasure.attempts(); number++) {
         LeaseHolder attempt = new LeaseHolder(task, number);
         AttemptStore.erase(attempts, attempt);
         logs.erase(attempt);
-        further.addAll(logs.digests().remove(attempt, erasure.files()));
+        further.addAll(logs.digests().remove(attempt, covered));
       }
     }
     erasure.files().forEach(file -> files.erase(file, erasure.untilMs()));
     return further;
+  }
+
+  /**
+   * Whether this node has stored the file again since the erasure, as when it hands over the output
+   * of a killed attempt at its start. The erasure does not cover the copies that it has sent then.
+   */
+  private boolean isNewer(Digest file, Erasure erasure) {
+    return files.find(file).filter(copy -> copy.keptAtMs() > erasure.untilMs()).isPresent();
   }
 
   /** Runs the request of a member. */
