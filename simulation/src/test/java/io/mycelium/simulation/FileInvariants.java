@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the fleet has promised about its files. It knows no reference and no decision. */
+/** The fleet's promises about its files, tracked apart from its references and decisions. */
 final class FileInvariants {
   /** Covers the differences between the clocks. */
   private static final long MARGIN_MS = 1_000;

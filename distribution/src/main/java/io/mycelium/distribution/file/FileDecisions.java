@@ -15,7 +15,7 @@ public final class FileDecisions {
     UNKNOWN
   }
 
-  /** What the node does with its copy. */
+  /** The action that a node takes on its copy. */
   public enum Action {
     KEEP,
     /** The retention begins at a later time. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What {@link FleetClient} sends, and what it makes of a node's answers. */
+/** The requests of {@link FleetClient}, and its handling of a node's answers. */
 final class ClientContractTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final TaskId ID = new TaskId("t");

@@ -1,4 +1,4 @@
-/** What the tests of several features share. */
+/** Fixtures shared by the tests of several features. */
 @NullMarked
 package io.mycelium.testbed.support;
 

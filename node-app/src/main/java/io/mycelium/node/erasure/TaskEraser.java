@@ -77,7 +77,7 @@ record TaskEraser(
     ERASABLE,
     /** Only the sealed files have it. */
     SEALED,
-    /** It has a key, but this node can't read its events. */
+    /** The task has a key, but this node can't read its events. */
     WITHOUT_EVENTS,
     /** The journal has it unencrypted. */
     PLAIN,

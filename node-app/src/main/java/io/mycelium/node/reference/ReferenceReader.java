@@ -83,7 +83,7 @@ public final class ReferenceReader {
     this.jobs = new EntityNames(journal, JobActor.KEY);
   }
 
-  /** Those of open work and the sealed log; empty while the journal or a list can't be read. */
+  /** The references of open work and the sealed log; empty if any of them can't be read. */
   public Optional<FileReferences> ofOpenWork() {
     try {
       return Optional.of(requireOpenWork());

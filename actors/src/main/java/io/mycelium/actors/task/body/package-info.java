@@ -1,4 +1,4 @@
-/** What a task is asked to do, and the ids that follow from it. */
+/** The body of a task, which describes its work, and the ids derived from it. */
 @NullMarked
 package io.mycelium.actors.task.body;
 
