@@ -154,12 +154,13 @@ final class BenchEndToEnd {
   @Test
   @Tag("faults")
   void heal_measuresEachFault_andADrainCostsNoAttempt() throws Exception {
-    List<Row> rows = rows("heal");
+    List<Row> rows = rows("heal --outage 20");
 
     assertThat(rows)
         .extracting(Row::metric)
         .contains("host lost, worst", "sclerotium replaced after its loss is known, median");
     assertHold(rows, "attempts lost by a drain");
+    assertHold(rows, ".*: work repeated");
   }
 
   @Test

@@ -176,7 +176,16 @@ public final class HostFleet implements AutoCloseable {
     return join(addHost(nodes.size() + 1), options);
   }
 
+  /** Adds a host with a worker. A worker has no API, so {@link HostNode#isReady} is never true. */
+  public synchronized HostNode addWorker() {
+    return joinWith(addHost(nodes.size() + 1), Stream.of("--worker"));
+  }
+
   private HostNode join(Host host, String... options) {
+    return joinWith(host, Stream.concat(Stream.of("--advertise", host.name()), Stream.of(options)));
+  }
+
+  private HostNode joinWith(Host host, Stream<String> options) {
     Host issuer = planned.getFirst();
     String joinToken =
         verbsOn(issuer)
@@ -186,9 +195,7 @@ public final class HostFleet implements AutoCloseable {
             .findFirst()
             .orElseThrow(() -> new FleetException("join-token create printed no token"));
     String[] join =
-        Stream.concat(
-                Stream.of("join", HostNode.url(issuer), "--advertise", host.name(), "--detach"),
-                Stream.of(options))
+        Stream.concat(Stream.of("join", HostNode.url(issuer), "--detach"), options)
             .toArray(String[]::new);
     Programs.done(verbsOn(host).builder(Map.of("MYCELIUM_JOIN_TOKEN", joinToken), join));
     return adopt(host);

@@ -22,24 +22,29 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * How long a task takes to run elsewhere after a fault of its node. The fleet has three sclerotia
  * and one spare node on hosts of their own, which read one clock. The victim is always a
- * sclerotium, and the times are those of the events, so no request wakes the task.
+ * sclerotium, and the times are those of the events, so no request wakes the task. {@link
+ * AdoptionRun} measures the programs that stay.
  */
 @Command(
     name = "heal",
-    description = "Measures how long tasks and roles take to move after a fault. Needs root.",
+    description = "Measures how soon tasks move, and programs go on, after a fault. Needs root.",
     mixinStandardHelpOptions = true)
 public final class HealBench implements Callable<Integer> {
   private static final String BENCH = "heal";
   private static final int HOSTS = 4;
+  private static final int MIN_OUTAGE_SECONDS = 20;
+  private static final int MAX_OUTAGE_SECONDS = 3_000;
 
   /** Between two faults the role returns sooner, and shared processors do not move it. */
   private static final FleetPlan PLAN =
@@ -67,37 +72,73 @@ public final class HealBench implements Callable<Integer> {
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
+  private enum Part {
+    MOVES,
+    PROGRAMS
+  }
+
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "PART",
+      description = "Runs only these parts: moves, programs.")
+  private List<String> only = List.of();
+
+  @Option(
+      names = "--outage",
+      paramLabel = "SECONDS",
+      defaultValue = "600",
+      description = "How long the only member stays down (default: ${DEFAULT-VALUE}).")
+  private int outageSeconds;
+
   private final Map<Figure, List<Double>> seconds = new EnumMap<>(Figure.class);
   private int attemptsLostByDrain;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return options.run(this::measure);
+    options.require("--outage", outageSeconds, MIN_OUTAGE_SECONDS, MAX_OUTAGE_SECONDS);
+    Set<Part> parts = options.chosen("--only", only, Part.class);
+    System.setProperty("mycelium.home", options.home().toString());
+    return options.run(
+        (rounds, progress) -> {
+          List<Row> rows = new ArrayList<>();
+          for (Part part : parts) {
+            rows.addAll(measure(part, rounds, progress));
+          }
+          return rows;
+        });
   }
 
-  private List<Row> measure(int rounds, PrintWriter progress) {
-    System.setProperty("mycelium.home", options.home().toString());
-    progress.printf("starting Cassandra and %d hosts%n", HOSTS).flush();
+  private List<Row> measure(Part part, int rounds, PrintWriter progress) throws IOException {
+    progress.printf("starting Cassandra and the hosts%n").flush();
     try {
-      HostFleet fleet = HostFleet.start(PLAN);
+      HostFleet fleet =
+          HostFleet.start(part == Part.MOVES ? PLAN : FleetPlan.aFleet().withNodes(1));
+      List<Row> rows;
       try (fleet) {
         progress.printf("the logs are in %s until the run has succeeded%n", fleet.work()).flush();
-        fleet
-            .nodes()
-            .forEach(node -> fleet.tasks().run(TaskOrder.coordination("monitor.sample").on(node)));
-        for (int round = 1; round <= rounds; round++) {
-          for (Figure fault :
-              List.of(Figure.DRAIN, Figure.KILL, Figure.HOST_LOST, Figure.CUT_OFF)) {
-            double took = strike(fleet, fault);
-            progress
-                .printf("round %d of %d: %s, %.2f s%n", round, rounds, fault.metric, took)
-                .flush();
-          }
-        }
+        rows =
+            part == Part.MOVES
+                ? moves(fleet, rounds, progress)
+                : new AdoptionRun(fleet, rounds, progress)
+                    .measure(Duration.ofSeconds(outageSeconds));
       }
       fleet.delete();
+      return rows;
     } catch (FleetException e) {
       throw new RunFailedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private List<Row> moves(HostFleet fleet, int rounds, PrintWriter progress) {
+    fleet
+        .nodes()
+        .forEach(node -> fleet.tasks().run(TaskOrder.coordination("monitor.sample").on(node)));
+    for (int round = 1; round <= rounds; round++) {
+      for (Figure fault : List.of(Figure.DRAIN, Figure.KILL, Figure.HOST_LOST, Figure.CUT_OFF)) {
+        double took = strike(fleet, fault);
+        progress.printf("round %d of %d: %s, %.2f s%n", round, rounds, fault.metric, took).flush();
+      }
     }
     return rows();
   }

@@ -6,32 +6,41 @@ import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.AttemptOffer;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.node.attempt.KeptAttempts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
  * The bundles and slots of a {@link HostedWorker}, which download and load nothing. An attempt
- * without input succeeds at once; any other runs until it is cancelled.
+ * without input succeeds at once; any other runs until it is cancelled, and outlives the worker's
+ * process as a program does.
  */
-final class HostedSlots implements Bundles, Slots {
+final class HostedSlots implements Bundles, Slots, SlotTasks {
   private static final long BYTES = 1 << 20;
 
   private final Map<Digest, Wanted> held = new ConcurrentHashMap<>();
   private final BundleUses uses = new BundleUses();
   private final Consumer<Set<Digest>> changed;
   private final AtomicBoolean hasSucceeded = new AtomicBoolean();
+  private final AtomicInteger starts = new AtomicInteger();
+  private final Map<LeaseHolder, String> runningTokens = new ConcurrentHashMap<>();
+  private final Map<LeaseHolder, String> pausedTokens = new ConcurrentHashMap<>();
 
   /** {@code changed} receives the roots of the bundles after each change. */
   HostedSlots(Consumer<Set<Digest>> changed) {
@@ -41,6 +50,54 @@ final class HostedSlots implements Bundles, Slots {
   /** Whether an attempt has succeeded since the last call. */
   boolean takeSuccess() {
     return hasSucceeded.getAndSet(false);
+  }
+
+  /** How many lasting attempts have started, without being resumed, since the last call. */
+  int takeStarts() {
+    return starts.getAndSet(0);
+  }
+
+  boolean hasRunningAttempt() {
+    return !runningTokens.isEmpty();
+  }
+
+  /** Pauses the attempts of a process that ends. */
+  void pause() {
+    pausedTokens.putAll(runningTokens);
+    runningTokens.clear();
+  }
+
+  /** Offers each paused attempt, and drops it if its task refuses. */
+  void offer(KeptAttempts.Tasks tasks, long incarnation) {
+    pausedTokens.forEach(
+        (attempt, token) -> {
+          var _ =
+              tasks
+                  .offer(
+                      new AttemptOffer(
+                          attempt.task(),
+                          attempt.attempt(),
+                          token,
+                          incarnation,
+                          Duration.ZERO,
+                          false))
+                  .thenAccept(
+                      wanted -> {
+                        if (!wanted) {
+                          forget(attempt);
+                        }
+                      });
+        });
+  }
+
+  @Override
+  public Optional<String> found(LeaseHolder attempt) {
+    return Optional.ofNullable(pausedTokens.get(attempt));
+  }
+
+  @Override
+  public void forget(LeaseHolder attempt) {
+    pausedTokens.remove(attempt);
   }
 
   @Override
@@ -101,7 +158,7 @@ final class HostedSlots implements Bundles, Slots {
     return new Slots.Loaded() {
       @Override
       public SlotTasks tasks() {
-        return HostedSlots.this::run;
+        return HostedSlots.this;
       }
 
       @Override
@@ -116,13 +173,23 @@ final class HostedSlots implements Bundles, Slots {
     };
   }
 
-  private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
+  @Override
+  public SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
     AtomicBoolean running = new AtomicBoolean(call.input().length > 0);
     if (!running.get()) {
       hasSucceeded.set(true);
       listener.succeeded(new byte[0]);
+    } else if (call.adoption() != null) {
+      String token = pausedTokens.remove(call.holder());
+      if (token == null) {
+        token = UUID.randomUUID().toString();
+        starts.incrementAndGet();
+      }
+      runningTokens.put(call.holder(), token);
+      listener.declared(token);
     }
     return () -> {
+      runningTokens.remove(call.holder());
       if (running.getAndSet(false)) {
         listener.cancelled();
       }

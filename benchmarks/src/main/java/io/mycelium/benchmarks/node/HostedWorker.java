@@ -181,6 +181,10 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
     uplink.tick();
     if (connectedNanos.isPresent()) {
       card.publish();
+      machine.slots.offer(
+          offer ->
+              calls.ask(Recipient.OFFER, "", offer, ANSWER_LIMIT).thenApply(Boolean.class::cast),
+          uplink.incarnation());
       if (++ticks % RELEASE_LOG_TICKS == 0) {
         var read = new ReleaseLogCommand.Read(Integer.MAX_VALUE, 1, CallbackRef.nobody());
         var _ = calls.ask(Recipient.RELEASE_LOG, "", read, ANSWER_LIMIT);
@@ -262,6 +266,7 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
   /** Ends the process abruptly; false if it has ended before. */
   boolean halt() {
     uplink.close();
+    machine.slots.pause();
     // The end of a real process also closes a connection that is still in its handshake.
     Optional.ofNullable(dialler).ifPresent(Thread::interrupt);
     host.system().classicSystem().stop(Adapter.toClassic(manager));

@@ -153,6 +153,19 @@ final class HostedWorkers implements AutoCloseable {
     return machines.stream().filter(each -> each.slots.takeSuccess()).count();
   }
 
+  /** How many lasting attempts have started from the beginning since the last call. */
+  int takeStarts() {
+    return machines.stream().mapToInt(each -> each.slots.takeStarts()).sum();
+  }
+
+  /** Waits until each worker runs a lasting attempt that is not paused. */
+  void awaitAttempts() {
+    WorkersFounder.await(
+        "an attempt on each worker",
+        () -> machines.stream().filter(each -> each.slots.hasRunningAttempt()).count(),
+        running -> running == machines.size());
+  }
+
   /** Stops all workers but the first few, in order. */
   void keep(int count) throws InterruptedException {
     while (machines.size() > count) {

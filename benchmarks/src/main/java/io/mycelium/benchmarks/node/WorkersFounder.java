@@ -137,7 +137,7 @@ record WorkersFounder(FleetDirectory directory, FleetMember member, FleetClient 
   }
 
   /** A member that is starting or overloaded refuses questions, so they are repeated. */
-  private static void await(String what, LongSupplier count, LongPredicate done) {
+  static void await(String what, LongSupplier count, LongPredicate done) {
     Deadline deadline = Deadline.after(LIMIT);
     String last = "";
     while (!deadline.isOver()) {

@@ -186,6 +186,7 @@ final class WorkersRun {
 
   private void restart(HostedWorkers hosted) {
     ProcessHandle member = ProcessHandle.of(machines.nodes().getFirst()).orElseThrow();
+    int _ = hosted.takeStarts();
     long killed = System.nanoTime();
     member.destroyForcibly();
     hosted.awaitSessions(killed, sizes.workers() - 1, WorkersFounder.LIMIT);
@@ -196,7 +197,9 @@ final class WorkersRun {
     shown("leases ended by the restart", "workers", hosted.takeRestarts());
     if (has(Step.RESIDENT)) {
       founder.awaitResident(WorkersFounder.VERSIONS.getLast(), sizes.workers());
+      hosted.awaitAttempts();
       shown("the resident is back on all", "s", secondsSince(killed));
+      limited("attempts repeated after the restart", "attempts", hosted.takeStarts(), 0);
     }
   }
 

@@ -26,6 +26,7 @@ final class WorkersBenchEndToEnd {
             "member: processor time",
             "member: heap for each idle worker",
             "all back after the member's restart",
+            "attempts repeated after the restart",
             "time per item, by that on three");
   }
 }
