@@ -126,6 +126,8 @@ public final class OwnedTasks {
     TaskId task = owned.task();
     switch (reply) {
       case TaskReply.Accepted _ -> {}
+      case TaskReply.Description other when isForeign(owned, other.body()) ->
+          observe(task, Observation.of(Phase.FAILED, 0, "another task has its id", null, now));
       case TaskReply.Description is -> {
         String detail =
             is.nodes().stream()
@@ -150,6 +152,14 @@ public final class OwnedTasks {
         }
       }
     }
+  }
+
+  /** A user may have taken the id, and the refusal of the submission may have been lost. */
+  private static boolean isForeign(Owned owned, NetworkTask found) {
+    NetworkTask own = owned.body();
+    return own != null
+        && !(owned.node().equals(found.work().requirements().node())
+            && own.loads().getFirst().component().equals(found.loads().getFirst().component()));
   }
 
   private void observe(TaskId task, Observation answer) {

@@ -19,6 +19,7 @@ import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import java.time.Duration;
@@ -106,6 +107,34 @@ final class ResidentActorTest {
         .singleElement()
         .returns(node(1), body -> body.work().requirements().node())
         .returns(VersionRange.exactly(TWO), body -> body.loads().getFirst().range());
+  }
+
+  @Test
+  void usersTaskWithItsId_isNotTakenForItsOwn() {
+    var _ = add(RULE, false);
+    var _ = after(new ResidentCommand.Tick());
+    NetworkTask foreign =
+        new NetworkTask.RunComponent(RULE.component(), VersionRange.ANY, RULE.work());
+
+    ResidentState state =
+        after(
+            new ResidentCommand.FromTask(
+                new TaskReply.Description(
+                    FIRST,
+                    foreign,
+                    TaskReply.Phase.RUNNING,
+                    1,
+                    node(1),
+                    "",
+                    0,
+                    List.of(),
+                    List.of(),
+                    0,
+                    null)));
+
+    assertThat(state.runs().values())
+        .singleElement()
+        .returns("another task has its id", ResidentState.Run::failure);
   }
 
   @Test

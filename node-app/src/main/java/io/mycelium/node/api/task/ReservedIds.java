@@ -19,7 +19,8 @@ public record ReservedIds(EntityClient asking) {
   public Optional<Outcome> refusal(TaskId task) {
     Optional<String> reservedFor =
         switch (TaskOrigin.claimedBy(task)) {
-          case TaskOrigin.Direct _ -> Optional.empty();
+          // A service or a resident goes on with its next number.
+          case TaskOrigin.Direct _, TaskOrigin.Endless _ -> Optional.empty();
           case TaskOrigin.Step _ -> Optional.of("work that is reused");
           case TaskOrigin.ScheduledRun run ->
               asking
@@ -31,7 +32,6 @@ public record ReservedIds(EntityClient asking) {
                   .planOf(id)
                   .filter(plan -> JobName.isReserved(id, plan))
                   .map(_ -> "the items of job " + id.job());
-          case TaskOrigin.Endless id -> endlessOwner(id).map("the tasks of a "::concat);
         };
     return reservedFor.map(
         owner ->

@@ -15,7 +15,6 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.MemoryJournal;
 import java.time.Duration;
@@ -32,12 +31,8 @@ final class ReservedIdsTest {
       new ReservedIds(new EntityClient(new OneService(), new MemoryJournal()));
 
   @Test
-  void idOfAFutureReplica_isRefused() {
-    assertThat(ids.refusal(new TaskId("service.web.7")))
-        .contains(
-            new Outcome.Refused(
-                Outcome.Reason.CONFLICT,
-                "task id 'service.web.7' is reserved for the tasks of a service; choose another id"));
+  void idLikeAReplicas_isFreeAsInEarlierReleases() {
+    assertThat(ids.refusal(new TaskId("service.web.20270101"))).isEmpty();
   }
 
   @Test
