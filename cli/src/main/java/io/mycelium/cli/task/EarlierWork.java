@@ -37,10 +37,14 @@ final class EarlierWork {
 
   /** Why an ended task no longer has its result and outputs, if it does not. */
   static Optional<String> whyGone(Task task) {
-    if (task.facts(TaskStatusFacts.Content.class).content().equals("erased")) {
+    if (isErased(task)) {
       return Optional.of("was erased");
     }
     return isArchived(task) ? Optional.of("is " + task.reason()) : Optional.empty();
+  }
+
+  static boolean isErased(Task task) {
+    return task.facts(TaskStatusFacts.Content.class).content().equals("erased");
   }
 
   /** Whether only the audit has the task's result and files. */

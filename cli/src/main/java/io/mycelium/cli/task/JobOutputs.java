@@ -67,6 +67,9 @@ final class JobOutputs {
   /** How many of the items that were not fetched have an output that no node has. */
   private int lost;
 
+  /** How many of them are erased, and so need no advice. */
+  private int erased;
+
   /** How many of the fetched items the folder had already. */
   private int unchanged;
 
@@ -107,7 +110,7 @@ final class JobOutputs {
     Warnings.print(job.warnings(), err);
     if (missing.containsKey("running")) {
       Unfinished.job(job.job(), fleet, folder).print(err);
-    } else if (refused > lost) {
+    } else if (refused > lost + erased) {
       incomplete.print(err);
     }
     return missing.isEmpty()
@@ -256,7 +259,11 @@ final class JobOutputs {
 
   private Written fetchSingly(JobItemFacts item, int number, Consumer<String> status) {
     Task task = client.await(new TaskId(item.task()), Duration.ZERO);
-    lost += EarlierWork.whyGone(task).isPresent() ? 1 : 0;
+    if (EarlierWork.isErased(task)) {
+      erased++;
+    } else if (EarlierWork.isArchived(task)) {
+      lost++;
+    }
     return fetchItem(
         new JobResultsApi.JobResultFacts(number, item.item(), item.state(), task.json(), List.of()),
         task,

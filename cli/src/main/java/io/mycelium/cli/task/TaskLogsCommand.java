@@ -48,6 +48,8 @@ final class TaskLogsCommand extends FleetCommand {
   /** Whether the output ends with the notice that the log can't be read. */
   private boolean isUnreachable;
 
+  private boolean hasPrinted;
+
   @Override
   public Integer call() {
     if ((attempt != null && attempt < 1) || (tail != null && tail < 0)) {
@@ -67,6 +69,9 @@ final class TaskLogsCommand extends FleetCommand {
           new FleetClient(client)
               .logItems(id, query)
               .allMatch(line -> print(Json.MAPPER.valueToTree(line)));
+    }
+    if (!hasPrinted && new FleetClient(client).task(id).filter(EarlierWork::isErased).isPresent()) {
+      note("Task %s was erased, and with it its log.".formatted(id));
     }
     return isUnreachable ? ExitCodes.FAILED : ExitCodes.DONE;
   }
@@ -100,6 +105,7 @@ final class TaskLogsCommand extends FleetCommand {
 
   private boolean print(JsonNode json) {
     LogLineFacts line = Answers.facts(json, LogLineFacts.class);
+    hasPrinted = true;
     isUnreachable = LogLineFacts.UNREACHABLE.equals(line.notice());
     print(output.each(json, _ -> lines.time(line) + line.line()));
     return !out().checkError();

@@ -87,7 +87,7 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
       }
       task = new Task(waiting.await(client, task.id(), unfinished, err()));
     }
-    if (task.facts(TaskStatusFacts.Content.class).content().equals("erased")) {
+    if (EarlierWork.isErased(task)) {
       throw new RefusedException(
           "task %s was erased, and with it its outputs".formatted(task.id()));
     }
