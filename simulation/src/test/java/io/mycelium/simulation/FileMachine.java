@@ -108,9 +108,9 @@ final class FileMachine implements WorkerFiles.Members {
             new ErasureFollower.Nodes(
                 entry -> {
                   eraser(() -> {}).spareUsed(entry.files(), entry.untilMs());
-                  return local.apply(entry);
+                  return local.applyLate(entry);
                 },
-                (worker, entry) -> network.find(worker).map(node -> node.local.apply(entry)),
+                (worker, entry) -> network.find(worker).map(node -> node.local.applyLate(entry)),
                 network::memberIds,
                 network::ids),
             (_, _) -> {},

@@ -53,6 +53,10 @@ public record Erasure(
   /** The most nodes of an entry. */
   public static final int MAX_NODES = 50;
 
+  /** The sentence on backups in the report of each erasure. */
+  public static final String BACKUPS =
+      "earlier backups, also those of the database, still have its keys and may have its files; delete them, or repeat the command after a restore";
+
   private static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
 
   /** Copies the lists. */

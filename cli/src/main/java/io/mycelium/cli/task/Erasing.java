@@ -1,5 +1,6 @@
 package io.mycelium.cli.task;
 
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
@@ -53,8 +54,8 @@ final class Erasing {
           "%s did not answer, and deletes its copies when it is back"
               .formatted(verb.fleet.names().nameOfId().getOrDefault(node, node)));
     }
-    lines.add(
-        "earlier backups, also those of the database, still have its keys and may have its files; delete them, or repeat the command after a restore");
+    // A node before 0.4.0 does not report the backups.
+    lines.addAll(facts.outOfReach().isEmpty() ? List.of(Erasure.BACKUPS) : facts.outOfReach());
     return verb.done(answer, String.join("\n", lines));
   }
 

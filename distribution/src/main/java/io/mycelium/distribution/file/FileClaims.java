@@ -1,6 +1,5 @@
 package io.mycelium.distribution.file;
 
-import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +22,9 @@ import java.util.function.Supplier;
 public final class FileClaims {
   /** The owner of a submission's claims. No task has this id. */
   public static final String SUBMISSION = "a submission in progress";
+
+  /** Precedes a task's id in the owner of a claim that counts until the task is erased. */
+  public static final String LATE = "late ";
 
   /** A node is not told when an outcome is recorded, so it keeps the latest claims of attempts. */
   private static final long MAX_BYTES = 2 << 20;
@@ -77,16 +79,16 @@ public final class FileClaims {
     ofSubmissions.remove(claim);
   }
 
-  /** Claims the outputs of an attempt. The claim counts for as long as its task is open. */
-  public synchronized void addOutputs(TaskId task, Collection<StoredFile> files) {
-    ofAttempts.add(new Claim(task.value(), files));
+  /** Claims the files of an attempt. A claim by a task's bare id counts while the task is open. */
+  public synchronized void addOutputs(String owner, Collection<StoredFile> files) {
+    ofAttempts.add(new Claim(owner, files));
     bytes += ofAttempts.getLast().bytes();
     while (bytes > MAX_BYTES) {
       bytes -= ofAttempts.removeFirst().bytes();
     }
   }
 
-  /** Visits each claim to one of these files, with a task's id or {@link #SUBMISSION}. */
+  /** Visits each claim to one of these files, with its owner. */
   public synchronized void forEach(Collection<Digest> files, BiConsumer<Digest, String> visitor) {
     Map<Long, Digest> sought = new HashMap<>();
     files.forEach(file -> sought.put(keyOf(file), file));

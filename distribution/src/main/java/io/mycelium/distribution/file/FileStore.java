@@ -1,7 +1,6 @@
 package io.mycelium.distribution.file;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.distribution.download.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,8 +37,8 @@ public interface FileStore {
    */
   void keep(Collection<StoredFile> files);
 
-  /** Protects an attempt's outputs from erasures while its task is open. Call it before keep. */
-  default void claim(TaskId task, Collection<StoredFile> outputs) {}
+  /** Protects files from erasures; see {@link FileClaims#addOutputs}. Call it before keep. */
+  default void claim(String owner, Collection<StoredFile> outputs) {}
 
   /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
   default void keepAll(List<StoredFile> files) {

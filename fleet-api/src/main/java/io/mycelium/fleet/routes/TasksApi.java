@@ -392,7 +392,7 @@ public final class TasksApi {
 
   /** The progress or the result of an erasure. */
   public record ErasureFacts(
-      boolean done,
+      @Field("Whether this request has ended; see also confirmed") boolean done,
       @Field("The events that were searched for other uses of the files") long eventsRead,
       int deletedFiles,
       @Field("The files that stay, each with what needs it; at most 1,000")
@@ -400,8 +400,33 @@ public final class TasksApi {
       @Field("The nodes that have not answered; they delete their copies when they are back")
           List<String> pendingNodes,
       @Field("The tasks that are erased so far, with items and steps") int erasedTasks,
-      @Field("Sentences on other content that stays") List<String> notes)
+      @Field("Sentences on other content that stays") List<String> notes,
+      @Field("Whether every node of the fleet has confirmed its deletions; else repeat the request")
+          boolean confirmed,
+      @Field("Sentences on copies that no erasure reaches, such as backups")
+          List<String> outOfReach)
       implements ApiRecord {
+    /** The facts that version 0.3.0 has. */
+    public ErasureFacts(
+        boolean done,
+        long eventsRead,
+        int deletedFiles,
+        Map<String, String> keptFiles,
+        List<String> pendingNodes,
+        int erasedTasks,
+        List<String> notes) {
+      this(
+          done,
+          eventsRead,
+          deletedFiles,
+          keptFiles,
+          pendingNodes,
+          erasedTasks,
+          notes,
+          false,
+          List.of());
+    }
+
     /** The facts that version 0.2.0 has. */
     public ErasureFacts(
         boolean done,

@@ -118,7 +118,10 @@ final class ErasureEndToEnd {
         .contains("erased task");
     assertThat(inFiles("Lovelace-3")).isEmpty();
     assertThat(refused("job retry lines --wait")).contains("its input was erased", "Lovelace-bad");
-    assertThat(refused("job output lines --output-dir WORK/rest")).contains("was erased");
+    assertThat(refused("job output lines --output-dir WORK/rest"))
+        .contains("was erased")
+        .doesNotContain("run the job again");
+    assertThat(done("task logs job.lines.3")).contains("was erased");
     assertThat(work.resolve("rest/line-1/stdout")).content().contains("Lovelace-1");
 
     assertThat(done("job erase lines")).contains("erased job lines (4 tasks)", "earlier backups");
@@ -195,6 +198,31 @@ final class ErasureEndToEnd {
 
   @Test
   @Order(5)
+  void resultThatAnOpenRunHasStored_outlastsTheErasureOfAnEqualFile() throws IOException {
+    write(
+        "open.yaml",
+        "steps: {a: {run: people/print, with: {who: Lovelace}}, b: {run: people/write, with: {who: slow}}}");
+    String run = detach("open.yaml");
+    NodeApi api = fleet.anyReady().api();
+    String items = "/v1/tasks/%s/steps/a?state=ran".formatted(run);
+    Waiting.awaitTrue(
+        "the step a", Waiting.LIMIT, () -> !api.get(items).body().path("items").isEmpty());
+    write("equal.yaml", "steps: {a: {run: people/print, with: {who: Lovelace}}}");
+    String equal = detach("equal.yaml");
+    done("pipelines follow " + equal);
+
+    assertThat(done("task erase " + equal)).contains("stays, because task " + run);
+
+    done("task cancel " + run);
+    Waiting.awaitTrue(
+        "the erasure of the cancelled run",
+        Waiting.LIMIT,
+        () -> fleet.verbs().run("task", "erase", run).code() == 0);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  @Order(6)
   void schedule_isExportedAndApplied_andErasedWithAllItsRulesAndRuns() throws IOException {
     String add = "schedule add nightly --cron @yearly --overlap allow --component ";
     write("night", "Lovelace-night\nLovelace-bad\n");
@@ -223,7 +251,7 @@ final class ErasureEndToEnd {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void exportAndSavedViews_holdOnlyThePlainWork() throws IOException {
     done("audit export WORK/export");
     byte[] export = Files.readAllBytes(work.resolve("export"));
@@ -260,10 +288,14 @@ final class ErasureEndToEnd {
 
   /** Runs the pipeline, and returns the run's id. */
   private String run(String expected) {
-    String said = done("pipelines run WORK/p.yaml --detach").strip();
-    String id = said.substring(said.lastIndexOf(' ') + 1).strip();
+    String id = detach("p.yaml");
     assertThat(done("pipelines follow " + id)).contains(expected);
     return id;
+  }
+
+  private String detach(String pipeline) {
+    String said = done("pipelines run WORK/%s --detach".formatted(pipeline)).strip();
+    return said.substring(said.lastIndexOf(' ') + 1).strip();
   }
 
   private void forceSnapshot(String schedule) {

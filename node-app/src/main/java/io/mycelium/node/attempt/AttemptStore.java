@@ -292,7 +292,7 @@ public final class AttemptStore {
   private List<StoredFile> addOutputs(TaskId task, List<Path> outputs) {
     try {
       List<StoredFile> added = files.addAll(outputs);
-      files.claim(task, added);
+      files.claim(task.value(), added);
       return added;
     } catch (FileStoreException e) {
       throw e.reason() == FileStoreException.Reason.NO_ROOM ? new NoRoomHere(e) : e;
@@ -305,14 +305,15 @@ public final class AttemptStore {
   }
 
   /** Stores a finished log on two nodes. */
-  TaskFile keepLog(Path log) {
-    return keep("log", log, _ -> {});
+  TaskFile keepLog(String claimant, Path log) {
+    return keep(claimant, "log", log, _ -> {});
   }
 
   /** Stores a file on two nodes; {@code added} gets its digest before the second copy is made. */
-  TaskFile keep(String name, Path file, Consumer<Digest> added) {
+  TaskFile keep(String claimant, String name, Path file, Consumer<Digest> added) {
     gate.run();
     StoredFile stored = files.add(file);
+    files.claim(claimant, List.of(stored));
     added.accept(stored.digest());
     files.keep(List.of(stored));
     return TaskFile.of(name, stored);

@@ -7,6 +7,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileStoreException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,14 +73,14 @@ public record LateLogs(AttemptStore store, Tasks tasks) implements BiPredicate<L
   public boolean test(LeaseHolder attempt, Path log) {
     Need need = tasks.need(attempt);
     if (need == Need.LOG) {
-      tasks.keep(attempt, stored(log));
+      tasks.keep(attempt, stored(attempt, log));
     }
     return need != Need.UNKNOWN;
   }
 
-  private TaskFile stored(Path log) {
+  private TaskFile stored(LeaseHolder attempt, Path log) {
     try {
-      return store.keepLog(log);
+      return store.keepLog(FileClaims.LATE + attempt.task(), log);
     } catch (FileStoreException e) {
       Deadline.pauseUnlessInterrupted(RETRY_AFTER);
       throw e;

@@ -2,6 +2,7 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.actors.task.KeptFiles;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.node.log.LogFolder;
 
@@ -17,7 +18,10 @@ public record LateStdouts(LogFolder logs, AttemptStore store, LateLogs.Tasks tas
                   tasks.keep(
                       attempt,
                       store.keep(
-                          KeptFiles.STDOUT, file, digest -> logs.digests().add(attempt, digest))));
+                          FileClaims.LATE + attempt.task(),
+                          KeptFiles.STDOUT,
+                          file,
+                          digest -> logs.digests().add(attempt, digest))));
     } catch (FileStoreException e) {
       Deadline.pauseUnlessInterrupted(LateLogs.RETRY_AFTER);
       throw e;

@@ -339,7 +339,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
 
   private Optional<TaskFile> keepLog() {
     try {
-      return log.close().map(store::keepLog);
+      return log.close().map(file -> store.keepLog(call.holder().task().value(), file));
     } catch (RuntimeException e) {
       LOG.debug("the log of {} is stored later", call.holder(), e);
       return Optional.empty();

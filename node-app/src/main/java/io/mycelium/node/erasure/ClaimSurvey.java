@@ -9,54 +9,62 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.node.log.RelayedLogs;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
  * Asks the reachable nodes for their {@link FileClaims}. The question travels with an erasure of
- * nothing, to which a node before 0.4.0 answers with no claims. Blocks.
+ * nothing, to which a node before 0.4.0 answers with an array. Blocks.
  */
 record ClaimSurvey(RelayedLogs.Relay relay) {
   /** The parameter with the digests in question. */
   static final String FILES = "claims-to";
 
   private static final String AFTER = "after";
+  private static final String CLAIMS = "claims";
   private static final int PAGE = 250;
   private static final int AT_ONCE = 16;
   private static final String NOTHING =
       new Erasure(new TaskId("none"), true, 0, List.of(), List.of(), 0).json();
 
-  /** The owner is a task's id or {@link FileClaims#SUBMISSION}. */
+  /** The owner is as in {@link FileClaims}. */
   record Claim(Digest file, String owner) {}
 
-  /** One page of a node's claims: a sorted JSON array of texts, each a digest and an owner. */
+  /** The claims, the nodes that have told all of theirs, and the nodes that are too old to. */
+  record Findings(Set<Claim> claims, Set<NodeId> answered, Set<NodeId> older) {}
+
+  /** One page of a node's claims: sorted texts, each a digest and an owner. */
   static String answer(FileClaims claims, Map<String, String> query) {
     NavigableSet<String> lines = new TreeSet<>();
     claims.forEach(
         Stream.of(query.getOrDefault(FILES, "").split(",")).map(Digest::new).toList(),
         (file, owner) -> lines.add(file.hex() + " " + owner));
     return Json.write(
-        lines.tailSet(query.getOrDefault(AFTER, ""), false).stream().limit(PAGE).toList());
+        Map.of(
+            CLAIMS,
+            lines.tailSet(query.getOrDefault(AFTER, ""), false).stream().limit(PAGE).toList()));
   }
 
-  List<Claim> to(Set<Digest> files) {
-    return relay.reachable().stream()
-        .gather(Gatherers.mapConcurrent(AT_ONCE, node -> ask(node, files)))
-        .flatMap(List::stream)
-        .map(line -> line.split(" ", 2))
-        .map(parts -> new Claim(new Digest(parts[0]), parts[1]))
-        .toList();
+  Findings to(Set<Digest> files) {
+    Findings found =
+        new Findings(ConcurrentHashMap.newKeySet(), new HashSet<>(), ConcurrentHashMap.newKeySet());
+    relay.reachable().stream()
+        .gather(Gatherers.mapConcurrent(AT_ONCE, node -> Map.entry(node, ask(node, files, found))))
+        .filter(Map.Entry::getValue)
+        .forEach(answer -> found.answered().add(answer.getKey()));
+    return found;
   }
 
-  private List<String> ask(NodeId node, Set<Digest> files) {
-    List<String> lines = new ArrayList<>();
+  /** Returns whether the node has told all its claims. */
+  private boolean ask(NodeId node, Set<Digest> files, Findings found) {
     for (List<Digest> part :
         files.stream().gather(Gatherers.windowFixed(Erasure.MAX_FILES)).toList()) {
       String digests = part.stream().map(Digest::hex).collect(Collectors.joining(","));
@@ -69,12 +77,19 @@ record ClaimSurvey(RelayedLogs.Relay relay) {
                 .call(node, new RelayEndpoint.Request(LocalErasure.ROUTE, Map.of(), query, "", ""))
                 .orElse(null);
         if (answer == null || answer.status() != LocalErasure.DONE) {
-          return lines;
+          return false;
         }
-        page = Json.literal(answer.json()).valueStream().map(JsonNode::asText).toList();
-        lines.addAll(page);
+        if (!answer.json().startsWith("{")) {
+          found.older().add(node);
+          return false;
+        }
+        page =
+            Json.literal(answer.json()).path(CLAIMS).valueStream().map(JsonNode::asText).toList();
+        page.stream()
+            .map(line -> line.split(" ", 2))
+            .forEach(parts -> found.claims().add(new Claim(new Digest(parts[0]), parts[1])));
       } while (page.size() == PAGE);
     }
-    return lines;
+    return true;
   }
 }

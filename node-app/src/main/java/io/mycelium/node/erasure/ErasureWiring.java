@@ -83,11 +83,11 @@ public final class ErasureWiring {
             new ErasureFollower.Nodes(
                 erasure -> {
                   deleter.spareUsed(erasure.files(), erasure.untilMs());
-                  return local.apply(targets.withoutLaterTasks(erasure));
+                  return local.applyLate(targets.withoutLaterTasks(erasure));
                 },
                 (worker, erasure) ->
                     relay.reachable().contains(worker)
-                        ? LocalErasure.on(worker, targets.withoutLaterTasks(erasure), relay)
+                        ? LocalErasure.lateOn(worker, targets.withoutLaterTasks(erasure), relay)
                         : Optional.empty(),
                 members,
                 known),

@@ -2,6 +2,9 @@ package io.mycelium.node.erasure;
 
 import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.step.StoredTask;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.audit.erasure.TaskTraces;
 import io.mycelium.distribution.Digest;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,18 +62,24 @@ public record FileEraser(
     Tally tally = new Tally();
     // An entry for files that stay would make the node name them again, without end.
     if (!further.isEmpty() && !kept(traces.files(), tally).keySet().containsAll(further)) {
-      delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally);
+      // The follower waits for no silent node, since that would hold up all later erasures.
+      delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally, Set::of);
     }
   }
 
   @Override
   public void delete(List<TaskEraser.Group> groups, ErasureLog log, Tally tally) {
+    delete(groups, log, tally, orders.known());
+  }
+
+  private void delete(
+      List<TaskEraser.Group> groups, ErasureLog log, Tally tally, Supplier<Set<NodeId>> awaited) {
     Set<Digest> deleted = new HashSet<>();
     Map<Digest, String> staying = new HashMap<>();
     for (List<TaskEraser.Group> left = groups; !left.isEmpty(); ) {
       TaskTraces all = TaskTraces.ofAll(left.stream().map(TaskEraser.Group::traces).toList());
       long untilMs = awaitNewWork(all.files());
-      staying.putAll(kept(all.files(), tally));
+      staying.putAll(keptForCertain(all.files(), awaited, tally));
       List<TaskEraser.Group> again = new ArrayList<>();
       for (TaskEraser.Group group : left) {
         List<Digest> going =
@@ -106,10 +116,36 @@ public record FileEraser(
     tally.files(deleted, staying, remaining);
   }
 
+  /** Like {@link #kept}, but fails if a node that told no claims may have one to another file. */
+  private Map<Digest, String> keptForCertain(
+      Set<Digest> some, Supplier<Set<NodeId>> awaited, Tally tally) {
+    ClaimSurvey.Findings found = new ClaimSurvey(orders.relay()).to(some);
+    tally.older(found.older());
+    Set<NodeId> silent = new HashSet<>(awaited.get());
+    silent.removeAll(found.answered());
+    // INVARIANT: attempts are read before references, for the same reason as claims.
+    StoredTask attempt = references.oldestAttemptOn(silent).orElse(null);
+    Map<Digest, String> kept = kept(some, found.claims(), tally);
+    List<Digest> going =
+        some.stream()
+            .filter(file -> !kept.containsKey(file) && !file.equals(FileFolder.EMPTY.digest()))
+            .toList();
+    if (attempt != null && lastStoredMs(going) > attempt.startedMs() - NAMED_WITHIN.toMillis()) {
+      throw new FileStoreException(
+          FileStoreException.Reason.UNAVAILABLE,
+          "task %1$s may have stored an equal file, and its node does not answer or runs a version before 0.4.0; wait for that attempt to end, or run 'mycelium task cancel %1$s'"
+              .formatted(attempt.first().task()));
+    }
+    return kept;
+  }
+
   /** The files that are kept, each with the work that needs it. */
   private Map<Digest, String> kept(Set<Digest> some, Tally tally) {
+    return kept(some, new ClaimSurvey(orders.relay()).to(some).claims(), tally);
+  }
+
+  private Map<Digest, String> kept(Set<Digest> some, Set<ClaimSurvey.Claim> claims, Tally tally) {
     // INVARIANT: claims are read first. Work whose claim has ended by then has written its event.
-    List<ClaimSurvey.Claim> claims = new ClaimSurvey(orders.relay()).to(some);
     Set<String> open = claims.isEmpty() ? Set.of() : references.openTasks();
     Map<Digest, String> kept = new HashMap<>();
     for (ClaimSurvey.Claim claim : claims) {
@@ -117,6 +153,11 @@ public record FileEraser(
         kept.put(claim.file(), "task " + claim.owner());
       } else if (claim.owner().equals(FileClaims.SUBMISSION)) {
         kept.put(claim.file(), claim.owner());
+      } else if (claim.owner().startsWith(FileClaims.LATE)) {
+        TaskId task = new TaskId(claim.owner().substring(FileClaims.LATE.length()));
+        if (references.keepsFiles(task)) {
+          kept.put(claim.file(), "task " + task);
+        }
       }
     }
     references
@@ -161,14 +202,17 @@ public record FileEraser(
    */
   private long awaitNewWork(Set<Digest> some) {
     long nowMs = files.peers().folder().nowMs();
-    long storedMs =
-        files.peers().survey(List.copyOf(some), false, SURVEY_LIMIT).copies().values().stream()
-            .flatMap(copies -> copies.values().stream())
-            .mapToLong(FileCopy::lastStoredMs)
-            .reduce(0, Math::max);
+    long storedMs = lastStoredMs(List.copyOf(some));
     if (nowMs - storedMs < NAMED_WITHIN.toMillis()) {
       pause.accept(NAMED_WITHIN);
     }
     return Math.max(nowMs, storedMs);
+  }
+
+  private long lastStoredMs(List<Digest> some) {
+    return files.peers().survey(some, false, SURVEY_LIMIT).copies().values().stream()
+        .flatMap(copies -> copies.values().stream())
+        .mapToLong(FileCopy::lastStoredMs)
+        .reduce(0, Math::max);
   }
 }

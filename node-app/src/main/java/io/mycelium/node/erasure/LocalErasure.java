@@ -32,14 +32,28 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
   /** The answer is a JSON array of these, or from version 0.2.0 the empty text. */
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
+  /** The parameter that marks an entry of the log, as opposed to the order of a running erasure. */
+  private static final String LATE = "late";
+
   static final int DONE = 200;
   private static final int FAILED = 503;
 
   /** Returns the further files of the task that the fleet may have, and that no event may name. */
   public List<Digest> apply(Erasure erasure) {
+    return apply(
+        erasure, erasure.files().stream().filter(file -> !isNewer(file, erasure)).toList());
+  }
+
+  /**
+   * The same for an entry of the log. The node may have handed a file over since, which its own
+   * clock can't tell, so it names each such file until a running erasure orders its deletion.
+   */
+  public List<Digest> applyLate(Erasure entry) {
+    return apply(entry, List.of());
+  }
+
+  private List<Digest> apply(Erasure erasure, List<Digest> covered) {
     List<Digest> further = new ArrayList<>();
-    List<Digest> covered =
-        erasure.files().stream().filter(file -> !isNewer(file, erasure)).toList();
     for (TaskId task : erasure.tasks()) {
       for (long number = 1; number <= erasure.attempts(); number++) {
         LeaseHolder attempt = new LeaseHolder(task, number);
@@ -66,7 +80,9 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
       return new RelayEndpoint.Answer(DONE, ClaimSurvey.answer(files.claims(), request.query()));
     }
     try {
-      List<Digest> further = apply(Erasure.parse(request.query().getOrDefault(Erasure.KEY, "")));
+      Erasure erasure = Erasure.parse(request.query().getOrDefault(Erasure.KEY, ""));
+      List<Digest> further =
+          request.query().containsKey(LATE) ? applyLate(erasure) : apply(erasure);
       return new RelayEndpoint.Answer(DONE, Json.write(further.stream().map(Digest::hex).toList()));
     } catch (FileStoreException | UncheckedIOException e) {
       LOG.warn("the files of an erased task are not deleted yet: {}", e.getMessage());
@@ -76,13 +92,21 @@ public record LocalErasure(FileFolder files, LogFolder logs, Path attempts) {
 
   /** Has a node apply an erasure; returns the result of {@link #apply}, or nothing if it failed. */
   static Optional<List<Digest>> on(NodeId node, Erasure erasure, RelayedLogs.Relay relay) {
+    return send(node, Map.of(Erasure.KEY, erasure.json()), relay);
+  }
+
+  /** The same for {@link #applyLate}. */
+  static Optional<List<Digest>> lateOn(NodeId node, Erasure entry, RelayedLogs.Relay relay) {
+    return send(node, Map.of(Erasure.KEY, entry.json(), LATE, "true"), relay);
+  }
+
+  private static Optional<List<Digest>> send(
+      NodeId node, Map<String, String> query, RelayedLogs.Relay relay) {
     if (!relay.reachable().contains(node)) {
       return Optional.empty();
     }
     return relay
-        .call(
-            node,
-            new RelayEndpoint.Request(ROUTE, Map.of(), Map.of(Erasure.KEY, erasure.json()), "", ""))
+        .call(node, new RelayEndpoint.Request(ROUTE, Map.of(), query, "", ""))
         .filter(answer -> answer.status() == DONE)
         .map(
             answer ->

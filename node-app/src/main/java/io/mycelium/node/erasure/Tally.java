@@ -1,6 +1,7 @@
 package io.mycelium.node.erasure;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.routes.TasksApi;
 import java.util.ArrayList;
@@ -13,10 +14,13 @@ import java.util.TreeSet;
 /** The progress and the findings of one erasure. Thread-safe. */
 final class Tally {
   private static final int MAX_KEPT = 1_000;
+  private static final String PENDING =
+      "until a node is back, new backups of its machine may have the files too; repeat the command then, since a copy stays if the node's clock was ahead";
 
   private final Map<String, String> kept = new TreeMap<>();
   private final Set<NodeId> behind = new TreeSet<>();
   private final Set<NodeId> removed = new TreeSet<>();
+  private final Set<NodeId> older = new TreeSet<>();
   private final List<String> remarks = new ArrayList<>();
   private final Set<Digest> absentLists = new TreeSet<>();
   private final Set<Digest> remaining = new TreeSet<>();
@@ -68,6 +72,10 @@ final class Tally {
     return behind.contains(node);
   }
 
+  synchronized void older(Set<NodeId> nodes) {
+    older.addAll(nodes);
+  }
+
   synchronized void removed(NodeId node) {
     removed.add(node);
   }
@@ -95,6 +103,11 @@ final class Tally {
           "it ran on %d nodes that have left the fleet, such as %s; wipe their disks, which may still have its files and logs"
               .formatted(removed.size(), removed.iterator().next().shortForm()));
     }
+    if (!older.isEmpty()) {
+      all.add(
+          "%d nodes, such as %s, run a version before 0.4.0, and may keep a copy that arrives late; repeat the command after their upgrade"
+              .formatted(older.size(), older.iterator().next().shortForm()));
+    }
     if (!absentLists.isEmpty()) {
       all.add(
           "the fleet no longer has %d of its lists of files; if a list was lost, and not erased or expired, the files in it stay until they expire"
@@ -105,13 +118,17 @@ final class Tally {
           "the keys are destroyed, but this node lacks the events of %d of its tasks; their files and logs go when they expire, or if you put their archive or sealed file back and repeat the command"
               .formatted(withoutEvents));
     }
+    List<String> pending =
+        behind.stream().filter(node -> !removed.contains(node)).map(NodeId::value).toList();
     return new TasksApi.ErasureFacts(
         true,
         eventsRead,
         files,
         new TreeMap<>(kept),
-        behind.stream().filter(node -> !removed.contains(node)).map(NodeId::value).toList(),
+        pending,
         erased,
-        all);
+        all,
+        pending.isEmpty() && remaining.isEmpty() && older.isEmpty(),
+        pending.isEmpty() ? List.of(Erasure.BACKUPS) : List.of(PENDING, Erasure.BACKUPS));
   }
 }

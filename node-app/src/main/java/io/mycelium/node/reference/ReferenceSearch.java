@@ -1,8 +1,11 @@
 package io.mycelium.node.reference;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.step.StoredTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.distribution.Digest;
@@ -13,10 +16,12 @@ import io.mycelium.node.api.entity.EntityNames;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -78,6 +83,28 @@ public record ReferenceSearch(
   /** The ids of the tasks that have not ended. Blocks. */
   public Set<String> openTasks() {
     return Set.copyOf(new EntityNames(journal, TaskActor.KEY).open());
+  }
+
+  /** Whether the journal has a task, and it is not erased. Blocks. */
+  public boolean keepsFiles(TaskId task) {
+    return new EntityNames(journal, TaskActor.KEY).has(task.value()) && !isErased(task);
+  }
+
+  /** The oldest attempt on these nodes that is expected to end with outputs. Blocks. */
+  public Optional<StoredTask> oldestAttemptOn(Set<NodeId> nodes) {
+    if (nodes.isEmpty()) {
+      return Optional.empty();
+    }
+    return openTasks().stream()
+        .sorted()
+        .flatMap(id -> new StoredTasks(journal).find(new TaskId(id)).stream())
+        .filter(
+            task ->
+                task.state() instanceof TaskState.Running running
+                    && nodes.contains(running.node())
+                    && !running.cancelling()
+                    && !TaskOrigin.Endless.isSubmittedWith(task.first().cause()))
+        .min(Comparator.comparingLong(StoredTask::startedMs));
   }
 
   /** The entity of an event; empty if sealing has removed the event, or if its task is erased. */

@@ -1,7 +1,6 @@
 package io.mycelium.node.worker;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
@@ -104,8 +103,8 @@ public final class WorkerFiles implements FileStore {
   }
 
   @Override
-  public void claim(TaskId task, Collection<StoredFile> outputs) {
-    folder.claims().addOutputs(task, outputs);
+  public void claim(String owner, Collection<StoredFile> outputs) {
+    folder.claims().addOutputs(owner, outputs);
   }
 
   @Override

@@ -1,14 +1,15 @@
 package io.mycelium.node.attempt;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 
 /** A real folder of files, whose second node answers unless it is alone. */
@@ -20,14 +21,25 @@ final class OneDisk implements FileStore {
     this.disk = disk;
   }
 
+  List<String> claimOwners() {
+    List<String> owners = new ArrayList<>();
+    for (int group = 0; group < FileFolder.GROUPS; group++) {
+      disk.claims()
+          .forEach(
+              disk.list(group).stream().map(copy -> copy.file().digest()).toList(),
+              (_, owner) -> owners.add(owner));
+    }
+    return owners;
+  }
+
   @Override
   public StoredFile add(Path file) {
     return disk.add(file);
   }
 
   @Override
-  public void claim(TaskId task, Collection<StoredFile> outputs) {
-    disk.claims().addOutputs(task, outputs);
+  public void claim(String owner, Collection<StoredFile> outputs) {
+    disk.claims().addOutputs(owner, outputs);
   }
 
   @Override

@@ -103,6 +103,7 @@ class StoredAttemptTest {
     logs.recover(new LateLogs(store(() -> {}), tasks));
     stdouts.run();
     stdouts.run();
+    assertThat(files.claimOwners()).filteredOn("late t"::equals).hasSameSizeAs(recorded);
     return recorded;
   }
 
@@ -160,14 +161,21 @@ class StoredAttemptTest {
   }
 
   @Test
+  void log_isClaimedForItsTask() {
+    StoredAttempt attempt = start(List.of(), () -> {});
+    attempt.log("a line");
+    attempt.succeeded(new byte[0]);
+    assertThat(end()).isEqualTo("succeeded");
+
+    assertThat(files.claimOwners()).containsExactly("t");
+  }
+
+  @Test
   void outputs_stayClaimedForTheirTask_afterTheReport() throws IOException {
     startWithOutput(() -> {}).succeeded(new byte[0]);
     assertThat(end()).isEqualTo("succeeded");
 
-    List<String> owners = new ArrayList<>();
-    files.disk.claims().forEach(List.of(stdout("text").digest()), (_, owner) -> owners.add(owner));
-
-    assertThat(owners).containsExactly("t");
+    assertThat(files.claimOwners()).containsExactly("t");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.mycelium.node.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.mycelium.actors.agent.file.FileFetcher;
@@ -64,6 +65,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +74,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class FileEraserTest {
   private static final NodeId NODE = new NodeId("a".repeat(64));
   private static final NodeId OTHER = new NodeId("b".repeat(64));
+  private static final TaskEvent PLACED = new TaskEvent.Placed(1, OTHER, 1, List.of());
+  private static final TaskEvent RUNNING = new TaskEvent.Running(1, List.of());
   private static final FileLimits LIMITS =
       new FileLimits(1L << 30, 0, Duration.ofDays(14), Duration.ZERO);
 
@@ -227,20 +231,10 @@ final class FileEraserTest {
     FileClaims ofWorker = connect(temp).claims();
     List<TaskFile> outputs = List.of(upload("Ada"), upload("Grace"));
     for (int number = 0; number < 300; number++) {
-      ofWorker.addOutputs(new TaskId("ended-" + number), TaskFile.contents(outputs));
+      ofWorker.addOutputs("ended-" + number, TaskFile.contents(outputs));
     }
-    TaskId slow = new TaskId("slow");
-    log.write(
-        "Task|slow",
-        TaskActor.EVENTS,
-        List.of(
-            new TaskEvent.Submitted(
-                slow,
-                reading(List.of()),
-                FileFolder.EMPTY.digest(),
-                Cause.of("ada", "submit"),
-                new byte[32])));
-    ofWorker.addOutputs(slow, List.of(outputs.getFirst().content()));
+    TaskId slow = submit("slow");
+    ofWorker.addOutputs(slow.value(), List.of(outputs.getFirst().content()));
     now = now.plusSeconds(60);
 
     TasksApi.ErasureFacts facts = erase(target(List.of(), outputs));
@@ -270,6 +264,75 @@ final class FileEraserTest {
     assertThat(folder.has(input.content())).isTrue();
   }
 
+  @Test
+  void attemptOnASilentNode_stopsTheErasure_untilTheNodeAnswers(@TempDir Path temp) {
+    known.add(OTHER);
+    submit("slow", PLACED, RUNNING);
+    TaskFile output = upload("Ada");
+    Target target = target(List.of(), List.of(output));
+
+    assertThatThrownBy(() -> erase(target)).hasMessageContaining("task cancel slow");
+    assertThat(folder.has(output.content())).isTrue();
+
+    connect(temp);
+    var _ = erase(target);
+    assertThat(folder.has(output.content())).isFalse();
+  }
+
+  @Test
+  void olderNode_isReported_andItsLaterAttemptStopsNothing() {
+    answerBy(_ -> new RelayEndpoint.Answer(LocalErasure.DONE, "[]"));
+    now = log.now().minusSeconds(60);
+    TaskFile input = upload("Ada");
+    submit("later", PLACED, RUNNING);
+
+    assertThat(erase(target(List.of(), List.of(input))).notes())
+        .singleElement()
+        .asString()
+        .contains("before 0.4.0");
+    assertThat(folder.has(input.content())).isFalse();
+  }
+
+  @Test
+  void lateLogOfAnEndedTask_staysUntilThatTaskIsErased(@TempDir Path temp) {
+    TaskId ended = submit("ended", new TaskEvent.Cancelled(0, "", null));
+    var _ = keys.find(ended, true).toCompletableFuture().join();
+    TaskFile late = upload("Ada");
+    connect(temp).claims().addOutputs(FileClaims.LATE + ended, List.of(late.content()));
+    Target other = target(List.of(), List.of(late));
+
+    assertThat(erase(other).keptFiles()).containsValue("task ended");
+    keys.destroy(ended).toCompletableFuture().join();
+    assertThat(erase(other).keptFiles()).isEmpty();
+  }
+
+  @Test
+  void cancelledAttemptOnASilentNode_stopsNothing_butTheNodeMustConfirm(@TempDir Path temp) {
+    known.add(OTHER);
+    submit("slow", PLACED, RUNNING, new TaskEvent.CancelRequested(1, "ada"));
+    Target target = target(List.of(), List.of(upload("Ada")));
+
+    TasksApi.ErasureFacts first = erase(target);
+    assertThat(first.confirmed()).isFalse();
+    assertThat(first.outOfReach()).hasSize(2).contains(Erasure.BACKUPS);
+    connect(temp);
+    assertThat(erase(target).confirmed()).isTrue();
+  }
+
+  private TaskId submit(String name, TaskEvent... later) {
+    TaskId task = new TaskId(name);
+    List<TaskEvent> events = new ArrayList<>(List.of(later));
+    events.addFirst(
+        new TaskEvent.Submitted(
+            task,
+            reading(List.of()),
+            FileFolder.EMPTY.digest(),
+            Cause.of("ada", "submit"),
+            new byte[32]));
+    log.write("Task|" + name, TaskActor.EVENTS, events);
+    return task;
+  }
+
   /** Starts a second node, which takes orders but answers no survey. */
   private FileFolder connect(Path root) {
     FileFolder disk = new FileFolder(root.resolve("files"), LIMITS, _ -> 1L << 40, () -> now);
@@ -280,6 +343,11 @@ final class FileEraserTest {
     LogSettings settings = new LogSettings(1 << 20, 1 << 20, LIMITS.retention());
     LocalErasure local =
         new LocalErasure(disk, new LogFolder(root.resolve("logs"), settings, () -> now), root);
+    answerBy(local::serve);
+    return disk;
+  }
+
+  private void answerBy(Function<RelayEndpoint.Request, RelayEndpoint.Answer> other) {
     known.add(OTHER);
     relay =
         new RelayedLogs.Relay() {
@@ -290,10 +358,9 @@ final class FileEraserTest {
 
           @Override
           public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
-            return Optional.of(local.serve(request));
+            return Optional.of(other.apply(request));
           }
         };
-    return disk;
   }
 
   private TaskFile upload(String text) {

@@ -40,7 +40,8 @@ final class LocalErasureTest {
     Digest file = files.add(Files.writeString(root.resolve("input"), "Ada")).digest();
     Erasure missed = erasureOf(file);
 
-    now = now.plusSeconds(60);
+    // The worker's clock is behind.
+    now = now.plusSeconds(worker ? -60 : 60);
     logs.digests()
         .add(ATTEMPT, files.add(Files.writeString(root.resolve("stdout"), "Ada")).digest());
     if (worker) {
@@ -48,8 +49,11 @@ final class LocalErasureTest {
       files.update(file, own -> FileCopy.of(own.file(), own.keptAtMs(), 0));
     }
 
-    assertThat(node.apply(missed)).containsExactly(file);
+    assertThat(node.applyLate(missed)).containsExactly(file);
+    assertThat(node.applyLate(missed)).as("after a lost answer").containsExactly(file);
+    now = now.plusSeconds(120);
     assertThat(node.apply(erasureOf(file))).isEmpty();
+    assertThat(node.applyLate(missed)).isEmpty();
     assertThat(files.find(file)).isEmpty();
   }
 

@@ -2,7 +2,6 @@ package io.mycelium.actors.agent.file;
 
 import io.mycelium.actors.agent.file.FileEndpoint.Reply;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
@@ -59,8 +58,8 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   @Override
-  public void claim(TaskId task, Collection<StoredFile> outputs) {
-    peers.folder().claims().addOutputs(task, outputs);
+  public void claim(String owner, Collection<StoredFile> outputs) {
+    peers.folder().claims().addOutputs(owner, outputs);
   }
 
   @Override

@@ -206,6 +206,7 @@ public final class StepPorts {
           run,
           _ -> {
             FileNames.check(FileLists.decode(list).stream().map(Entry::name).toList());
+            claim(run, list);
             files.write(List.of(list));
             return TaskFile.of("", InlineFiles.identify(list)).entry();
           });
@@ -294,6 +295,7 @@ public final class StepPorts {
         if (result == null) {
           return status(Launch.delayed("the earlier task is erased"), "", false, outputs);
         }
+        claim(run, result);
         outputs =
             new ArrayList<>(
                 ListedFiles.entries(FollowedJobs.passedOn(task.outputs(), result, files)));
@@ -306,10 +308,20 @@ public final class StepPorts {
       return status(found.launch(), found.task().value(), found.isOwn(), outputs);
     }
 
-    private List<TaskFile> outputs(TaskReply.Description task) {
-      return task.result() == null
-          ? List.of()
-          : FollowedJobs.passedOn(task.outputs(), task.result(), files);
+    private List<TaskFile> outputs(TaskId run, TaskReply.Description task) {
+      byte[] result = task.result();
+      if (result == null) {
+        return List.of();
+      }
+      claim(run, result);
+      return FollowedJobs.passedOn(task.outputs(), result, files);
+    }
+
+    /** No event names a list or a stored result until a later step starts or the run ends. */
+    private void claim(TaskId run, byte[] content) {
+      if (content.length > 0) {
+        files.claim(run.value(), List.of(InlineFiles.identify(content)));
+      }
     }
 
     @Override
@@ -353,7 +365,7 @@ public final class StepPorts {
                                   : Launch.failed("see its task"),
                               task.task().value(),
                               false,
-                              ListedFiles.entries(outputs(task)))))
+                              ListedFiles.entries(outputs(run.id(), task)))))
               .toList());
     }
 
