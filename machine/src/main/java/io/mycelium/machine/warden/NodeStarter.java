@@ -1,6 +1,7 @@
 package io.mycelium.machine.warden;
 
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.lease.LeaseWatch;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,9 @@ final class NodeStarter {
 
   /** Replaces the node or renews its certificate if needed; returns why it must not start. */
   Optional<String> prepare(String name) {
+    if (plan.fleet().revocation(name).isPresent()) {
+      var _ = LeaseWatch.endPrograms(plan.fleet().node(name));
+    }
     Optional<String> obstacle = replace(name).or(() -> plan.fleet().revocation(name));
     if (obstacle.isEmpty()) {
       renew(name);

@@ -464,6 +464,7 @@ final class WorkersEndToEnd {
         "the worker to be held",
         Waiting.LIMIT,
         () -> one().verbs().run("status").output().contains("join with a new token"));
+    assertThat(one().verbs().run("status").output()).doesNotContain("the program of task");
   }
 
   @Test

@@ -120,12 +120,9 @@ public final class BootstrapAgent implements RunningNode {
             });
     // Any unrevoked node may join; the TLS provider has already verified its certificate.
     BasicNetworking networking = new BasicNetworking(settings, id -> !revoked.has(new NodeId(id)));
-    Consumer<String> ended =
-        reason -> {
-          LOG.error("this node is exiting: {}", reason);
-          var _ = networking.leave();
-        };
-    Consumer<String> lasting = reason -> channel.report(new ControlLine.Refused(reason, true));
+    NodeExit exit = new NodeExit(fleet, order.name(), LeaseKeeper::halt, networking::leave);
+    Consumer<String> ended = exit::ended;
+    Consumer<String> lasting = reason -> channel.report(exit.held(reason));
     boolean embedded = JournalSetup.current(fleet.root()).isEmpty();
     Optional<JournalWatch> watch =
         embedded

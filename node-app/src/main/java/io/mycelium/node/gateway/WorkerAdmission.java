@@ -76,8 +76,7 @@ public record WorkerAdmission(
   Optional<Frame.Refused> revocation(NodeId worker) {
     return revoked.test(worker)
         ? Optional.of(
-            new Frame.Refused(
-                Remedy.OPERATOR,
+            Frame.Refused.ofRemoved(
                 "this worker was removed from the fleet; to add the machine again, move its directory away and join with a new token"))
         : Optional.empty();
   }

@@ -2,6 +2,7 @@ package io.mycelium.node.link;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.NodeOffer;
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.node.Capacity;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.witness.WitnessSet;
@@ -57,7 +58,17 @@ public sealed interface Frame {
   record Welcome(long incarnation, long leaseMs) implements Frame {}
 
   /** From the gateway: the session is refused or over. */
-  record Refused(Remedy remedy, String reason) implements Frame {}
+  record Refused(Remedy remedy, String reason, @Added @Nullable Boolean removed) implements Frame {
+    /** The refusal of a worker that still belongs to the fleet. */
+    public Refused(Remedy remedy, String reason) {
+      this(remedy, reason, null);
+    }
+
+    /** The refusal of a worker that was revoked or removed, whose programs nobody will adopt. */
+    public static Refused ofRemoved(String reason) {
+      return new Refused(Remedy.OPERATOR, reason, true);
+    }
+  }
 
   /** The reaction that a refusal asks of the worker. */
   enum Remedy {

@@ -39,6 +39,7 @@ import io.mycelium.node.wiring.LocalNode;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.node.wiring.RunningNode;
 import io.mycelium.runtime.confinement.LeaseFiles;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -121,11 +122,7 @@ public final class WorkerNode implements RunningNode, Uplink.Listener {
     this.calls = new LinkCalls(uplink::send);
     LinkEntities entities = new LinkEntities(calls, spores);
     Expulsion expulsion =
-        new Expulsion(
-            node,
-            revoked,
-            _ -> {},
-            reason -> ended(new Frame.Refused(Frame.Remedy.OPERATOR, reason)));
+        new Expulsion(node, revoked, _ -> {}, reason -> ended(Frame.Refused.ofRemoved(reason)));
     this.context =
         NodeContext.of(
             ActorSystem.create(Behaviors.empty(), ClusterProfile.SYSTEM, config),
@@ -335,6 +332,13 @@ public final class WorkerNode implements RunningNode, Uplink.Listener {
 
   @Override
   public void ended(Frame.Refused why) {
+    if (Boolean.TRUE.equals(why.removed())) {
+      // The programs end with the halt; waiting for them here would let queued ones start.
+      for (SupervisedFolder program : SupervisedFolder.allIn(context.folders().attempts())) {
+        program.withdraw();
+        program.deleteSecrets();
+      }
+    }
     if (why.remedy() == Frame.Remedy.OPERATOR) {
       channel.report(new ControlLine.Refused(why.reason(), true));
     }
