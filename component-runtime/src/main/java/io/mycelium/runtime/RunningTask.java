@@ -1,5 +1,6 @@
 package io.mycelium.runtime;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt that runs or has ended. */
@@ -20,6 +21,11 @@ public interface RunningTask {
   /** False while the attempt waits for room on the node. */
   default boolean hasStarted() {
     return true;
+  }
+
+  /** Whether its program is paused for lack of a lease, or was at most this long ago. */
+  default boolean wasPausedWithin(Duration time) {
+    return false;
   }
 
   /** The memory that the attempt's program waits for on the node; 0 if it does not wait. */

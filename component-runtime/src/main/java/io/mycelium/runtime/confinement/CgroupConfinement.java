@@ -180,10 +180,12 @@ public final class CgroupConfinement implements Confinement {
   }
 
   @Override
-  public void endLeftovers(String names) {
+  public void endLeftovers(String names, List<String> spared) {
     try {
       for (ControlGroup each : group.children(PREFIX + names)) {
-        new Group(each).close();
+        if (spared.stream().noneMatch(name -> each.path().endsWith(PREFIX + name))) {
+          new Group(each).close();
+        }
       }
     } catch (IOException unreadable) {
       // Marked processes are killed anyway, and the node can do without the remaining cleanup.

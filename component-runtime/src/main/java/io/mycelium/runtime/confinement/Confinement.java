@@ -1,5 +1,6 @@
 package io.mycelium.runtime.confinement;
 
+import java.util.List;
 import java.util.Optional;
 
 /** The port for limiting processes through the operating system, which not every system allows. */
@@ -63,8 +64,10 @@ public interface Confinement {
 
   /**
    * Kills and removes the groups with this name prefix, which a node's earlier process has left.
+   *
+   * @param spared the names of the groups that stay
    */
-  void endLeftovers(String names);
+  void endLeftovers(String names, List<String> spared);
 
   /** Whether the confinement enforces limits, and does not only kill as a group. */
   default boolean hasLimits() {

@@ -1,5 +1,7 @@
 package io.mycelium.runtime.confinement;
 
+import java.util.List;
+
 /** The confinement of a system that can't limit processes. */
 record NoConfinement(String describe) implements Confinement {
   private static final class Free implements Held {
@@ -20,7 +22,7 @@ record NoConfinement(String describe) implements Confinement {
   }
 
   @Override
-  public void endLeftovers(String names) {
+  public void endLeftovers(String names, List<String> spared) {
     // No process is confined here.
   }
 

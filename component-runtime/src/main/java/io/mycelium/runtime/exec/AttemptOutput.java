@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,10 +60,17 @@ final class AttemptOutput {
 
   /** Opens the files into which a supervisor copies the pipes instead. */
   List<LogSpool> spools(LongSupplier loggedLines) throws IOException {
-    Path folder = stdout.attemptFolder();
     return List.of(
-        LogSpool.open(folder, LogSpool.STDOUT, loggedLines, line -> log(line, lastPrinted)),
-        LogSpool.open(folder, LogSpool.STDERR, loggedLines, line -> log(line, lastError)));
+        spool(LogSpool.STDOUT, loggedLines, lastPrinted),
+        spool(LogSpool.STDERR, loggedLines, lastError));
+  }
+
+  private LogSpool spool(String stream, LongSupplier loggedLines, AtomicReference<String> last)
+      throws IOException {
+    LogSpool spool =
+        LogSpool.open(stdout.attemptFolder(), stream, loggedLines, line -> log(line, last));
+    spool.readLogged(line -> remember(TerminalLine.shown(line), last));
+    return spool;
   }
 
   /** The limit of the standard output's file; 0 if that output is logged. */
@@ -142,10 +148,14 @@ final class AttemptOutput {
 
   private void log(String line, AtomicReference<String> last) {
     String text = TerminalLine.shown(line);
+    remember(text, last);
+    log.accept(text);
+  }
+
+  private static void remember(String text, AtomicReference<String> last) {
     if (!text.isBlank()) {
       last.set(text);
     }
-    log.accept(text);
   }
 
   /** Throws if the standard output could not be kept. */

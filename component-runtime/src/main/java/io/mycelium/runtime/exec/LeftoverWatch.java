@@ -73,6 +73,12 @@ final class LeftoverWatch {
     return true;
   }
 
+  /** Forgets the earlier looks, since paused processes seem idle. */
+  void restart() {
+    last = null;
+    quiet = null;
+  }
+
   /** Whether the last look saw a process that might yet have added to the result. */
   boolean sawUnknownProcess() {
     return last != null && !last.areKnownHelpers();

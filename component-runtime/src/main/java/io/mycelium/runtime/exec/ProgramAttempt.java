@@ -207,7 +207,6 @@ final class ProgramAttempt implements RunningTask, Runnable {
     boolean onlyHelpers;
     boolean mayBeIncomplete;
     try {
-
       Path outputs = folders.outputs().toRealPath();
       child.process().begin(output);
       LeftoverWatch leftovers =
@@ -245,6 +244,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
     if (status == 0) {
       return new TaskOutcome.Succeeded(output.result());
     }
+    if (resumes && slot.root().isEmpty() && supervised().orElseThrow().hasLostJava()) {
+      throw supervision
+          .orElseThrow()
+          .lost("it has failed, and the Java runtime in its sandbox was deleted");
+    }
     return new AttemptException("program-failed", failure(status, output.lastLine(), measured))
         .outcome();
   }
@@ -272,10 +276,12 @@ final class ProgramAttempt implements RunningTask, Runnable {
           return false;
         }
         terminated = terminated || child.terminate();
-      } else if (isMeasured
-          && child.hasSucceeded()
-          && leftovers.onlyHelpersAreLeft(nanos.getAsLong())) {
-        return true;
+      } else if (isMeasured && child.hasSucceeded()) {
+        if (wasPausedWithin(MAX_CHECK_INTERVAL)) {
+          leftovers.restart();
+        } else if (leftovers.onlyHelpersAreLeft(nanos.getAsLong())) {
+          return true;
+        }
       }
       output.check();
       if (isMeasured) {
@@ -326,6 +332,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
   @Override
   public boolean hasStarted() {
     return started;
+  }
+
+  @Override
+  public boolean wasPausedWithin(Duration time) {
+    return supervised().filter(folder -> folder.report().wasPausedWithin(time)).isPresent();
   }
 
   @Override

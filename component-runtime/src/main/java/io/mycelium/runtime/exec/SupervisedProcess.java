@@ -38,6 +38,7 @@ final class SupervisedProcess implements ProgramProcess {
 
   private @Nullable AttemptOutput output;
   private List<LogSpool> spools = List.of();
+  private boolean broken;
 
   SupervisedProcess(Supervision supervision, AttemptRecord.Marks marks, @Nullable Process child) {
     this.supervision = supervision;
@@ -86,10 +87,9 @@ final class SupervisedProcess implements ProgramProcess {
     } catch (IOException e) {
       throw AttemptOutput.unstored(e.getMessage());
     }
-    if (supervisor().filter(Supervisor::isBroken).isPresent()) {
-      throw supervision.lost("its supervisor was killed");
-    }
-    return false;
+    // The cause may be a limit of the control group, which the attempt checks after an exit.
+    broken = supervisor().filter(Supervisor::isBroken).isPresent();
+    return broken;
   }
 
   private boolean awaitShell(Duration time) throws InterruptedException {
@@ -176,7 +176,8 @@ final class SupervisedProcess implements ProgramProcess {
 
   @Override
   public void requireWholeOutput(AttemptOutput to) throws AttemptException {
-    if (child != null && wasNeverWatched()) {
+    supervision.requireNotKilled();
+    if (child != null && !broken && wasNeverWatched()) {
       return;
     }
     switch (phase()) {

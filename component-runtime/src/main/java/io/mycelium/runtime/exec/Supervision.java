@@ -104,7 +104,7 @@ final class Supervision {
         Map.entry("PAUSE_MOST", Uptime.ticks(pause.most())),
         Map.entry("STDOUT_BLOCKS", Math.ceilDiv(maxStdoutBytes, ULIMIT_BLOCK_BYTES)),
         Map.entry("MEMORY_KIB", slot.memoryBytes() >> 10),
-        Map.entry("THREADS", slot.node().processes().pids()),
+        Map.entry("MAX_THREADS", slot.node().processes().pids()),
         Map.entry("DISK_KIB", slot.node().programs().maxDiskBytes() >> 10),
         Map.entry("RESERVE_KIB", AttemptLimits.RESERVE_BYTES >> 10),
         Map.entry("STATE", slot.request().storage().data().toAbsolutePath()),
@@ -158,6 +158,13 @@ final class Supervision {
   void withdraw() {
     withdrawn = true;
     folder().ifPresent(SupervisedFolder::withdraw);
+  }
+
+  /** Throws if the program was killed through its folder, so that its exit status says nothing. */
+  void requireNotKilled() throws AttemptException {
+    if (folder().filter(SupervisedFolder::isWithdrawn).isPresent() && !withdrawn) {
+      throw lost("its node has ended it");
+    }
   }
 
   /** Tells the node that the task needs a new attempt, and returns the end of this one. */

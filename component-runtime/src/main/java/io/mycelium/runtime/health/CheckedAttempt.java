@@ -111,6 +111,10 @@ public final class CheckedAttempt implements RunningTask {
     report("its first check has not ended");
     for (int round = 0; pause(growing(round)); round++) {
       String problem = problemOr("the slot has no room for the check");
+      if (!problem.isEmpty() && wasPaused()) {
+        end = Deadline.after(probe.check().startTimeout());
+        continue;
+      }
       report(problem);
       if (problem.isEmpty()) {
         return true;
@@ -128,11 +132,20 @@ public final class CheckedAttempt implements RunningTask {
     int failures = 0;
     while (pause(probe.check().interval())) {
       String problem = problemOr("");
-      failures = problem.isEmpty() ? 0 : failures + 1;
+      if (problem.isEmpty()) {
+        failures = 0;
+      } else if (!wasPaused()) {
+        failures++;
+      }
       if (failures == MAX_FAILURES) {
         fail("%d health checks in a row have failed: %s".formatted(failures, problem));
       }
     }
+  }
+
+  /** Whether the program may have been paused during the last check. */
+  private boolean wasPaused() {
+    return running.wasPausedWithin(probe.check().timeout());
   }
 
   private String problemOr(String withoutRoom) throws InterruptedException {

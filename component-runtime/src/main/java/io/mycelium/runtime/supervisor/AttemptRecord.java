@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a later JVM must know about a supervised attempt. It never changes.
+ * The unchanging facts that a later JVM needs about a supervised attempt.
  *
  * @param token random, since sealing and restores use ids again
  * @param hasSecrets whether its output might show a secret
@@ -41,7 +41,7 @@ public record AttemptRecord(
   public record Marks(String mark, String group, String stdout) {}
 
   /**
-   * What the program uses on its node.
+   * The resources that the program uses on its node.
    *
    * @param port 0 for none
    * @param files the folder of its component's files when it started

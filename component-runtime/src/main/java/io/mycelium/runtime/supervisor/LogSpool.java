@@ -108,17 +108,33 @@ public final class LogSpool {
     if (file(next.file() + 1).length() > 0 && file(next.file()).length() <= next.offset()) {
       next = new Position(next.file() + 1, 0);
     }
-    byte[] block = new byte[Math.clamp(file(next.file()).length() - next.offset(), 0, BLOCK_BYTES)];
+    byte[] block = read(next, file(next.file()).length());
     if (block.length == 0) {
       return false;
-    }
-    try (RandomAccessFile file = new RandomAccessFile(file(next.file()), "r")) {
-      file.seek(next.offset());
-      file.readFully(block);
     }
     next = new Position(next.file(), next.offset() + block.length);
     log(() -> splitter.add(block, block.length));
     return true;
+  }
+
+  private byte[] read(Position from, long endOffset) throws IOException {
+    byte[] block = new byte[Math.clamp(endOffset - from.offset(), 0, BLOCK_BYTES)];
+    if (block.length > 0) {
+      try (RandomAccessFile file = new RandomAccessFile(file(from.file()), "r")) {
+        file.seek(from.offset());
+        file.readFully(block);
+      }
+    }
+    return block;
+  }
+
+  /** Passes on the latest lines that are logged already; the first may lack its beginning. */
+  public void readLogged(Consumer<String> lines) throws IOException {
+    long end = lineStart.offset();
+    byte[] block = read(new Position(lineStart.file(), Math.max(0, end - BLOCK_BYTES)), end);
+    LineSplitter latest = new LineSplitter(lines);
+    latest.add(block, block.length);
+    latest.finish();
   }
 
   /** Logs all the rest, once the watcher has exited. */

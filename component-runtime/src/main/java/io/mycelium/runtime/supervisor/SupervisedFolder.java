@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +36,7 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
   private static final String BOOT =
       ProcFile.read(Path.of("/proc/sys/kernel/random/boot_id")).strip();
   private static final String RECORD = "attempt.json";
+  private static final String SCRIPT = "watch.sh";
   private static final String OWNER = "owner";
   private static final String STATE = "state";
   private static final String EXIT = "exit";
@@ -47,7 +49,7 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
 
   /** Writes the files that the watcher needs, with this JVM as the owner. */
   public void create(Map<String, Object> variables) throws IOException {
-    Files.writeString(path.resolve("watch.sh"), record.supervisor().watchScript(variables));
+    Files.writeString(path.resolve(SCRIPT), record.supervisor().watchScript(variables));
     // These two get their disk space now.
     Files.writeString(path.resolve(STATE), "\n");
     Files.writeString(path.resolve(EXIT), "\n");
@@ -141,7 +143,7 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
     return ProcessId.parse(read(OWNER)).lives();
   }
 
-  /** What the watcher has last written. */
+  /** The watcher's latest report. */
   public WatcherReport report() {
     return WatcherReport.parse(read(STATE));
   }
@@ -164,7 +166,7 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
 
   /** Whether the program can go on, or has left a whole result. */
   public boolean isAdoptable() {
-    if (!Files.exists(path.resolve(RECORD))) {
+    if (isWithdrawn()) {
       return false;
     }
     return hasProcesses()
@@ -187,6 +189,15 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
                 file.startsWith(record.resources().java() + "/") && file.endsWith(" (deleted)"));
   }
 
+  /** Whether the sandbox's Java runtime was deleted or replaced since the program's start. */
+  public boolean hasLostJava() throws IOException {
+    Path java = record.resources().java().resolve("bin/java");
+    return !Files.exists(java)
+        || ((FileTime) Files.getAttribute(java, "unix:ctime"))
+                .compareTo(Files.getLastModifiedTime(path.resolve(SCRIPT)))
+            > 0;
+  }
+
   /** Keeps a success or a failure for a later JVM. */
   public void store(TaskOutcome outcome) {
     switch (outcome) {
@@ -198,7 +209,7 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
 
   private void store(byte kind, byte[] content) {
     try {
-      if (Files.exists(path.resolve(RECORD))) {
+      if (!isWithdrawn()) {
         AtomicFile.replace(
             path.resolve(OUTCOME),
             draft ->
@@ -223,6 +234,11 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
     return stored[0] == SUCCEEDED
         ? new TaskOutcome.Succeeded(content)
         : new TaskOutcome.Failed(new String(content, UTF_8));
+  }
+
+  /** Whether the attempt was {@linkplain #withdraw withdrawn}. */
+  public boolean isWithdrawn() {
+    return !Files.exists(path.resolve(RECORD));
   }
 
   /** From now on nobody adopts the attempt, and its program ends with its owner's lease. */
@@ -263,9 +279,14 @@ public record SupervisedFolder(Path path, AttemptRecord record) {
     delete(path, "secrets");
   }
 
-  /** Kills the program in a folder, if there is one, and deletes the output that it has left. */
+  /** Kills the program in a folder, if there is one, and deletes the data that it has left. */
   public static void erase(Path folder) throws IOException {
-    open(folder).ifPresent(SupervisedFolder::kill);
+    Optional<SupervisedFolder> supervised = open(folder);
+    if (supervised.isPresent()) {
+      var _ = supervised.get().kill();
+      FileTree.delete(folder);
+    }
+    // A withdrawn attempt has no record, and its slot deletes the rest.
     Files.deleteIfExists(folder.resolve(OUTCOME));
     FileTree.delete(folder.resolve(LogSpool.FOLDER));
   }

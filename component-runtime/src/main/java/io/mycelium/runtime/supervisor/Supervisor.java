@@ -27,7 +27,7 @@ public record Supervisor(ProcessId shell, ProcessId watcher, ProcessId sandbox, 
   public static final String FOLDER = "MYCELIUM_ATTEMPT_FOLDER";
 
   /** The most processes that it runs besides the sandbox. */
-  public static final int MAX_PROCESSES = 12;
+  public static final int MAX_PROCESSES = 16;
 
   /** Whether this machine has what the scripts need. */
   public static final boolean IS_AVAILABLE =
@@ -46,8 +46,8 @@ public record Supervisor(ProcessId shell, ProcessId watcher, ProcessId sandbox, 
    * Until then SIGUSR1 ends it, and the output stays in the JVM's pipes. The command is in the
    * foreground, since it would ignore SIGINT in the background.
    */
-  public static String around(String commands) { return
-      """
+  public static String around(String commands) {
+    return """
       folder=$%1$s; unset %1$s
       exec 5>&1 6>&2 7</proc/self/fd/1 8</proc/self/fd/2 9<&0; exec >/dev/null 2>&1
       { exec 5>&- 6>&-; if read -r go <&9; then . "$folder/watch.sh"; else kill -s KILL $$; fi; } &
@@ -55,7 +55,9 @@ public record Supervisor(ProcessId shell, ProcessId watcher, ProcessId sandbox, 
       (exec >&5 2>&6 5>&- 6>&-; %2$s)
       status=$?; exec 5>&- 6>&-
       [ ! -e "$folder/exit" ] || echo $status 1<>"$folder/exit"
-      kill -s USR1 $!; wait; exit $status""".formatted(FOLDER, commands); }
+      kill -s USR1 $!; wait; exit $status"""
+        .formatted(FOLDER, commands);
+  }
 
   /**
    * Empty until the sandbox has its own session. A stopped process in the node's process group

@@ -54,4 +54,10 @@ public record WatcherReport(Phase phase, long leftBy, long ranTicks, long sinceT
   public Duration ran() {
     return Uptime.TICK.multipliedBy(ranTicks).plus(phase == Phase.RUNNING ? age() : Duration.ZERO);
   }
+
+  /** Whether the program is paused, or has resumed at most this long ago. */
+  public boolean wasPausedWithin(Duration time) {
+    return phase == Phase.PAUSED
+        || (phase == Phase.RUNNING && ranTicks > 0 && age().compareTo(time) <= 0);
+  }
 }

@@ -1,13 +1,19 @@
+# shellcheck shell=sh
 # The watcher of one attempt: a subshell of its supervisor, outside the sandbox. It copies the
 # program's output to files, and lets the program run only while the attempt's owner has a lease.
 #
 # The node puts the variables in capitals before this text. Descriptors 7 and 8 are the program's
-# standard output and standard error. Times are hundredths of a second since the machine's boot.
+# standard output and standard error, and 9 is a pipe from the JVM that has started it.
+# Times are hundredths of a second since the machine's boot.
 # SIGUSR1 says that the sandbox has exited, and SIGTERM asks for a check at once.
 
+# Lists are words in one variable, since this shell has no arrays.
+# shellcheck disable=SC2046,SC2086
+
 PATH=/usr/bin:/bin
+: "${folder:?}"
 over='' woken='' phase=running owner=0 left=0 lease_end=0 contact=0 ran=0 since=$BEGUN
-written='' walk='' walk_at=0
+written='' walk='' walk_at=0 stopped=''
 trap 'woken=1' TERM
 trap 'over=1' USR1
 
@@ -52,6 +58,17 @@ kill_program() {
   ! lives $INIT || kill -s KILL "${INIT% *}"
 }
 
+clean_up() {
+  kill_program
+  has_owner || rm -rf "$folder/secrets/"* "$folder/secrets/".[!.]*
+}
+
+# Ends the program if the watcher is killed. The pipe ends with the watcher and the first JVM.
+guard() {
+  trap '' TERM
+  read -r _ <&9 || clean_up
+}
+
 give_up() {
   kill_program
   enter killed
@@ -62,10 +79,21 @@ copy_result() {
   cat >"$folder/stdout"
 }
 
-# Fills numbered files of at most 1 MiB. Waits for an owner that is several files behind.
+# Drops log lines until the file $1 takes them again, so that a full disk does not cost the attempt.
+# Fails at the stream's end. The dot keeps a last line end.
+drop_log() {
+  text=''
+  until printf '\n%s\n%s' '(some output is missing here: the node could not write it to its disk)' \
+    "${text%.}" >>"$1"; do
+    [ "$text" != . ] || lives $INIT || return 1
+    text=$(dd bs=65536 count=1; echo .)
+  done
+}
+
+# Fills numbered files of up to about 1 MiB. Waits for an owner that is several files behind.
 copy_log() {
   number=0
-  while dd bs=8192 count=128 >"$folder/log/$1.$number" || return; do
+  while dd bs=8192 count=128 >"$folder/log/$1.$number" || drop_log "$folder/log/$1.$number"; do
     [ -s "$folder/log/$1.$number" ] || return 0
     number=$((number + 1))
     while read -r reading _ <"$folder/log/$1" && [ "$reading" -lt $((number - 3)) ] &&
@@ -73,13 +101,14 @@ copy_log() {
       sleep 0.02
     done
   done
+  return 0
 }
 
 # Runs the function $1 for the stream $2, in a subshell. A file marks its success, since bash can
 # lose an exit status when a signal interrupts `wait`.
 copy() {
   trap '' TERM XFSZ
-  "$@" && true >"$folder/log/$2.done" || kill_program
+  { "$@" && true >"$folder/log/$2.done"; } || kill_program
 }
 
 # A program whose output is lost must not go on.
@@ -89,7 +118,9 @@ check_copy() {
 
 # Lists the program's processes in $all, children first, and sends each the signal $1.
 # A process is stopped before its children, so that it neither sees their stop nor starts more.
+# Sets $continued if a thread that the last visit found stopped is no longer so.
 visit() {
+  were_stopped=$stopped stopped='' continued=''
   all='' awake='' blocked='' threads=0 next=${INIT% *}
   while [ -n "$next" ]; do
     level=$next next=''
@@ -100,11 +131,13 @@ visit() {
         value=X children='' threads=$((threads + 1))
         while read -r key value _ && [ "$key" != State: ]; do :; done <"$thread/status"
         case $value in
-          [TtZX] | '') ;;
+          [Tt]) stopped="$stopped ${thread##*/} " ;;
+          [ZX] | '') ;;
           # It waits for the disk or in vfork, and stops before it leaves the kernel.
           D) blocked=1 ;;
           *) runs=1 awake=1 ;;
         esac
+        case $value$were_stopped in [RSD]*" ${thread##*/} "*) continued=1 ;; esac
         read -r children <"$thread/children"
         below="$below $children"
       done
@@ -118,7 +151,7 @@ stop_all() {
   stop_by=$((now + 200)) before='' visits=0
   while visit STOP; [ -n "$awake" ] || [ "$all" != "$before" ]; do
     clock
-    [ $((visits += 1)) -lt 20 ] || [ "$now" -lt $stop_by ] || return
+    [ $((visits += 1)) -lt 20 ] || [ "$now" -lt $stop_by ] || return 1
     before=$all
     [ -z "$awake" ] || { before='' && sleep 0.01; }
   done
@@ -126,8 +159,10 @@ stop_all() {
 
 stays_paused() {
   limit=$((ran < PAUSE_LEAST ? PAUSE_LEAST : ran > PAUSE_MOST ? PAUSE_MOST : ran))
-  [ $((now - since)) -lt $limit ] || return
-  if [ -n "$blocked" ]; then stop_all; else visit 0; [ -z "$awake" ]; fi
+  [ $((now - since)) -lt $limit ] || return 1
+  was_blocked=$blocked
+  visit 0
+  [ -z "$continued" ] && { [ -z "$awake" ] || { [ -n "$was_blocked" ] && stop_all; }; }
 }
 
 fits_disk() {
@@ -144,9 +179,9 @@ keeps_limits() {
   if [ -n "$walk" ] && [ ! -e "/proc/$walk" ]; then
     set -- "$walk"
     walk='' walk_at=$((now + (now - walk_at) * 2))
-    wait "$1" || return
+    wait "$1" || return 1
   elif [ -z "$walk" ] && [ "$now" -ge $walk_at ]; then
-    fits_disk &
+    (exec 3>&- && fits_disk) &
     walk=$! walk_at=$now
   fi
   visit 0
@@ -159,7 +194,7 @@ keeps_limits() {
         case $key in RssAnon: | RssShmem: | VmSwap:) kib=$((kib + value)) ;; esac
       done <"/proc/$pid/status"
   done
-  [ $kib -le "$MEMORY_KIB" ] && [ $threads -le "$THREADS" ]
+  [ $kib -le "$MEMORY_KIB" ] && [ $threads -le "$MAX_THREADS" ]
 }
 
 # Does what is due, and sets $due to the time at which a running program must be paused.
@@ -188,7 +223,7 @@ check() {
   publish
 }
 
-trap 'kill_program; has_owner || rm -rf "$folder/secrets/"* "$folder/secrets/".[!.]*' EXIT
+trap clean_up EXIT
 publish || exit
 if [ "$STDOUT_BLOCKS" = 0 ]; then
   copy copy_log stdout <&7 &
@@ -198,6 +233,8 @@ fi
 stdout_copy=$!
 copy copy_log stderr <&8 &
 stderr_copy=$!
+exec 3>/proc/self/fd/9
+(exec 3>&- && guard) &
 
 while [ -z "$over" ]; do
   lives $SUPERVISOR || exit
@@ -210,6 +247,7 @@ while [ -z "$over" ]; do
 done
 
 trap '' TERM USR1
+echo >&3
 wait || wait
 clock
 if [ $phase != killed ]; then

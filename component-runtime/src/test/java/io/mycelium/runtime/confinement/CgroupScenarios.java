@@ -151,12 +151,16 @@ final class CgroupScenarios {
     earlier.hold("a-slot", slot.pid(), AMPLE);
     earlier.within("a-programs", AMPLE).hold("1", program.pid(), AMPLE);
     Confinement.Held other = earlier.hold("b-slot", ofAnotherNode.pid(), AMPLE);
+    Process paused = waiting("");
+    earlier.hold("a-attempt", paused.pid(), AMPLE);
 
-    CgroupConfinement.ofThisProcess().endLeftovers("a-");
+    CgroupConfinement.ofThisProcess().endLeftovers("a-", List.of("a-attempt"));
 
     assertThat(exit(slot)).isEqualTo(KILLED);
     assertThat(exit(program)).isEqualTo(KILLED);
     assertThat(ofAnotherNode.isAlive()).isTrue();
+    assertThat(paused.isAlive()).isTrue();
+    CgroupConfinement.ofThisProcess().find("a-attempt").close();
     other.close();
     awaitNothingIn("leftovers");
   }

@@ -8,6 +8,7 @@ import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.confinement.Confinement;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -147,7 +148,7 @@ final class ProgramTierTest extends ProgramContract {
     }
 
     @Override
-    public void endLeftovers(String names) {}
+    public void endLeftovers(String names, List<String> spared) {}
 
     @Override
     public void kill() {}

@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -29,10 +30,17 @@ final class CheckedAttemptTest {
   private static final TaskId TASK = new TaskId("checked");
 
   private final List<Health> heard = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean paused = new AtomicBoolean();
 
   @TempDir private Path temp;
 
-  private record Run(CompletableFuture<TaskOutcome> outcome) implements RunningTask {
+  private record Run(CompletableFuture<TaskOutcome> outcome, AtomicBoolean paused)
+      implements RunningTask {
+    @Override
+    public boolean wasPausedWithin(Duration time) {
+      return paused.get();
+    }
+
     @Override
     public void cancel() {
       outcome.complete(new TaskOutcome.Cancelled());
@@ -49,7 +57,8 @@ final class CheckedAttemptTest {
             new Run(
                 call.isCheck()
                     ? CompletableFuture.completedFuture(checks.get())
-                    : new CompletableFuture<>()),
+                    : new CompletableFuture<>(),
+                paused),
         new TaskInvocation(
             TASK,
             1,
@@ -115,5 +124,30 @@ final class CheckedAttemptTest {
 
     assertThat(heard).extracting(Health::problem).endsWith("GET /up got the status 503", "");
     assertThat(attempt.outcome()).isCompletedWithValue(new TaskOutcome.Cancelled());
+  }
+
+  @Test
+  void checksDuringAPause_doNotCount() {
+    Iterator<String> states =
+        List.of("paused", "well", "stuck", "paused", "stuck", "stuck").iterator();
+    RunningTask attempt =
+        start(
+            HealthCheck.Kind.OPERATION,
+            List.of("check"),
+            SHORT,
+            () -> {
+              String state = states.next();
+              paused.set(state.equals("paused"));
+              return state.equals("well")
+                  ? new TaskOutcome.Succeeded(new byte[0])
+                  : new TaskOutcome.Failed(state);
+            });
+
+    assertThat(attempt.outcome())
+        .succeedsWithin(SOON)
+        .asString()
+        .contains("3 health checks in a row");
+    assertThat(states).isExhausted();
+    assertThat(heard).noneMatch(health -> health.problem().contains("paused"));
   }
 }

@@ -284,7 +284,7 @@ final class ProgramsTest {
     }
 
     @Override
-    public void endLeftovers(String names) {
+    public void endLeftovers(String names, List<String> spared) {
       throw new IllegalStateException("nobody has started anything");
     }
 
@@ -378,7 +378,7 @@ final class ProgramsTest {
     }
 
     @Override
-    public void endLeftovers(String names) {
+    public void endLeftovers(String names, List<String> spared) {
       seen.add("end " + names);
     }
 

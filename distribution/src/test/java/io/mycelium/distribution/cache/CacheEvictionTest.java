@@ -55,7 +55,7 @@ class CacheEvictionTest {
 
   @TempDir private Path folder;
 
-  private ComponentDiskCache open() {
+  private ComponentDiskCache open(Path... keptTrees) {
     RetentionPorts keeping =
         new RetentionPorts(
             new RetentionRules(RetentionPolicy.DEFAULT, Map.of(), 2),
@@ -72,7 +72,8 @@ class CacheEvictionTest {
             () -> 0,
             () -> now,
             keeping,
-            task -> behind.execute(task)));
+            task -> behind.execute(task)),
+        Set.of(keptTrees));
   }
 
   @BeforeEach
@@ -408,6 +409,24 @@ class CacheEvictionTest {
 
     assertThat(unusedTree(first, 2, 6_000)).exists();
     assertThat(old).doesNotExist();
+  }
+
+  @Test
+  void keptTree_outlivesItsProcess_andIsCountedAtItsNextLoad() throws IOException {
+    keepTwoLastCopies();
+    Path kept = cache.tree(first.layout(), key(1), 3_000, draft -> draft).path();
+    Path file = Files.writeString(kept.resolve("file"), "in use");
+    Path beside = unusedTree(first, 2, 3_000);
+    cache.close();
+
+    cache = open(kept);
+    assertThat(beside).doesNotExist();
+    assertThat(cache.keptTree(kept)).isPresent();
+    assertThat(unusedTree(first, 1, 3_000)).isEqualTo(kept);
+    cache.dropTrees(first.layout().root());
+
+    assertThat(file).exists();
+    assertThat(new DiskUsageTracker(cache).measure().setAsideBytes()).isEqualTo(3_000);
   }
 
   @Test

@@ -68,7 +68,7 @@ final class NodeTiers {
     Logger log = LoggerFactory.getLogger(NodeTiers.class);
     log.info("processes of components: {}", tier.describe());
     var _ =
-        tier.endLeftovers(SupervisedFolder.marksIn(context.folders().attempts()))
+        tier.endLeftovers(SupervisedFolder.allIn(context.folders().attempts()))
             .thenAccept(
                 left -> {
                   if (!left.isEmpty()) {

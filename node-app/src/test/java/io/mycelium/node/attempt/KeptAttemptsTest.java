@@ -2,6 +2,8 @@ package io.mycelium.node.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.instance.AdoptionTerms;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
@@ -10,6 +12,7 @@ import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.LogLine;
 import io.mycelium.node.log.LogReader;
+import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.confinement.Uptime;
 import io.mycelium.runtime.supervisor.AttemptRecord;
 import io.mycelium.runtime.supervisor.ProcessId;
@@ -26,9 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The folder of a program that has ended while its node was away. */
@@ -132,8 +137,9 @@ final class KeptAttemptsTest {
   void erasure_leavesNothingToAdoptOrLog() {
     KeptAttempts kept = startNode();
     AttemptStore.erase(root.resolve("attempts"), ATTEMPT);
-    kept.expire();
     assertThat(folder).doesNotExist();
+    kept.expire();
+    assertThat(reserved).hasValue(0);
     assertThat(logged()).isEmpty();
   }
 
@@ -147,5 +153,30 @@ final class KeptAttemptsTest {
     assertThat(startNode().token(ATTEMPT)).isEmpty();
     assertThat(folder).doesNotExist();
     assertThat(logged()).containsExactly("last");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "60, , 60, 2, 10",
+    "1, , 1, 1, 1",
+    "60, 1, 60, 2, 2",
+    "60, 30, 60, 30, 30",
+    "60, 90, 90, 90, 90"
+  })
+  void minutesOfAPause_followTheFleetsWait_ifTheProgramMayHoldALock(
+      long maxPause, @Nullable Long lostAfter, long pause, long lockingLeast, long lockingMost) {
+    AdoptionTerms fleet =
+        new AdoptionTerms(lostAfter == null ? null : Duration.ofMinutes(lostAfter), null);
+
+    Adoptable.Terms terms =
+        new Adoptions(startNode(), root, Duration.ofMinutes(maxPause))
+            .terms(new SlotTasks.Adoption(fleet, 0, Duration.ZERO));
+
+    assertThat(terms.pause()).isEqualTo(minutes(pause, pause));
+    assertThat(terms.lockingPause()).isEqualTo(minutes(lockingLeast, lockingMost));
+  }
+
+  private static Adoptable.Pause minutes(long least, long most) {
+    return new Adoptable.Pause(Duration.ofMinutes(least), Duration.ofMinutes(most));
   }
 }

@@ -14,6 +14,7 @@ import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.services.ServiceEndpoint;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,15 +68,19 @@ public final class ProcessTier implements Tier {
 
   /**
    * Kills the slot processes that survived an earlier process of this node, except those of
-   * continuing attempts and those with the given marks. Completes with the ids of any that are
-   * left.
+   * continuing attempts and supervised programs. Completes with the ids of any that are left.
    */
-  public CompletableFuture<List<Long>> endLeftovers(List<String> spared) {
-    List<String> kept = new ArrayList<>(spared);
-    kept.addAll(new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong()));
+  public CompletableFuture<List<Long>> endLeftovers(List<SupervisedFolder> supervised) {
+    List<String> kept =
+        new ArrayList<>(new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong()));
     if (kept.isEmpty()) {
-      settings.confinement().endLeftovers(settings.owner() + "-");
+      settings
+          .confinement()
+          .endLeftovers(
+              settings.owner() + "-",
+              supervised.stream().map(each -> each.record().marks().group()).toList());
     }
+    supervised.forEach(each -> kept.add(each.record().marks().mark()));
     return ProcessTree.of(settings.owner() + ":")
         .sparing(kept)
         .end(Optional.empty(), settings.limits().kill());

@@ -1,0 +1,99 @@
+package io.mycelium.runtime.exec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.mycelium.runtime.supervisor.SupervisedFolder;
+import io.mycelium.runtime.supervisor.WatcherReport.Phase;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+
+/** Runs programs under the real bubblewrap, and kills their JVM or ends its lease. */
+abstract class SupervisedPrograms {
+  static final Duration LONG = Duration.ofMinutes(5);
+  static final String UNTIL_STOP =
+      "echo up >&2; until [ -e $MYCELIUM_STATE/stop ]; do sleep 0.02; done;";
+
+  final Path root;
+  final ProgramFixture node;
+
+  SupervisedPrograms(Path root) {
+    this.root = root;
+    this.node = new ProgramFixture(root, ProgramSettings.Mode.REQUIRED);
+  }
+
+  /** The JVM that starts a script, and runs until its standard input ends. */
+  static final class FirstJvm {
+    public static void main(String[] arguments) throws IOException {
+      Path root = Path.of(arguments[0]);
+      try (ProgramFixture first = new ProgramFixture(root, ProgramSettings.Mode.REQUIRED);
+          PrintStream log = new PrintStream(root.resolve("log").toFile(), UTF_8)) {
+        first.secrets.put("key", "s3cret");
+        first.alsoLog = line -> log.writeBytes((line + "\n").getBytes(UTF_8));
+        first.supervise(Duration.parse(arguments[2]), Duration.parse(arguments[3]));
+        var _ = first.run(arguments[1]);
+        var _ = System.in.read();
+      }
+    }
+  }
+
+  @AfterEach
+  void leavesNoProcess() {
+    node.close();
+    SupervisedFolder.allIn(root.resolve("fleet")).forEach(SupervisedFolder::kill);
+    soon(() -> node.living().isEmpty());
+  }
+
+  static void soon(Callable<Boolean> condition) {
+    await().atMost(ProgramFixture.SOON).pollInterval(Duration.ofMillis(10)).until(condition);
+  }
+
+  SupervisedFolder supervised() {
+    return SupervisedFolder.allIn(root.resolve("fleet")).getFirst();
+  }
+
+  SupervisedFolder orphan(String script, Duration continuation, Duration pause) throws IOException {
+    Process jvm =
+        new ProcessBuilder(
+                Sandbox.JAVA_HOME.resolve("bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                FirstJvm.class.getName(),
+                root.toString(),
+                script,
+                continuation.toString(),
+                pause.toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      soon(() -> root.resolve("log").toFile().length() > 0);
+    } finally {
+      jvm.destroyForcibly().onExit().join();
+    }
+    return supervised();
+  }
+
+  ProgramFixture.Attempt adopt(SupervisedFolder found) throws IOException {
+    return node.resume(found.path(), Files.readAllLines(root.resolve("log")));
+  }
+
+  void stop() throws IOException {
+    Files.createFile(root.resolve("fleet/data/stop"));
+  }
+
+  ProgramFixture.Attempt running() throws IOException {
+    node.supervise(Duration.ZERO, LONG);
+    return node.run("trap 'exit 0' TERM;" + UNTIL_STOP + "echo done").whenLogged("up");
+  }
+
+  void pause() throws IOException {
+    node.lease(Duration.ZERO);
+    soon(() -> supervised().report().phase() == Phase.PAUSED);
+  }
+}
