@@ -134,7 +134,8 @@ final class CauseChain {
                 now.needs()
                     .forEach(is -> instances.add(new InstanceId(now.node(), is.component())));
               }
-              if (recorded.event() instanceof TaskEvent.AttemptLost
+              if ((recorded.event() instanceof TaskEvent.AttemptLost
+                      || recorded.event() instanceof TaskEvent.Paused)
                   && recorded.before() instanceof TaskState.Attempting was) {
                 losses.add(new Loss(was.node(), was.incarnation(), recorded.time()));
               }
