@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The programs of one machine, which outlive its processes but not a loss of power. */
 final class SimulatedPrograms {
+  private static final Duration LATE_OFFERS = Duration.ofSeconds(20);
+
   private final Map<LeaseHolder, Program> kept = new LinkedHashMap<>();
 
   /** One adoptable attempt. It is paused while its process is dead. */
@@ -96,6 +98,10 @@ final class SimulatedPrograms {
 
   /** Offers the programs that were found or have ended, or announces a restart for the others. */
   void offer(NodeProcess process, boolean restarting) {
+    // Every third process begins late, so that its tasks see the node before its offers.
+    if (!restarting && process.uid % 3 == 0 && process.nanos() < LATE_OFFERS.toNanos()) {
+      return;
+    }
     kept.forEach(
         (attempt, program) -> {
           if (restarting || program.process.dead || program.outcome != null) {
