@@ -73,14 +73,19 @@ final class LeaseDecisions {
   private LeaseVerdict adopted(
       PendingEvents draft, LeaseRequest request, Version version, long nowEpochMs) {
     Release release = releases.exactly(id.component(), version).orElse(null);
-    if (release == null) {
+    // A member that has just started may know the release, and not yet its revocation.
+    if (release == null || !releases.hasCaughtUp()) {
       return new LeaseVerdict.Refuse(
           "%s %s is not known here yet: try again".formatted(id.component(), version), true);
     }
-    return release.yanked()
-        ? new LeaseVerdict.Refuse(
-            "%s %s is %s".formatted(id.component(), version, release.withdrawal()), false)
-        : taken(draft, request, new Releases.Choice.Take(release, "adopted", true), nowEpochMs);
+    if (release.yanked()) {
+      return new LeaseVerdict.Refuse(
+          "%s %s is %s".formatted(id.component(), version, release.withdrawal()), false);
+    }
+    // A replaced version drains after its first adoption, and the others must not need more slots.
+    Releases.Choice.Take take = new Releases.Choice.Take(release, "adopted", true);
+    return warm(draft, request, release, Slot.Phase.DRAINING)
+        .orElseGet(() -> taken(draft, request, take, nowEpochMs));
   }
 
   private LeaseVerdict chosen(PendingEvents draft, LeaseRequest request, long nowEpochMs) {
@@ -100,7 +105,7 @@ final class LeaseDecisions {
 
   private LeaseVerdict taken(
       PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
-    return warm(draft, request, take.release())
+    return warm(draft, request, take.release(), Slot.Phase.ACTIVE)
         .or(() -> underWay(draft, request, take.release()))
         .orElseGet(() -> cold(draft, request, take, nowEpochMs));
   }
@@ -177,8 +182,9 @@ final class LeaseDecisions {
         : Optional.empty();
   }
 
-  private Optional<LeaseVerdict> warm(PendingEvents draft, LeaseRequest request, Release release) {
-    return slots(draft.state(), Slot.Phase.ACTIVE, request)
+  private Optional<LeaseVerdict> warm(
+      PendingEvents draft, LeaseRequest request, Release release, Slot.Phase phase) {
+    return slots(draft.state(), phase, request)
         .filter(slot -> slot.version().equals(release.version()))
         .max(BEST)
         .map(slot -> grant(draft, slot, request.holder()));
@@ -244,7 +250,7 @@ final class LeaseDecisions {
         : Optional.of(load(draft, request, release));
   }
 
-  /** Grants a lease on an active slot; refuses when there are too many leases. */
+  /** Grants a lease on a loaded slot; refuses when there are too many leases. */
   LeaseVerdict grant(PendingEvents draft, Slot slot, LeaseHolder holder) {
     ComponentState state = draft.state();
     if (state.leases().size() >= ComponentState.MAX_LEASES) {

@@ -19,6 +19,11 @@ public interface Releases {
   /** The index of the last entry that this node knows. */
   long lastIndex();
 
+  /** Whether this node has read the log to its end since its start. */
+  default boolean hasCaughtUp() {
+    return true;
+  }
+
   /** Whether the component keeps data on nodes, or is needed by one that does. */
   default boolean servesData(ComponentId component) {
     return false;

@@ -47,6 +47,7 @@ public final class ComponentRegistry implements Releases {
   private volatile ReleaseLog verified;
   private volatile String waitsFor = "";
   private volatile boolean wasRead;
+  private volatile boolean caughtUp;
 
   private volatile ReleaseLog witnessed;
   private volatile ReleaseLog resumed;
@@ -341,6 +342,15 @@ public final class ComponentRegistry implements Releases {
   /** Whether this node has read the log since its start, and uses as much as in its last run. */
   public boolean wasRead() {
     return wasRead;
+  }
+
+  @Override
+  public boolean hasCaughtUp() {
+    return caughtUp;
+  }
+
+  void markCaughtUp() {
+    caughtUp = true;
   }
 
   void markRead() {

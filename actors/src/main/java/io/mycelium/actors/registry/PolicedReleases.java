@@ -56,6 +56,11 @@ public final class PolicedReleases implements Releases {
   }
 
   @Override
+  public boolean hasCaughtUp() {
+    return registry.hasCaughtUp();
+  }
+
+  @Override
   public boolean isProgram(ComponentId component, Version version) {
     return registry.isProgram(component, version);
   }

@@ -207,6 +207,7 @@ public final class ReleaseReader {
           ports.registry().await("");
         }
         noteResumed();
+        ports.registry().markCaughtUp();
         ports.caughtUp().run();
         TreeHead head = log.head();
         // INVARIANT: a head is saved before it is signed, so this node never signs a forked log.

@@ -95,6 +95,24 @@ class DrainedTest {
   }
 
   @Test
+  void lease_ofAPausedAttempt_waitsWhileARevocationMayBeUnread() {
+    releases.isBehind = true;
+
+    assertThat(acquire("paused", ONE))
+        .isInstanceOfSatisfying(
+            LeaseVerdict.Refuse.class, refusal -> assertThat(refusal.retryable()).isTrue());
+  }
+
+  @Test
+  void lease_ofAPausedAttempt_sharesTheSlotOfItsReplacedVersion() {
+    acquire("first", ONE);
+    LoadDecisions.drain(draft, 1, "replaced");
+
+    assertThat(acquire("second", ONE)).isInstanceOf(LeaseVerdict.Grant.class);
+    assertThat(draft.state().refCount(1)).isEqualTo(2);
+  }
+
+  @Test
   void lease_onADrainedNode_isGrantedOnAComponentThatServesData() {
     drained.set(true);
     releases.servesData = true;

@@ -22,6 +22,7 @@ final class FakeReleases implements Releases {
 
   boolean servesData;
   boolean arePrograms;
+  boolean isBehind;
   volatile boolean lacksRules;
 
   private long index;
@@ -32,6 +33,11 @@ final class FakeReleases implements Releases {
     releases.put(
         version,
         new Release(component, version, rootOf(version), rootOf(version), index, false, false));
+  }
+
+  @Override
+  public boolean hasCaughtUp() {
+    return !isBehind;
   }
 
   void yank(Version version) {

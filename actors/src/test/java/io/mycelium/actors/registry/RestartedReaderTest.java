@@ -125,9 +125,11 @@ final class RestartedReaderTest {
     ComponentRegistry behind = start(fleet);
     awaitRefused(behind, LogFault.LOG_ROLLED_BACK);
     assertThat(behind.wasRead()).isFalse();
+    assertThat(behind.hasCaughtUp()).isFalse();
 
     ComponentRegistry restarted = start(longer);
     await().atMost(LIMIT).until(restarted::wasRead);
+    await().atMost(LIMIT).until(restarted::hasCaughtUp);
     assertThat(restarted.lastIndex()).isEqualTo(SUMMARY + 2);
   }
 
