@@ -146,7 +146,10 @@ final class EntityTypes {
                 () -> true,
                 Optional::empty,
                 () -> Duration.ofNanos(process.nanos()),
-                process.world.turnover::hasDeparted));
+                process.world.turnover::hasDeparted,
+                node ->
+                    process.world.cluster.members.stream()
+                        .anyMatch(member -> member.machine.id.equals(node))));
     add(
         TaskActor.KEY,
         new TaskCommand.Stop(),

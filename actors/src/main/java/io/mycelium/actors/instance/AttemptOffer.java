@@ -4,6 +4,7 @@ import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A node's statement that it has the program of an attempt, or its outcome.
@@ -17,10 +18,16 @@ public record AttemptOffer(
     TaskId task, long attempt, String token, long incarnation, Duration ran, boolean restarting) {
 
   private static final Duration MAX_RAN = Duration.ofDays(36_500);
+  private static final Pattern TOKEN = Pattern.compile("[0-9a-zA-Z-]{1,64}");
 
   /** Bounds the time, which comes from a worker and is stored. */
   public AttemptOffer {
     ran = ran.isNegative() ? Duration.ZERO : Collections.min(List.of(ran, MAX_RAN));
+  }
+
+  /** Whether a text from a node has the form of a token, and so may be stored. */
+  public static boolean isToken(String text) {
+    return TOKEN.matcher(text).matches();
   }
 
   /** The same offer from this incarnation. */

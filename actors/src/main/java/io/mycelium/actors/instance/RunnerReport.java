@@ -7,7 +7,6 @@ import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A runner's report on an attempt: core types and bytes only, errors as rendered text. */
@@ -46,12 +45,10 @@ public sealed interface RunnerReport extends WireMessage {
       @Added @Nullable String token)
       implements RunnerReport {
 
-    private static final Pattern TOKEN = Pattern.compile("[0-9a-zA-Z-]{1,64}");
-
     /** Supplies the status that a node of an earlier build omits, and drops a malformed token. */
     public Progress {
       status = Objects.requireNonNullElse(status, "");
-      token = token != null && TOKEN.matcher(token).matches() ? token : null;
+      token = token != null && AttemptOffer.isToken(token) ? token : null;
     }
 
     /** Progress of an attempt that is not adoptable. */

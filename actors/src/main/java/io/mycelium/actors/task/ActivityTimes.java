@@ -30,6 +30,7 @@ final class ActivityTimes {
 
   private TaskState last = new TaskState.Absent();
   private Instant entered = Instant.EPOCH;
+  private Instant pausedSince = Instant.EPOCH;
   private Instant firstFailure = Instant.EPOCH;
   private Duration failedAfter = Duration.ZERO;
   private @Nullable Instant preparingSince;
@@ -42,10 +43,18 @@ final class ActivityTimes {
     }
     boolean awaitedOthers =
         last instanceof TaskState.Waiting waiting && !waiting.order().awaited().isEmpty();
-    if (state.getClass() != last.getClass() || awaitedOthers) {
+    boolean adopted = last instanceof TaskState.Paused && state instanceof TaskState.Running;
+    if (state instanceof TaskState.Paused && last instanceof TaskState.Running) {
+      pausedSince = time;
+    } else if ((state.getClass() != last.getClass() && !adopted) || awaitedOthers) {
       enter(state, time);
     }
     last = state;
+  }
+
+  /** When the task began to wait, or its attempt was placed or began to run. */
+  Instant entered() {
+    return entered;
   }
 
   private void enter(TaskState state, Instant time) {
@@ -70,6 +79,9 @@ final class ActivityTimes {
 
   private TaskActivity progress(
       TaskState.Open state, AttemptProgress memory, FleetView view, Instant now) {
+    if (state instanceof TaskState.Paused) {
+      return activity(state, Kind.PAUSED, pausedSince, List.of());
+    }
     List<NodeId> own =
         state instanceof TaskState.Attempting current ? List.of(current.node()) : List.of();
     boolean steady =
@@ -96,12 +108,6 @@ final class ActivityTimes {
     }
     if (state instanceof TaskState.Waiting waiting) {
       return ofWaiting(waiting, view, now);
-    }
-    if (state instanceof TaskState.Paused paused) {
-      Instant until = paused.pause().until();
-      return now.isBefore(until)
-          ? activity(state, Kind.PASSIVE, entered, List.of())
-          : activity(state, Kind.NO_NODE, until, List.of());
     }
     if (memory.isQueued()) {
       return fitsNowhere(state.order(), memory.awaitedBytes(), own, view)

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param setting the fleet's {@code lost-after}
  * @param uptime as in {@link AdoptionPorts}
  */
-record AdoptionDecisions(Optional<Duration> setting, Instant now, Duration uptime) {
+record AdoptionDecisions(
+    Optional<Duration> setting, Instant now, Duration uptime, Predicate<NodeId> isMember) {
 
   /** How long after its deadline a wait goes on while no other node could take the task. */
   static final Duration MAX_OVERTIME = Duration.ofHours(1);
@@ -69,20 +71,43 @@ record AdoptionDecisions(Optional<Duration> setting, Instant now, Duration uptim
     }
     KeptProgram program = running.program();
     return program == null
-        ? offer.incarnation() == running.incarnation()
+        ? offer.incarnation() == running.incarnation() && AttemptOffer.isToken(offer.token())
         : program.token().equals(offer.token());
   }
 
-  /** Pauses or ends the attempt of an incarnation that has ended. */
-  List<TaskEvent> nodeEnded(TaskState state, TaskCommand.NodeEnded ended, FleetView view) {
+  /**
+   * Pauses or ends the attempt of an incarnation that has ended.
+   *
+   * @param began when the attempt began to run
+   */
+  List<TaskEvent> nodeEnded(
+      TaskState state, TaskCommand.NodeEnded ended, Instant began, FleetView view) {
     if (isSuperseded(state, ended.incarnation())) {
       return List.of();
     }
-    List<TaskEvent> pause =
-        state instanceof TaskState.Running running && running.attempt() == ended.attempt()
-            ? paused(running, ended.orderly())
-            : List.of();
-    return pause.isEmpty() ? TaskDecisions.nodeEnded(state, ended, view) : pause;
+    if (state instanceof TaskState.Running running
+        && running.attempt() == ended.attempt()
+        && !running.cancelling()) {
+      List<TaskEvent> pause = paused(running, ended.orderly());
+      if (!pause.isEmpty()) {
+        return pause;
+      }
+      // An attempt on a member may have crashed that member, and must not do so for ever.
+      if (!ended.orderly() && hasJustStartedAfter(began) && !isMember.test(running.node())) {
+        return lostWithoutMembers(running, view);
+      }
+    }
+    return TaskDecisions.nodeEnded(state, ended, view);
+  }
+
+  private static List<TaskEvent> lostWithoutMembers(TaskState.Running running, FleetView view) {
+    String reason =
+        "its node was lost while %s; the attempt does not count".formatted(MEMBERS_RESTARTED);
+    List<TaskEvent> lost = TaskDecisions.lost(running, running.attempt(), reason, true);
+    return TaskDecisions.andPlaced(
+        running,
+        CutOffDecisions.andHeld(running, lost),
+        TaskDecisions.withoutItsNode(running, view));
   }
 
   /**
@@ -144,6 +169,15 @@ record AdoptionDecisions(Optional<Duration> setting, Instant now, Duration uptim
       return List.of();
     }
     return lost(paused, "the node did not return in time", false, view);
+  }
+
+  /** Repeats the wait for a node that had returned, and has been silent again for this time. */
+  List<TaskEvent> awayAgain(TaskEvent.Paused pause, Duration silent) {
+    Instant left = now.minus(silent);
+    Instant until = left.plus(Duration.between(pause.at(), pause.until()));
+    return List.of(
+        new TaskEvent.Paused(
+            pause.attempt(), pause.reason(), pause.ran(), left, until, pause.counts()));
   }
 
   private boolean lasts(TaskEvent.Paused pause, Duration longer) {

@@ -14,15 +14,21 @@ import java.util.function.Supplier;
  * @param lostAfter the fleet's setting; empty for the default
  * @param uptime how long this member has hosted entities
  * @param removed whether a node was removed from the fleet or revoked
+ * @param member whether a node is this member, or another one in the cluster
  */
 public record AdoptionPorts(
     BooleanSupplier allowed,
     Supplier<Optional<Duration>> lostAfter,
     Supplier<Duration> uptime,
-    Predicate<NodeId> removed) {
+    Predicate<NodeId> removed,
+    Predicate<NodeId> member) {
 
   /** No attempt is adopted. */
   static final AdoptionPorts NONE =
       new AdoptionPorts(
-          () -> false, () -> Optional.of(Duration.ZERO), () -> Duration.ZERO, _ -> false);
+          () -> false,
+          () -> Optional.of(Duration.ZERO),
+          () -> Duration.ZERO,
+          _ -> false,
+          _ -> true);
 }

@@ -124,6 +124,12 @@ final class AdoptionSteps {
     if (seen <= paused.incarnation()
         && (offer == null || now - offeredNanos > OFFER_LASTS.toNanos())) {
       grants.detail("");
+      if (offer != null) {
+        offer = null;
+        return ports
+            .adoptionRules()
+            .awayAgain(paused.pause(), Duration.ofNanos(now - offeredNanos));
+      }
       return ports.adoptionRules().waited(paused, mayRun(paused), view);
     }
     Duration limit = ports.settings().prepareLimit();

@@ -43,6 +43,8 @@ public record TaskActivity(
     QUEUED,
     /** Services and residents leave too little memory for its program on every eligible node. */
     NO_ROOM,
+    /** Its attempt waits for its node, or for its adoption there. */
+    PAUSED,
     /** No node could take it, even without other tasks. */
     NO_NODE,
     /** Running tasks hold as many versions of its program as a node can load. */

@@ -168,7 +168,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               ? admit(state, content.retry(known, cause, queue.view()), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
       case TaskCommand.NodeEnded ended ->
-          carry(state, ports.adoptionRules().nodeEnded(state, ended, queue.view()));
+          carry(
+              state,
+              ports.adoptionRules().nodeEnded(state, ended, past.times().entered(), queue.view()));
       case TaskCommand.Move(var from, _, var replyTo) ->
           carry(state, mayRunCutOff(state) ? List.of() : TaskMoves.move(state, from, queue.view()))
               .thenReply(replyTo::tell, this::described);

@@ -64,6 +64,6 @@ public record TaskPorts(
   /** The rules of adoption at this moment. */
   AdoptionDecisions adoptionRules() {
     return new AdoptionDecisions(
-        adoption.lostAfter().get(), clock.instant(), adoption.uptime().get());
+        adoption.lostAfter().get(), clock.instant(), adoption.uptime().get(), adoption.member());
   }
 }

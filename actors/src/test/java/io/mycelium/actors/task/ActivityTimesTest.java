@@ -142,6 +142,25 @@ final class ActivityTimesTest {
   }
 
   @Test
+  void pause_holdsATaskUp_andDoesNotReviveItsEarlierFailures() {
+    submit(Tasks.search());
+    for (long attempt = 1; attempt <= 3; attempt++) {
+      start(attempt, attempt);
+      store(attempt, new TaskEvent.AttemptLost(attempt, "lost", false));
+    }
+    start(4, 4);
+    store(4, new TaskEvent.Adoptable(4, "a1", false, minute(4)));
+    store(60, new TaskEvent.Paused(4, "lost", Duration.ZERO, minute(60), minute(600), true));
+    expect(70, Kind.PAUSED, 60);
+
+    store(
+        71,
+        new TaskEvent.Adopted(
+            4, List.of(Tasks.lease(4, NODE, Tasks.SEARCH)), Duration.ZERO, minute(71)));
+    expect(72, Kind.WORKING, 4);
+  }
+
+  @Test
   void preparation_advancesWithALargeDownload_afterASmallOneHasEnded() {
     submit(Tasks.search());
     place(0, 1);

@@ -52,6 +52,7 @@ final class AdoptionTest {
   private volatile long memberStart;
   private volatile boolean gateOpen = true;
   private volatile boolean removed;
+  private volatile boolean isMember;
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
       AuditedKit.run(
           ACTORS,
@@ -73,7 +74,8 @@ final class AdoptionTest {
                       () -> gateOpen,
                       Optional::empty,
                       () -> Duration.ofSeconds(seconds.get() - memberStart),
-                      _ -> removed)),
+                      _ -> removed,
+                      _ -> isMember)),
               ACTORS.createTestProbe(ClusterSharding.ShardCommand.class).ref()));
 
   @AfterAll
@@ -94,6 +96,16 @@ final class AdoptionTest {
     run(Tasks.reading(), ranSeconds);
     endNode(1, false);
     runner.getAllReceived();
+  }
+
+  private static NetworkTask continuing() {
+    return Tasks.search(
+        new Work(
+            "search",
+            new byte[0],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Continue(Duration.ofMinutes(5)),
+            Duration.ofHours(1)));
   }
 
   private static Lease lease(long incarnation) {
@@ -311,17 +323,54 @@ final class AdoptionTest {
     assertLostAfter(0, counted);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 0, 0", "true, 0, 1", "false, 120, 1"})
+  void attempt_thatIsNotAdoptable_countsUnlessItsWorkerHadNoMembers(
+      boolean onMember, long uptime, int counted) {
+    gateOpen = false;
+    isMember = onMember;
+    run(Tasks.reading(), 600);
+    memberStart = seconds.get() - uptime;
+    task.restart();
+    endNode(1, false);
+    assertLostAfter(0, counted);
+  }
+
+  @Test
+  void holdOfOnCutOff_followsAnUncountedLoss() {
+    gateOpen = false;
+    run(continuing(), 5);
+    memberStart = seconds.get();
+    endNode(1, false);
+
+    assertThat(((TaskState.Waiting) after(0)).losses())
+        .returns(true, Losses::held)
+        .returns(0, Losses::counted);
+  }
+
+  @Test
+  void offer_withAMalformedToken_isNotStored() {
+    gateOpen = false;
+    run(Tasks.reading(), 5);
+    gateOpen = true;
+
+    assertThat(keeps(OWN, "a".repeat(65), 1, true)).isFalse();
+    assertThat(((TaskState.Running) after(0)).program()).isNull();
+  }
+
+  @Test
+  void secondCrash_duringTheAdoption_getsAWaitOfItsOwn() {
+    pauseAfter(60);
+    after(55);
+    keeps(2);
+    after(0);
+
+    assertLostAfter(60, 1);
+  }
+
   @Test
   void holdOfOnCutOff_isShortenedByNothing() {
-    run(
-        Tasks.search(
-            new Work(
-                "search",
-                new byte[0],
-                Work.Requirements.NONE,
-                new Work.OnCutOff.Continue(Duration.ofMinutes(5)),
-                Duration.ofHours(1))),
-        5);
+    run(continuing(), 5);
     endNode(1, false);
     task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
     removed = true;

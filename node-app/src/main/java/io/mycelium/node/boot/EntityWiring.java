@@ -108,7 +108,7 @@ final class EntityWiring {
             tasks,
             StoredTaskKeys.of(context),
             new FollowedJobs(context, files),
-            adoption(),
+            adoption(reach),
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             context.folders().settledClock(),
@@ -119,13 +119,14 @@ final class EntityWiring {
             () -> allows(Feature.FORGOTTEN_KEYS)));
   }
 
-  private AdoptionPorts adoption() {
+  private AdoptionPorts adoption(Supplier<SporeFleetViews.Reach> reach) {
     long startedNanos = System.nanoTime();
     return new AdoptionPorts(
         () -> allows(Feature.ADOPTION),
         context.live().reading(LostAfter::from),
         () -> Duration.ofNanos(System.nanoTime() - startedNanos),
-        context.self().expulsion().revoked()::has);
+        context.self().expulsion().revoked()::has,
+        node -> node.equals(context.node()) || reach.get().members().contains(node));
   }
 
   private TaskQueue taskQueue(Supplier<SporeFleetViews.Reach> reach) {

@@ -110,6 +110,15 @@ public final class TaskProblems {
                       "finds no node that can take it",
                       "start or add a node that fits"),
                   List.of()));
+      case PAUSED ->
+          Optional.of(
+              new HeldUp(
+                  problem(
+                      task,
+                      activity,
+                      "is paused",
+                      "bring its node back, end the wait with 'mycelium node drain NODE --move'"),
+                  List.of()));
       case NO_ROOM ->
           Optional.of(
               new HeldUp(

@@ -174,6 +174,13 @@ final class TaskProblemsTest {
   }
 
   @Test
+  void pausedTask_isListedAfterTheLimit() {
+    add(here, "long", Kind.PAUSED);
+    assertThat(listed(4)).isEmpty();
+    assertThat(listed(5)).containsExactly("task-stuck:task/long");
+  }
+
+  @Test
   void queuedWork_isNotListed_whileTheEntityOfARunningTaskMoves() {
     add(here, "second", Kind.QUEUED);
     add(elsewhere, "first", Kind.WORKING);
