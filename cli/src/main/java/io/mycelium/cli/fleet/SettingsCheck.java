@@ -15,7 +15,9 @@ import io.mycelium.machine.journal.JournalSetup;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.NodeSettings;
+import io.mycelium.machine.settings.OidcSettings;
 import io.mycelium.machine.settings.OperatorFile;
+import io.mycelium.machine.settings.SavedViewSettings;
 import io.mycelium.machine.settings.TlsListener;
 import io.mycelium.persistence.JournalSettings;
 import java.nio.file.Path;
@@ -43,6 +45,8 @@ final class SettingsCheck {
         var _ = MemorySettings.from(config);
         var _ = ComponentSettings.from(config);
         var _ = QueueLimits.from(config);
+        var _ = OidcSettings.from(config, root);
+        var _ = SavedViewSettings.from(config);
         var _ = LostAfter.from(config);
         var _ = TlsListener.from(config, SSLContext.getDefault());
       }

@@ -44,6 +44,7 @@ final class SettingsCheckTest {
             "instance.lease-ttl = 1ms",
             "tasks.max-waiting = many",
             "memory.hard = much",
+            "oidc.issuer = nowhere",
             "journal.readers = 0",
             "nodes.node-1.start-limit = 0s")) {
       assertThat(problem("mycelium." + wrong))

@@ -44,6 +44,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.machine.settings.OidcSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

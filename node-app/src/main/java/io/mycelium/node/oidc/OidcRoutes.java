@@ -8,6 +8,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.machine.settings.OidcSettings;
 import io.mycelium.node.api.http.Route;
 import java.net.URI;
 import java.time.InstantSource;

@@ -21,6 +21,7 @@ import io.mycelium.distribution.source.access.Credentials;
 import io.mycelium.distribution.source.access.Proxies;
 import io.mycelium.distribution.source.access.ProxySettings;
 import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.machine.settings.OidcSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

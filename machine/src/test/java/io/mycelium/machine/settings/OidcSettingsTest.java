@@ -1,4 +1,4 @@
-package io.mycelium.node.oidc;
+package io.mycelium.machine.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

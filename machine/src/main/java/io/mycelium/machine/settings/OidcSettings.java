@@ -1,4 +1,4 @@
-package io.mycelium.node.oidc;
+package io.mycelium.machine.settings;
 
 import com.typesafe.config.Config;
 import io.mycelium.fleet.api.ApiError;
@@ -88,7 +88,7 @@ public record OidcSettings(
   }
 
   /** The person whom verified claims describe, with the highest role of their groups. */
-  Principal person(Map<String, Object> claims, Instant now) {
+  public Principal person(Map<String, Object> claims, Instant now) {
     if (!(claims.get(nameClaim) instanceof String name)
         || !name.matches("[^\\p{C}]{1,%d}".formatted(MAX_NAME_LENGTH))) {
       throw refusal(
