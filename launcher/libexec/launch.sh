@@ -154,9 +154,14 @@ classify() {
     bench) role=startup is_short=false ;;
     '' | -* | autostart | cache | certificate | context | describe | doctor | down | events | generate-completion | get | init) ;;
     join-token | login | logout | logs | memory | node | node-process | policy | resident | rollout | secret) ;;
-    apply | config | diff | export | service | status | token | wait) ;;
+    apply | config | diff | export | restart | restart-check | service | status | token | wait) ;;
     *) is_short=false ;;
   esac
+}
+
+# Prints the absolute path of the launcher as it was called.
+called_path() {
+  printf '%s/%s\n' "$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)" "${0##*/}"
 }
 
 # launch HOME RUNTIME LIB MORE_JARS ARGUMENT...: replaces this process with the program.
@@ -176,9 +181,15 @@ launch() {
   esac
 
   # A unit names the launcher as it was called, so that it follows a link to another version.
-  if [[ "${1:-}" == autostart ]]; then
-    MYCELIUM_COMMAND="$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)/${0##*/}"
+  if [[ "${1:-}" == autostart || "${1:-}" == restart ]]; then
+    MYCELIUM_COMMAND="$(called_path)"
     export MYCELIUM_COMMAND
+  fi
+
+  if [[ "${MYCELIUM_SUPERVISE:-}" == true && "${1:-}" == up ]]; then
+    # shellcheck source=launcher/libexec/supervise.sh
+    source "$libexec/supervise.sh"
+    supervise "$(called_path)" "$@"
   fi
 
   classify "$@"

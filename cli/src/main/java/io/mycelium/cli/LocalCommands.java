@@ -19,6 +19,7 @@ final class LocalCommands {
   private static final Set<String> FOR_ANY_USER =
       Set.of(
           "down",
+          "restart",
           "backup",
           "backup-schedule show",
           "node-process",

@@ -26,6 +26,8 @@ import io.mycelium.cli.fleet.LeaveCommand;
 import io.mycelium.cli.fleet.MemoryCommand;
 import io.mycelium.cli.fleet.NodeCommand;
 import io.mycelium.cli.fleet.NodeVerbsCommand;
+import io.mycelium.cli.fleet.RestartCheckCommand;
+import io.mycelium.cli.fleet.RestartCommand;
 import io.mycelium.cli.fleet.RestoreCommand;
 import io.mycelium.cli.fleet.StatusCommand;
 import io.mycelium.cli.fleet.TokenCommand;
@@ -93,6 +95,7 @@ public final class RootCommand extends BaseCommand {
           LeaveCommand.class,
           JoinTokenCommand.class,
           DownCommand.class,
+          RestartCommand.class,
           AutostartCommand.class,
           StatusCommand.class,
           DashboardCommand.class,
@@ -136,6 +139,7 @@ public final class RootCommand extends BaseCommand {
           RestoreCommand.class,
           DoctorCommand.class,
           AutoComplete.GenerateCompletion.class,
+          RestartCheckCommand.class,
           WardenProcessCommand.class);
 
   /** The command line with its exit codes and its way to show errors. */

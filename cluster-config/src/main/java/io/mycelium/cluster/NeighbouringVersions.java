@@ -2,8 +2,6 @@ package io.mycelium.cluster;
 
 import com.typesafe.config.Config;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.pekko.cluster.ConfigValidation;
 import org.apache.pekko.cluster.Invalid;
 import org.apache.pekko.cluster.JoinConfigCompatChecker;
@@ -16,19 +14,6 @@ public final class NeighbouringVersions extends JoinConfigCompatChecker {
   /** The setting with the program's version. */
   public static final String KEY = "pekko.cluster.app-version";
 
-  private static final Pattern VERSION =
-      Pattern.compile("([0-9]{1,6})\\.([0-9]{1,6})\\.[\\w.+-]{1,40}");
-
-  /** Whether two versions may run in one fleet. */
-  public static boolean areNeighbours(String one, String other) {
-    Matcher first = VERSION.matcher(one);
-    Matcher second = VERSION.matcher(other);
-    return first.matches()
-        && second.matches()
-        && first.group(1).equals(second.group(1))
-        && Math.abs(Integer.parseInt(first.group(2)) - Integer.parseInt(second.group(2))) <= 1;
-  }
-
   @Override
   public Seq<String> requiredKeys() {
     return CollectionConverters.asScala(List.of(KEY)).toList();
@@ -36,7 +21,8 @@ public final class NeighbouringVersions extends JoinConfigCompatChecker {
 
   @Override
   public ConfigValidation check(Config other, Config own) {
-    if (!other.hasPath(KEY) || areNeighbours(other.getString(KEY), own.getString(KEY))) {
+    if (!other.hasPath(KEY)
+        || MinorVersions.areNeighbours(other.getString(KEY), own.getString(KEY))) {
       return Valid$.MODULE$;
     }
     String why =

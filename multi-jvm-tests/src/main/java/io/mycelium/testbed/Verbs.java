@@ -71,7 +71,10 @@ public final class Verbs {
   public Ended run(String... verb) {
     // A fleet inherits the flags and class path of "up", and an installation has its own version.
     boolean needsProcess =
-        verb[0].equals("up") || !environment.isEmpty() || launcher().endsWith("bin/mycelium");
+        verb[0].equals("up")
+            || verb[0].equals("restart")
+            || !environment.isEmpty()
+            || launcher().endsWith("bin/mycelium");
     return IN_PROCESS
         .filter(tool -> !needsProcess && host == null)
         .map(tool -> runWith(tool, verb))

@@ -191,6 +191,7 @@ final class PackageEndToEnd {
 
     assertThat(shell.done(onWorker("status", "-o", "yaml"))).contains("worker");
     assertThat(shell.done(onWorker("doctor"))).contains("this worker reaches " + address);
+    assertThat(shell.done(onWorker("restart"))).contains("have restarted");
     shell.done(onWorker("down"));
     assertThat(shell.done(onWorker("journal", "accept-restore"))).contains("this worker accepts");
     assertThat(shell.refused(onWorker("journal", "migrate")))

@@ -40,6 +40,10 @@ record OfferReplies(
         events = ports.adoptionRules().paused(running, false);
       } else if (offer.incarnation() == running.incarnation()) {
         events = declared(running, offer.token(), offer.restarting());
+        if (offer.restarting() && running.program() == null && events.isEmpty()) {
+          // The attempt would not be adopted, so the restart is not confirmed.
+          return Decision.none();
+        }
         runner.resumeAgain(running, memory);
       }
     }

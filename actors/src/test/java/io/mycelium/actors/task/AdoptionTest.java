@@ -283,6 +283,19 @@ final class AdoptionTest {
   }
 
   @Test
+  void restart_behindAClosedGate_isNotConfirmed() {
+    gateOpen = false;
+    run(Tasks.reading(), 40);
+    TestInbox<TaskReply> node = TestInbox.create();
+
+    task.runCommand(
+        new TaskCommand.Offer(
+            OWN, new AttemptOffer(TASK, 1, TOKEN, 1, Duration.ZERO, true), node.getRef()));
+
+    assertThat(node.getAllReceived()).isEmpty();
+  }
+
+  @Test
   void attempt_behindAClosedGate_isLostAtOnce() {
     gateOpen = false;
     pauseAfter(60);

@@ -91,7 +91,7 @@ public record CheckpointFile(Instant restored, long namesLength, List<Signed> ke
     } catch (IOException | CborException | IllegalArgumentException e) {
       throw new IOException(
           ("%s is damaged (%s); run 'mycelium audit verify' against the other nodes' checkpoints,"
-                  + " then delete the file and restart the node")
+                  + " then delete the file and run 'mycelium restart' on the node's machine")
               .formatted(file, e.getMessage()),
           e);
     }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -57,9 +56,7 @@ public final class AutostartCommand extends CommandGroup {
     Map<String, String> running =
         warden.map(each -> environmentOf(each.state().pid(), unit.owner())).orElse(Map.of());
     List<String> names =
-        autostart.enable(
-            unit,
-            List.of(UnitVariables.of(running), UnitVariables.of(System.getenv()), ofCheckout()));
+        autostart.enable(unit, List.of(UnitVariables.of(running), UnitVariables.ofThisCommand()));
     String sentence =
         "enabled %s, which starts %s as %s at each boot\nits variables are in %s: %s\nto start it now: %s%s start %s"
             .formatted(
@@ -150,13 +147,5 @@ public final class AutostartCommand extends CommandGroup {
     } catch (IOException ended) {
       return Map.of();
     }
-  }
-
-  /** A checkout has no runtime of its own, and must not build at boot. */
-  private static Map<String, String> ofCheckout() {
-    Path java = Path.of(System.getProperty("java.home"));
-    return java.startsWith(System.getenv().getOrDefault("MYCELIUM_HOME", "/"))
-        ? Map.of()
-        : new TreeMap<>(Map.of("JAVA_HOME", java.toString(), "MYCELIUM_SKIP_BUILD", "1"));
   }
 }

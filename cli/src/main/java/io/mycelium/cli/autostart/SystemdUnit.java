@@ -84,11 +84,13 @@ record SystemdUnit(ServiceManager manager, Path launcher, Path data, String owne
         Type=exec
         %3$s# Variables are kept out of the unit, which all users can read.
         EnvironmentFile=-%4$s
-        %5$sExecStart=%6$s up --data %7$s
+        %5$s# The launcher stays as the main process and starts each warden, so that programs outlive one.
+        Environment=MYCELIUM_SUPERVISE=true
+        ExecStart=%6$s up --data %7$s
         Restart=on-failure
         RestartSec=5
 
-        # Only the warden gets SIGTERM. It gives the node 35 s to leave, and then exits with 128 + 15.
+        # Only the launcher gets SIGTERM. Its warden gives the node 35 s to leave, and both exit with 128 + 15.
         KillMode=mixed
         TimeoutStopSec=45
         SuccessExitStatus=143

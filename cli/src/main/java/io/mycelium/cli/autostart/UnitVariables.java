@@ -1,6 +1,7 @@
 package io.mycelium.cli.autostart;
 
 import io.mycelium.fleet.operator.RefusedException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,13 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The variables that a node needs after a reboot, as the text of an {@code EnvironmentFile}. */
-final class UnitVariables {
+public final class UnitVariables {
   private static final Pattern CARRIED = Pattern.compile("(?i:(HTTPS?|NO)_PROXY)|MYCELIUM_\\w+");
 
   /** The credentials and targets of commands, and the variables that the launcher sets. */
   private static final Pattern NOT_FOR_NODES =
       Pattern.compile(
-          "MYCELIUM_(.*(TOKEN|PASS|PKCS).*|DATA|JOURNAL|URL|CONTEXT|CONFIG|HOME|COMMAND|COMMIT|CONVERTED|SLOT)");
+          "MYCELIUM_(.*(TOKEN|PASS|PKCS).*|DATA|JOURNAL|URL|CONTEXT|CONFIG|HOME|COMMAND|COMMIT|CONVERTED|SLOT|SUPERVISE|MAIN_.*)");
 
   private UnitVariables() {}
 
@@ -26,6 +27,21 @@ final class UnitVariables {
         .keySet()
         .removeIf(CARRIED.asMatchPredicate().negate().or(NOT_FOR_NODES.asMatchPredicate()));
     return carried;
+  }
+
+  /** The variables with which a node runs the program of this command. */
+  public static Map<String, String> ofThisCommand() {
+    Map<String, String> variables = of(System.getenv());
+    variables.putAll(ofCheckout());
+    return variables;
+  }
+
+  /** A checkout has no runtime of its own, and must not build at boot. */
+  private static Map<String, String> ofCheckout() {
+    Path java = Path.of(System.getProperty("java.home"));
+    return java.startsWith(System.getenv().getOrDefault("MYCELIUM_HOME", "/"))
+        ? Map.of()
+        : new TreeMap<>(Map.of("JAVA_HOME", java.toString(), "MYCELIUM_SKIP_BUILD", "1"));
   }
 
   /** The text with these variables, in place of the earlier ones of their names in either case. */

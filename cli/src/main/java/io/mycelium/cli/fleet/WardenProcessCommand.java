@@ -25,7 +25,7 @@ public final class WardenProcessCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     NodeLog.holdFile(data.resolve("warden.log"));
     WardenProgram.run(
-        new WardenProgram.Settings(data, nodes, new HttpPorts(httpPort)), state -> {});
+        new WardenProgram.Settings(data, nodes, new HttpPorts(httpPort), true), state -> {});
     return ExitCodes.DONE;
   }
 }

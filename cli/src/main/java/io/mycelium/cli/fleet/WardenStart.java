@@ -20,7 +20,7 @@ final class WardenStart {
         .ifPresent(
             running -> {
               throw new RefusedException(
-                  "a fleet runs in %s already (process %d); 'mycelium down' stops it"
+                  "a fleet runs in %s already (process %d); 'mycelium down' stops it, and 'mycelium restart' restarts it"
                       .formatted(data, running.state().pid()));
             });
   }
@@ -33,7 +33,11 @@ final class WardenStart {
   static void run(
       WardenProgram.Settings settings, boolean detach, boolean retries, CommandLine line)
       throws InterruptedException {
-    boolean goesOn = retries || !OrphanNodes.of(settings.root()).nodes().isEmpty();
+    // A warden that gives up ends the programs which wait for their nodes.
+    boolean goesOn =
+        retries
+            || !LocalPrograms.waitingIn(settings.root()).isEmpty()
+            || !OrphanNodes.of(settings.root()).nodes().isEmpty();
     FleetReport report = new FleetReport(line.getOut(), line.getErr());
     if (detach) {
       FleetDirectory.open(settings.root())

@@ -78,7 +78,7 @@ public record HostOffer(
     return parts.length < 2
         ? Optional.empty()
         : Optional.of(
-            "add 'mycelium.programs.%s { path = \"/PATH\", components = [%s] }' to the machine's mycelium.conf, and restart the node"
+            "add 'mycelium.programs.%s { path = \"/PATH\", components = [%s] }' to the machine's mycelium.conf, and run 'mycelium restart' there"
                 .formatted(parts[0], parts[1]));
   }
 

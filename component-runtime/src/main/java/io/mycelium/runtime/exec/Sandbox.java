@@ -226,7 +226,7 @@ public final class Sandbox {
 
   private synchronized String lack() {
     if (settings.sandbox() == ProgramSettings.Mode.OFF) {
-      return "mycelium.programs.sandbox is off: set it to auto, and restart the node";
+      return "mycelium.programs.sandbox is off: set it to auto, and run 'mycelium restart' on the node's machine";
     }
     if (working != null) {
       return "";

@@ -1,7 +1,7 @@
 package io.mycelium.machine.join;
 
 import io.mycelium.api.Version;
-import io.mycelium.cluster.NeighbouringVersions;
+import io.mycelium.cluster.MinorVersions;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.operator.ProgramVersion;
@@ -35,7 +35,7 @@ public final class JoinRules {
 
   /** Only neighbouring minor versions run side by side. */
   public static void requireVersion(String machine, String fleet) {
-    if (!NeighbouringVersions.areNeighbours(machine, fleet)) {
+    if (!MinorVersions.areNeighbours(machine, fleet)) {
       throw new ApiException(
           ApiError.CONFLICT,
           "the machine runs version '%.50s' and the fleet %s; they may be one minor version apart, so install %s on the machine"

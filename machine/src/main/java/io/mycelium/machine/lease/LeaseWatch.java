@@ -115,7 +115,8 @@ public final class LeaseWatch {
         .toList();
   }
 
-  private static List<SupervisedFolder> supervised(Path directory) {
+  /** The supervised attempts of the node in this directory. */
+  public static List<SupervisedFolder> supervised(Path directory) {
     return SupervisedFolder.allIn(new NodeFolders(directory).attempts());
   }
 
@@ -168,6 +169,13 @@ public final class LeaseWatch {
     files.read().stream()
         .filter(lease -> !files.isCopied(lease, 0))
         .forEach(lease -> lease.processes().end(Optional.empty(), KILL_LIMIT).join());
+  }
+
+  /** Ends the processes that no supervisor keeps; completes with those that still run. */
+  public static CompletableFuture<List<Long>> endUnsupervised(Path directory, String node) {
+    return ProcessTree.of(files(directory).owner(node) + ":")
+        .sparing(withSupervised(directory, List.of()))
+        .end(Optional.empty(), KILL_LIMIT);
   }
 
   /** Ends the processes that no lease names; completes with those that still run. */

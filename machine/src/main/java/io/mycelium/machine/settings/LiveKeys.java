@@ -58,7 +58,7 @@ public final class LiveKeys {
     if (!isLabel && !OF_NODES.contains(key)) {
       throw new IllegalArgumentException(
           leaves(settings.getObject("mycelium")).anyMatch(key::equals)
-              ? "'%s' can't change while a node runs; set it in mycelium.conf, and restart the node"
+              ? "'%s' can't change while a node runs; set it in mycelium.conf, and run 'mycelium restart' on the node's machine"
                   .formatted(key)
               : "there is no live setting '%s'; besides COMPONENT:KEY, %s"
                   .formatted(key, Spelling.advice(key, OF_NODES)));

@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -13,6 +14,8 @@ import java.util.List;
   @JsonSubTypes.Type(value = ControlLine.Run.class, name = "run"),
   @JsonSubTypes.Type(value = ControlLine.Dead.class, name = "dead"),
   @JsonSubTypes.Type(value = ControlLine.Stop.class, name = "stop"),
+  @JsonSubTypes.Type(value = ControlLine.Prepare.class, name = "prepare"),
+  @JsonSubTypes.Type(value = ControlLine.Prepared.class, name = "prepared"),
   @JsonSubTypes.Type(value = ControlLine.Ready.class, name = "ready"),
   @JsonSubTypes.Type(value = ControlLine.Refused.class, name = "refused")
 })
@@ -59,6 +62,27 @@ public sealed interface ControlLine {
 
   /** Order: leave the fleet and end. */
   record Stop() implements ControlLine {}
+
+  /** The steps by which a node prepares a restart. */
+  enum Step {
+    /** Names the attempts that end with the JVM, and changes nothing. */
+    LIST,
+    /** Tells the tasks of supervised programs, and names those that do not confirm. */
+    ANNOUNCE,
+    /** Records that the stop is on purpose. The warden kills the JVM next. */
+    RECORD
+  }
+
+  /** Order: take this step, and answer with {@link Prepared}. */
+  record Prepare(Step step) implements ControlLine {}
+
+  /**
+   * Report: the step is done.
+   *
+   * @param versions those of the fleet's nodes, as far as this one knows them
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  record Prepared(Step step, TaskNames tasks, List<String> versions) implements ControlLine {}
 
   /**
    * Report: the node takes requests.

@@ -10,7 +10,11 @@ import io.mycelium.machine.identity.PinnedPost;
 import io.mycelium.machine.settings.LinkSettings;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,17 +23,31 @@ import org.slf4j.LoggerFactory;
  * Sends a warden's attestations to the nodes of other machines. One that is lost costs only time:
  * failure detection finds the death too.
  */
-record DeathRelay(FleetDirectory fleet) implements Consumer<ControlLine.Dead> {
+final class DeathRelay implements Consumer<ControlLine.Dead> {
   private static final Logger LOG = LoggerFactory.getLogger(DeathRelay.class);
+  private static final Duration LAST_NOTICES_LIMIT = Duration.ofSeconds(3);
+
+  private final FleetDirectory fleet;
+  private final ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
+
+  DeathRelay(FleetDirectory fleet) {
+    this.fleet = fleet;
+  }
+
+  /** Gives the notices under way a moment before the process exits; no more may follow. */
+  void finish() throws InterruptedException {
+    senders.shutdown();
+    var _ = senders.awaitTermination(LAST_NOTICES_LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
 
   /** Returns at once. */
   @Override
   public void accept(ControlLine.Dead dead) {
-    Thread.startVirtualThread(() -> sendToAll(dead));
+    senders.execute(() -> sendToAll(dead));
   }
 
   private void sendToAll(ControlLine.Dead dead) {
-    try {
+    try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
       List<String> local = fleet.nodeNames();
       local.stream()
           .flatMap(name -> FleetMember.readCopy(fleet.node(name)).stream())
@@ -38,7 +56,7 @@ record DeathRelay(FleetDirectory fleet) implements Consumer<ControlLine.Dead> {
                   !member.removed() && !member.api().isEmpty() && !local.contains(member.name()))
           .map(FleetMember::api)
           .distinct()
-          .forEach(api -> Thread.startVirtualThread(() -> send(api, dead)));
+          .forEach(api -> each.execute(() -> send(api, dead)));
     } catch (WardenException e) {
       LOG.warn("other machines are not told of a death: {}", e.getMessage());
     }

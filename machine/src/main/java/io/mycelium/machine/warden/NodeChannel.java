@@ -83,6 +83,7 @@ public final class NodeChannel {
   public void report(ControlLine report) {
     switch (report) {
       case ControlLine.Ready ready when line != null -> line.ready(ready);
+      case ControlLine.Prepared step when line != null -> line.send(step);
       case ControlLine.Refused refused when run != null -> tellRefused(run, refused);
       default -> LOG.error("no warden to report to: {}", report);
     }

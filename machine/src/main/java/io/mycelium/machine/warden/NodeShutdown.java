@@ -2,9 +2,13 @@ package io.mycelium.machine.warden;
 
 import io.mycelium.distribution.Deadline;
 import io.mycelium.machine.lease.LeaseWatch;
+import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,5 +47,24 @@ final class NodeShutdown {
         .toList()
         .forEach(CompletableFuture::join);
     plan.names().forEach(name -> LeaseWatch.endAll(plan.fleet().node(name)));
+  }
+
+  /**
+   * Has the programs with these tokens paused after their node was killed, and ends all its other
+   * processes. Returns whether the node's death may be attested.
+   */
+  static boolean leavePrograms(Path directory, NodeStatus node, Set<String> kept) {
+    boolean hasEnded = node.process().awaitEnd(KILL_LIMIT);
+    List<Long> left = new ArrayList<>();
+    // The task of a program that began after the announcement takes the stop as its end.
+    LeaseWatch.supervised(directory).stream()
+        .filter(folder -> !kept.contains(folder.record().token()))
+        .forEach(folder -> left.addAll(folder.kill()));
+    ControlLine.Ready ready = node.ready();
+    if (ready != null) {
+      left.addAll(LeaseWatch.endUnsupervised(directory, ready.node()).join());
+    }
+    left.addAll(SupervisedFolder.pauseAll(LeaseWatch.supervised(directory)));
+    return hasEnded && left.isEmpty();
   }
 }

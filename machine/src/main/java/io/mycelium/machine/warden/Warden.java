@@ -9,6 +9,7 @@ import io.mycelium.machine.lease.LeaseWatch;
 import io.mycelium.machine.warden.NodeStatus.Phase;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class Warden implements AutoCloseable {
   private final WardenLoop loop = new WardenLoop();
   private final DeathReporter reporter;
   private final NodeStarter starter;
+  private final WardenRestart restart;
   private final RunTimes times = new RunTimes(nanos);
   private final Map<String, NodeStatus> nodes = new TreeMap<>();
   private final Map<String, NodeProcess> processes = new HashMap<>();
@@ -70,6 +72,7 @@ public final class Warden implements AutoCloseable {
       Consumer<WardenState> changes) {
     this.plan = plan;
     this.starter = new NodeStarter(plan, nanos);
+    this.restart = new WardenRestart(this, plan);
     this.deaths = deaths;
     this.changes = changes;
     this.reporter =
@@ -80,7 +83,7 @@ public final class Warden implements AutoCloseable {
             this::mayBeDead,
             dead -> lines.values().forEach(line -> line.order(dead)));
     plan.names().forEach(name -> nodes.put(name, NodeStatus.waiting(name)));
-    control = new ControlServer(plan.secret(), key, new WardenDesk(this, loop, plan));
+    control = new ControlServer(plan.secret(), key, new WardenDesk(this, loop, plan, restart));
     before.stream().filter(each -> nodes.containsKey(each.name())).forEach(this::resume);
     control.start();
     loop.later(this::publish);
@@ -225,12 +228,9 @@ public final class Warden implements AutoCloseable {
     switch (report) {
       case ControlLine.Ready ready -> becameReady(hello.name(), ready);
       case ControlLine.Refused why -> refused(hello.name(), why);
-      case ControlLine.Run order ->
-          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
-      case ControlLine.Dead order ->
-          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
-      case ControlLine.Stop order ->
-          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
+      case ControlLine.Prepared step -> restart.answered(hello.name(), step);
+      case ControlLine.Run _, ControlLine.Dead _, ControlLine.Stop _, ControlLine.Prepare _ ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), report);
     }
   }
 
@@ -375,6 +375,56 @@ public final class Warden implements AutoCloseable {
           running.putAll(processes);
         });
     NodeShutdown.finish(plan, running, ids);
+    finish();
+  }
+
+  /** The connection of each ready node; empty for one that has not called this warden yet. */
+  Map<String, Optional<NodeLine>> readyLines() {
+    Map<String, Optional<NodeLine>> ready = new HashMap<>();
+    loop.now(
+        () ->
+            nodes.values().stream()
+                .filter(node -> node.ready() != null)
+                .map(NodeStatus::name)
+                .forEach(name -> ready.put(name, Optional.ofNullable(lines.get(name)))));
+    return ready;
+  }
+
+  /** Whether the next warden needs the state file, with the nodes that are held or were killed. */
+  boolean isRestarting() {
+    return restart.hasBegun();
+  }
+
+  /**
+   * Ends the nodes and the warden, but not the programs with these tokens. The JVMs are killed,
+   * since a node's shutdown cancels its attempts.
+   */
+  synchronized void closeKeeping(Set<String> kept) {
+    if (stopped.getCount() == 0) {
+      return;
+    }
+    LOG.info("restarting, and keeping {} programs", kept.size());
+    List<NodeStatus> last = new ArrayList<>();
+    loop.now(
+        () -> {
+          stopping = true;
+          loop.stopReviews();
+          last.addAll(nodes.values());
+          processes.values().forEach(NodeProcess::kill);
+          processes.clear();
+        });
+    try {
+      for (NodeStatus node : last) {
+        if (NodeShutdown.leavePrograms(plan.fleet().node(node.name()), node, kept)) {
+          loop.now(() -> deaths.attest(node.ready(), node.process().pid()));
+        }
+      }
+    } finally {
+      finish();
+    }
+  }
+
+  private void finish() {
     control.close();
     loop.close();
     stopped.countDown();

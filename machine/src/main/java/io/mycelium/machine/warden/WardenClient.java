@@ -1,5 +1,7 @@
 package io.mycelium.machine.warden;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.warden.WardenCall.Answer;
 import java.io.IOException;
@@ -46,12 +48,46 @@ public final class WardenClient {
     return call(new WardenCall.Order(state.secret(), verb, argument), progress);
   }
 
+  /** Empty if the warden refuses the order, as those before 0.4.0 do. */
+  public Optional<RestartPlan> restartPlan() {
+    Answer answer = answerTo(new WardenCall.Order(state.secret(), "restart-plan", ""), _ -> {});
+    return answer.kind() == Answer.Kind.DONE
+        ? Optional.of(parse(answer.text(), RestartPlan.class))
+        : Optional.empty();
+  }
+
+  /** Has the next program check the directory, in the warden's environment. */
+  public void checkRestart(RestartOrder next) {
+    order("restart-check", Json.write(next));
+  }
+
+  /** Begins a restart, and returns the process that starts the next warden. */
+  public ProcessMark restart(RestartOrder next) {
+    return parse(order("restart", Json.write(next)), ProcessMark.class);
+  }
+
+  static <T> T parse(String json, Class<T> type) {
+    try {
+      return Json.MAPPER.readValue(json, type);
+    } catch (JsonProcessingException e) {
+      throw new WardenException("not a message of a restart: " + e.getOriginalMessage(), e);
+    }
+  }
+
   /** Tells why a node can't run. */
   void report(String name, ControlLine.Refused why) {
     call(new WardenCall.Report(state.secret(), name, ProcessMark.current(), why), progress -> {});
   }
 
   private String call(WardenCall call, Consumer<String> progress) {
+    Answer answer = answerTo(call, progress);
+    if (answer.kind() != Answer.Kind.DONE) {
+      throw new WardenException(answer.text());
+    }
+    return answer.text();
+  }
+
+  private Answer answerTo(WardenCall call, Consumer<String> progress) {
     try (LineSocket socket = LineSocket.connect(state.controlPort(), CONNECT_LIMIT)) {
       socket.limitReads(ANSWER_LIMIT);
       socket.write(call);
@@ -60,10 +96,7 @@ public final class WardenClient {
         progress.accept(answer.text());
         answer = socket.read(Answer.class);
       }
-      if (answer.kind() == Answer.Kind.DONE) {
-        return answer.text();
-      }
-      throw new WardenException(answer.text());
+      return answer;
     } catch (IOException e) {
       throw new WardenException(
           "the warden (process %d) did not carry out the command: %s".formatted(state.pid(), e), e);

@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import java.util.function.Consumer;
 
@@ -8,8 +9,10 @@ final class WardenDesk implements ControlServer.Desk {
   private final Warden warden;
   private final WardenLoop loop;
   private final WardenPlan plan;
+  private final WardenRestart restart;
 
-  WardenDesk(Warden warden, WardenLoop loop, WardenPlan plan) {
+  WardenDesk(Warden warden, WardenLoop loop, WardenPlan plan, WardenRestart restart) {
+    this.restart = restart;
     this.plan = plan;
     this.warden = warden;
     this.loop = loop;
@@ -19,7 +22,14 @@ final class WardenDesk implements ControlServer.Desk {
   public String order(WardenCall.Order order, Consumer<String> progress) {
     String argument = order.argument();
     return switch (order.verb()) {
+      case "restart-plan" -> Json.write(restart.describe());
+      case "restart-check" -> {
+        plan.successor().check(WardenClient.parse(argument, RestartOrder.class));
+        yield "checked";
+      }
+      case "restart" -> Json.write(restart.begin(WardenClient.parse(argument, RestartOrder.class)));
       case "stop" -> {
+        restart.requireNotBegun();
         Thread.ofPlatform().start(warden::close);
         yield "stopping";
       }

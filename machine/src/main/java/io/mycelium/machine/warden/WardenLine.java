@@ -69,11 +69,16 @@ final class WardenLine implements AutoCloseable {
   /** Tells the warden, and each of its successors, that the node takes requests. */
   synchronized void ready(ControlLine.Ready report) {
     ready = report;
+    send(report);
+  }
+
+  /** Tells the warden, if one is connected. */
+  synchronized void send(ControlLine report) {
     if (current != null) {
       try {
         current.write(report);
       } catch (IOException e) {
-        LOG.debug("the warden has gone; its successor will be told", e);
+        LOG.debug("the warden has gone", e);
       }
     }
   }

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * @param replacement replaces a stopped node by a new one of the same name
  * @param passwords replaces those of the embedded journal, and reports its progress
  * @param launcher starts the processes of nodes
+ * @param successor starts the next warden in a restart
  */
 record WardenPlan(
     FleetDirectory fleet,
@@ -31,7 +32,8 @@ record WardenPlan(
     Consumer<String> renewal,
     Consumer<String> replacement,
     Consumer<Consumer<String>> passwords,
-    NodeLauncher launcher) {
+    NodeLauncher launcher,
+    Successor successor) {
 
   /** Writes a backup of the fleet into a file, and returns a description of its contents. */
   @FunctionalInterface

@@ -45,8 +45,14 @@ public final class WardenProgram {
    * @param root the fleet directory
    * @param nodes how many nodes; 0 for as many as the fleet had before
    * @param ports where their APIs listen
+   * @param detached whether this process runs in the background
    */
-  public record Settings(Path root, int nodes, HttpPorts ports) {
+  public record Settings(Path root, int nodes, HttpPorts ports, boolean detached) {
+    /** The settings of a warden in the foreground. */
+    public Settings(Path root, int nodes, HttpPorts ports) {
+      this(root, nodes, ports, false);
+    }
+
     /** Refuses more nodes than one machine may have. */
     public Settings {
       if (nodes < 0 || nodes > FleetDirectory.MAX_NODES) {
@@ -96,7 +102,7 @@ public final class WardenProgram {
       if (fleet.isWorker()) {
         DirectoryOrigin.of(root).recordOnce();
       }
-      keep(fleet, names, settings.ports(), random, changes, finished);
+      keep(fleet, names, settings, random, changes, finished);
     } finally {
       finished.countDown();
     }
@@ -126,7 +132,7 @@ public final class WardenProgram {
   private static void keep(
       FleetDirectory fleet,
       List<String> names,
-      HttpPorts ports,
+      Settings settings,
       SecureRandom random,
       Consumer<WardenState> changes,
       CountDownLatch finished)
@@ -142,7 +148,7 @@ public final class WardenProgram {
           new WardenPlan(
               fleet,
               names,
-              ports,
+              settings.ports(),
               journal.connectionFile(),
               HexFormat.of().formatHex(secret),
               (file, progress) ->
@@ -152,13 +158,15 @@ public final class WardenProgram {
               new NodeRenewal(fleet, CLOCK, random)::renew,
               new NodeRenewal(fleet, CLOCK, random)::replace,
               journal::replacePasswords,
-              launcher);
+              launcher,
+              new Successor(fleet.root(), settings.detached()));
+      DeathRelay relay = new DeathRelay(fleet);
       WardenKey key = WardenKey.open(fleet.root());
       Warden warden =
           new Warden(
               plan,
               before,
-              new Deaths(fleet.fleet(), key, CLOCK, new DeathRelay(fleet)),
+              new Deaths(fleet.fleet(), key, CLOCK, relay),
               key,
               state -> {
                 PrivateFiles.write(WardenState.file(fleet.root()), state);
@@ -173,7 +181,11 @@ public final class WardenProgram {
       }
       HeapShrinker.start(journal::dropCache);
       warden.awaitStopped();
-      removeState(fleet);
+      if (warden.isRestarting()) {
+        relay.finish();
+      } else {
+        removeState(fleet);
+      }
     }
   }
 

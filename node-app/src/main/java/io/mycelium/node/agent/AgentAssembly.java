@@ -29,6 +29,7 @@ import io.mycelium.distribution.peer.Transport;
 import io.mycelium.machine.identity.WriteProbe;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.node.MemoryOrders;
 import io.mycelium.node.api.task.PolicyFacts;
@@ -58,6 +59,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -65,6 +67,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.jspecify.annotations.Nullable;
 
 /** The node agent with its releases, files, logs, runtime and bundles, on a member or a worker. */
 public final class AgentAssembly {
@@ -134,6 +137,7 @@ public final class AgentAssembly {
   private final ObservationSigner observations;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
   private final Latencies latencies = new Latencies();
+  private volatile @Nullable PlannedRestart restart;
 
   /** Opens the node's folders and its runtime; starts no actor, and opens no connection. */
   public AgentAssembly(NodeContext context, Sources sources) {
@@ -212,6 +216,7 @@ public final class AgentAssembly {
                                         .instances()
                                         .tell(component, new ComponentCommand.Stocked())),
                             System::nanoTime)));
+    restart = new PlannedRestart(context, logs, ports.offers());
     bundles.start(held);
     runtime.start();
     LateLogs late = new LateLogs(ports.attempts(), ports.tasks());
@@ -346,6 +351,11 @@ public final class AgentAssembly {
   /** The durations of downloads, loads and writes. */
   public Latencies latencies() {
     return latencies;
+  }
+
+  /** Takes a step of a planned restart, once the agent has started. Blocks. */
+  public ControlLine.Prepared prepare(ControlLine.Step step) {
+    return Objects.requireNonNull(restart).take(step);
   }
 
   /** Ends the programs, runs {@code disconnect} meanwhile, and then closes the rest. */

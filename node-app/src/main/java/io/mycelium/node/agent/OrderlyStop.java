@@ -62,6 +62,11 @@ public final class OrderlyStop {
       NodeContext context, long incarnation, ActorRef<NodeAgent.Command> agent) {
     // An attempt that the shutdown interrupts must not be reported as failed.
     agent.tell(new NodeAgent.Command.Stopping());
+    return record(context, incarnation);
+  }
+
+  /** Tells the node's entity, and leaves the attempts running. */
+  static CompletionStage<Done> record(NodeContext context, long incarnation) {
     return context
         .entities()
         .ask(

@@ -71,7 +71,14 @@ public final class BootstrapAgent implements RunningNode {
                 fleet.identity(order.name()).isWorker()
                     ? WorkerNode.start(fleet, order, channel)
                     : start(fleet, order, channel));
-    channel.follow(node::obey);
+    channel.follow(
+        order -> {
+          if (order instanceof ControlLine.Prepare(var step)) {
+            Thread.startVirtualThread(() -> channel.report(node.prepare(step)));
+          } else {
+            node.obey(order);
+          }
+        });
     node.stop();
   }
 
@@ -218,11 +225,17 @@ public final class BootstrapAgent implements RunningNode {
       case ControlLine.Dead dead -> networking.dead(dead);
       case ControlLine.Stop stop -> stop();
       case ControlLine.Run run -> LOG.warn("this node is already running; refused {}", run.name());
-      case ControlLine.Ready ready ->
-          LOG.warn("ignored a report where a command was expected: {}", ready);
-      case ControlLine.Refused refused ->
-          LOG.warn("ignored a report where a command was expected: {}", refused);
+      case ControlLine.Ready _,
+          ControlLine.Refused _,
+          ControlLine.Prepare _,
+          ControlLine.Prepared _ ->
+          LOG.warn("ignored an unexpected line of the warden: {}", line);
     }
+  }
+
+  @Override
+  public ControlLine.Prepared prepare(ControlLine.Step step) {
+    return node.prepare(step);
   }
 
   @Override

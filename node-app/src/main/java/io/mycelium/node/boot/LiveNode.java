@@ -6,6 +6,7 @@ import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.node.agent.OrderlyStop;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
@@ -137,6 +138,10 @@ final class LiveNode implements AutoCloseable {
     if (!context.isStopping()) {
       handover.run();
     }
+  }
+
+  ControlLine.Prepared prepare(ControlLine.Step step) {
+    return features.agent.prepare(step);
   }
 
   /** The port of the data plane. */

@@ -115,6 +115,11 @@ public final class LogFolder implements AttemptLogs {
     return log;
   }
 
+  /** The attempts that may still write their logs. */
+  public Set<LeaseHolder> openAttempts() {
+    return Set.copyOf(open.keySet());
+  }
+
   /** Forgets a writer that takes no more lines. */
   void closed(LeaseHolder attempt, LogWriter log) {
     if (open.remove(attempt, log)) {

@@ -74,7 +74,7 @@ public final class Caps {
                     host.getValue(),
                     range.lastPort() - range.firstPort() + 1L,
                     "reserved ports",
-                    "widen mycelium.endpoints on all members and restart them, or have components release ports")
+                    "widen mycelium.endpoints on all members and run 'mycelium restart' on each, or have components release ports")
                     .stream())
         .toList();
   }
@@ -96,11 +96,12 @@ public final class Caps {
         statements,
         heapBytes / 2 / ReleaseLog.HEAP_PER_STATEMENT,
         "statements that this heap holds well",
-        "raise MYCELIUM_HEAP on all nodes, workers too, and restart them");
+        "raise MYCELIUM_HEAP on all nodes, workers too, and run 'mycelium restart' on each");
   }
 
   private static Optional<Finding> of(LogQuota quota) {
-    String larger = "raise mycelium.release-log.max-bytes on all members, and restart them";
+    String larger =
+        "raise mycelium.release-log.max-bytes on all members, and run 'mycelium restart' on each";
     String key = "key/" + quota.key().map(KeyId::shortForm).orElse("");
     long used = quota.usedBytes();
     long max = quota.maxBytes();

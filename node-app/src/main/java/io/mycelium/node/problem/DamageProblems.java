@@ -65,7 +65,7 @@ public final class DamageProblems {
               ProblemCode.CAP_NEAR,
               subject,
               damage.unchecked(),
-              "delete volumes or snapshots on that node, free its disk, or raise the quota in mycelium.storage.components; then restart the node"));
+              "delete volumes or snapshots on that node, free its disk, or raise the quota in mycelium.storage.components; then run 'mycelium restart' on its machine"));
     }
     return found;
   }

@@ -122,7 +122,7 @@ public final class SettingRules {
           case DURATION -> reader.duration(key, Duration.ZERO);
           case FIXED ->
               throw new IllegalArgumentException(
-                  "'%s' can't change while a node runs; set it in mycelium.conf, and restart the node"
+                  "'%s' can't change while a node runs; set it in mycelium.conf, and run 'mycelium restart' on the node's machine"
                       .formatted(id.key()));
         };
     if (read instanceof Duration time && time.compareTo(MAX_DURATION) > 0) {

@@ -7,6 +7,9 @@ public interface RunningNode {
   /** Carries out an order of the warden. */
   void obey(ControlLine line);
 
+  /** Takes a step of a planned restart. Blocks. */
+  ControlLine.Prepared prepare(ControlLine.Step step);
+
   /** Leaves the fleet in order, and returns when everything has stopped. */
   void stop();
 }

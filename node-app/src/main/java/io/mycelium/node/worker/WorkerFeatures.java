@@ -12,6 +12,7 @@ import io.mycelium.distribution.cache.Copies;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.KubernetesSettings;
+import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.node.agent.AgentAssembly;
 import io.mycelium.node.agent.OrderlyStop;
 import io.mycelium.node.attempt.AttemptStore;
@@ -233,6 +234,10 @@ final class WorkerFeatures implements AutoCloseable {
   @Override
   public void close() {
     agent.close(streams::close);
+  }
+
+  ControlLine.Prepared prepare(ControlLine.Step step) {
+    return agent.prepare(step);
   }
 
   NodeAuthority authority() {

@@ -359,6 +359,11 @@ public final class WorkerNode implements RunningNode, Uplink.Listener {
   }
 
   @Override
+  public ControlLine.Prepared prepare(ControlLine.Step step) {
+    return features.prepare(step);
+  }
+
+  @Override
   public void stop() {
     CoordinatedShutdown.get(context.system())
         .runAll(CoordinatedShutdown.clusterLeavingReason())
