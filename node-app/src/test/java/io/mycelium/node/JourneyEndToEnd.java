@@ -33,6 +33,7 @@ final class JourneyEndToEnd {
       operations:
         count: {command: [sh, -c, 'echo counting >&2; cat "$MYCELIUM_INPUTS"/* | wc -w']}
         sum: {command: [sh, -c, 'echo $(($(cat "$MYCELIUM_INPUTS"/*/stdout | paste -sd+)))']}
+        tick: {command: [sh, -c, 'i=0; until [ -e "$MYCELIUM_STATE/stop" ]; do echo $((i += 1)) | tee -a "$MYCELIUM_STATE/ticks"; sleep 0.2; done']}
         copy: {command: [sh, -c, 'tr a-z A-Z <"$MYCELIUM_INPUTS/note" >"$MYCELIUM_OUTPUTS/note"']}
       """;
 
@@ -174,16 +175,33 @@ final class JourneyEndToEnd {
   private void restartUnderSchedule() throws IOException, InterruptedException {
     run(
         """
+        mycelium task submit --id long --component books --operation tick --on worker-1
+        mycelium wait task long --for state=running
         mycelium schedule add minutely --cron '* * * * *' --component books --operation count --each 'texts/*.txt'
         mycelium down
         mycelium up --detach
         """);
+    assertProgramOutlivesItsNode();
     awaitPage("second edition");
     assertImageRuns();
     assertThat(runPipeline()).contains("count: 5 reused", "total: 1 reused");
     eventually(
         () -> assertThat(run("mycelium get jobs")).containsPattern("minutely\\.\\d.* succeeded"));
     run("mycelium schedule pause minutely");
+  }
+
+  private void assertProgramOutlivesItsNode() throws IOException, InterruptedException {
+    run(
+        """
+        mycelium wait node worker-1 --for state=up
+        MYCELIUM_STARTUP_CACHE=off worker restart
+        touch worker/nodes/worker-1/data/books/stop
+        mycelium task output long --stdout --wait >ticks
+        """);
+    assertThat(fact("describe task long", "attempt")).isEqualTo("1");
+    assertThat(temp.resolve("ticks"))
+        .isNotEmptyFile()
+        .hasSameTextualContentAs(temp.resolve("worker/nodes/worker-1/data/books/ticks"));
   }
 
   private void submitErasableTask() throws IOException, InterruptedException {

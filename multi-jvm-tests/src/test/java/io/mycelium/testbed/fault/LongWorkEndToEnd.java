@@ -119,7 +119,8 @@ final class LongWorkEndToEnd {
     TestPrograms.done(
         TestPrograms.builder(
             List.of("sh", "-c", COMPONENTS, "sh", fleet.work().toString(), COUNTER)));
-    verbs.done("release", "install-bundled", "image-tools", "--home", System.getProperty("mycelium.home"));
+    verbs.done(
+        "release", "install-bundled", "image-tools", "--home", System.getProperty("mycelium.home"));
     Path secret = Files.writeString(fleet.work().resolve("secret"), "s3cret");
     for (String name : List.of("plain", "boxed")) {
       verbs.done("publish", fleet.work().resolve(name).toString());

@@ -162,11 +162,14 @@ final class AttemptFilesEndToEnd {
     JsonNode facts = tasks.awaitSuccess(task);
     assertThat(holders(facts.at("/outputs/0/digest").asText())).hasSize(2);
     assertThat(holders(facts.at("/logs/0/digest").asText())).hasSize(2);
-    String cut = tasks.submit(TaskOrder.running("script", "stay").on(victim));
+    String cut =
+        tasks.submit(TaskOrder.running("script", "stay").on(victim).withOption("lost-after", "0s"));
     Awaitility.await()
         .atMost(Waiting.LIMIT)
         .until(() -> verbs.run("task", "logs", cut).output().contains("stay begins"));
-    String flood = tasks.submit(TaskOrder.running("script", "flood").on(victim));
+    String flood =
+        tasks.submit(
+            TaskOrder.running("script", "flood").on(victim).withOption("lost-after", "0s"));
     Path printed = victim.directory().resolve("attempts/%s@1/stdout".formatted(flood));
     Awaitility.await().atMost(Waiting.LIMIT).until(() -> printed.toFile().length() == 6_888_896);
 

@@ -119,7 +119,12 @@ final class LogsEndToEnd {
   void logs_outlastARestartAndTheLossOfTheirNode() {
     FleetNode victim = fleet.node("node-2");
     fail(TaskOrder.running("talker", "burst3").withId("ended").on(victim));
-    String cut = tasks.submit(TaskOrder.running("talker", "stay3").withId("cut").on(victim));
+    String cut =
+        tasks.submit(
+            TaskOrder.running("talker", "stay3")
+                .withId("cut")
+                .withOption("lost-after", "0s")
+                .on(victim));
     var _ = tasks.awaitProgress(cut);
     assertThat(log(cut)).isEqualTo(lines("cut/1", 1, 3));
 
@@ -150,7 +155,10 @@ final class LogsEndToEnd {
   void follow_continuesWithTheNextAttempt() throws Exception {
     String task =
         tasks.submit(
-            TaskOrder.running("talker", "stay2").withId("followed").on(fleet.node("node-2")));
+            TaskOrder.running("talker", "stay2")
+                .withId("followed")
+                .withOption("lost-after", "0s")
+                .on(fleet.node("node-2")));
     var _ = tasks.awaitProgress(task);
     Path output = fleet.work().resolve("followed.txt");
     Process follower =
