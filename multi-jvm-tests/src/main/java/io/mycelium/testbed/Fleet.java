@@ -203,11 +203,14 @@ public final class Fleet implements AutoCloseable {
     Processes.kill(warden().pid(), Waiting.LIMIT);
   }
 
-  /** Kills the warden and every node, as a power failure would. */
+  /** Kills the warden, every node and their programs, as a power failure would. */
   public void killAll() {
     List<Long> all = pids();
     killWarden();
     all.forEach(pid -> Processes.kill(pid, Waiting.LIMIT));
+    for (FleetNode node : nodes) {
+      Processes.of(node.directory().resolve("attempts")).forEach(ProcessHandle::destroyForcibly);
+    }
   }
 
   /** Starts the fleet again after the whole fleet, or only its warden, has stopped. */
