@@ -105,13 +105,13 @@ final class ResultsTest {
   }
 
   @Test
-  void jobOutput_ofAnErasedTask_advisesANewJob() {
+  void jobOutput_ofAnErasedTask_advisesNoRepetition() {
     job("1.0.1");
     answers.put("/v1/tasks/a", resource("a", Map.of("state", "succeeded", "content", "erased")));
 
     assertThat(said(1, "job output j --output-dir " + temp))
-        .contains("under a new name")
-        .doesNotContain("To fetch the rest");
+        .contains("its task was erased")
+        .doesNotContain("To fetch the rest", "under a new name");
   }
 
   /** The answer for a group, whose first item has this output. */
