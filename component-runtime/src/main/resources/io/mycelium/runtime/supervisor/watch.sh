@@ -80,11 +80,11 @@ copy_result() {
 }
 
 # Drops log lines until the file $1 takes them again, so that a full disk does not cost the attempt.
-# Fails at the stream's end. The dot keeps a last line end.
+# Fails at the stream's end. The dot keeps a last line end. Bash's printf can miss a failed write.
 drop_log() {
   text=''
   until printf '\n%s\n%s' '(some output is missing here: the node could not write it to its disk)' \
-    "${text%.}" >>"$1"; do
+    "${text%.}" | cat >>"$1"; do
     [ "$text" != . ] || lives $INIT || return 1
     text=$(dd bs=65536 count=1; echo .)
   done
