@@ -17,8 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -35,6 +37,9 @@ public final class KeptAttempts {
 
   /** A task confirms an outcome by itself, so only a lost confirmation needs an offer. */
   private static final Duration ENDED_OFFER_EVERY = Duration.ofSeconds(10);
+
+  /** One lost offer must not delay an adoption, and more would only load a slow member. */
+  private static final int MAX_OPEN_OFFERS = 2;
 
   private static final Duration MAX_OUTCOME_AGE = Duration.ofDays(1);
 
@@ -68,6 +73,7 @@ public final class KeptAttempts {
     final AttemptLogs.Log log;
     final CompletableFuture<Void> answered = new CompletableFuture<>();
     final CompletableFuture<Void> gone = new CompletableFuture<>();
+    final Set<CompletableFuture<Void>> openOffers = ConcurrentHashMap.newKeySet();
     Stage stage = Stage.FOUND;
     Runnable release = () -> {};
     Deadline nextOffer = Deadline.after(Duration.ZERO);
@@ -200,9 +206,10 @@ public final class KeptAttempts {
   /** Sends the offers that are due. Blocks briefly. */
   public void offer(Tasks tasks, long incarnation) {
     for (Kept each : all()) {
-      if (takeTurn(each)) {
+      each.openOffers.removeIf(CompletableFuture::isDone);
+      if (each.openOffers.size() < MAX_OPEN_OFFERS && takeTurn(each)) {
         AttemptRecord record = each.folder.record();
-        var _ =
+        CompletionStage<Void> answer =
             tasks
                 .offer(
                     new AttemptOffer(
@@ -220,6 +227,7 @@ public final class KeptAttempts {
                         drop(each);
                       }
                     });
+        each.openOffers.add(answer.toCompletableFuture());
       }
     }
   }

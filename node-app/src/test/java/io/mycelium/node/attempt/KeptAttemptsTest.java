@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -125,6 +126,23 @@ final class KeptAttemptsTest {
       answer.complete(false);
     }
     assertThat(logged()).isEqualTo(lines);
+  }
+
+  @Test
+  void slowFleet_getsOnlyTwoOffersAtATime() {
+    KeptAttempts kept = startNode();
+    List<CompletableFuture<Boolean>> offers = new ArrayList<>();
+    KeptAttempts.Tasks slow =
+        _ -> {
+          offers.add(new CompletableFuture<>());
+          return offers.getLast();
+        };
+    IntStream.range(0, 5).forEach(_ -> kept.offer(slow, 2));
+    assertThat(offers).hasSize(2);
+
+    offers.getFirst().completeExceptionally(new TimeoutException());
+    kept.offer(slow, 2);
+    assertThat(offers).hasSize(3);
   }
 
   @Test
