@@ -8,12 +8,15 @@ import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.warden.ProcessMark;
 import io.mycelium.machine.warden.RestartOrder;
 import io.mycelium.machine.warden.RestartPlan;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.runtime.confinement.DirectoryTag;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -87,12 +90,26 @@ public final class RestartCommand extends FleetCommand {
     note(
         "tasks that start again: "
             + (plan.repeated().count() == 0 ? "none" : plan.repeated().text()));
+    if (FleetDirectory.open(fleet.data()).filter(RestartCommand::servesWorkersAlone).isPresent()) {
+      note(
+          "the workers have no other member, so their programs may pause too, and their other tasks may start again");
+    }
     if (!plan.bootCommand().isEmpty()
         && !DirectoryTag.real(Path.of(plan.bootCommand())).toString().equals(order.launcher())) {
       note(
           "warning: the unit was started with %s, which is another installation; for the next boot, point that link here, or run 'mycelium autostart enable'"
               .formatted(plan.bootCommand()));
     }
+  }
+
+  private static boolean servesWorkersAlone(FleetDirectory here) {
+    List<String> own = here.nodeNames();
+    List<FleetMember> others =
+        own.stream()
+            .flatMap(name -> FleetMember.readCopy(here.node(name)).stream())
+            .filter(node -> !node.removed() && !own.contains(node.name()))
+            .toList();
+    return !others.isEmpty() && others.stream().allMatch(FleetMember::worker);
   }
 
   private Resource result(String state, RestartPlan plan) {

@@ -265,7 +265,14 @@ final class CommandLineTest {
   @Test
   void verbs_thatAnswer_doSoInEachFormat() {
     Set<String> others =
-        Set.of("up", "join", "warden", "node-process", "generate-completion", "bundle create");
+        Set.of(
+            "up",
+            "join",
+            "warden",
+            "restart-check",
+            "node-process",
+            "generate-completion",
+            "bundle create");
     List<String> without = new ArrayList<>();
     leaves(RootCommand.commandLine(new PrivateKeys(environment::get, question -> null)), "")
         .forEach(

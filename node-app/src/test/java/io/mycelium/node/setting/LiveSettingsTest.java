@@ -84,7 +84,7 @@ final class LiveSettingsTest {
             "instance.idle-grace all soon",
             "like '30s'",
             "instance.lease-ttl all 1s",
-            "restart the node",
+            "run 'mycelium restart'",
             "programs.max-running all 0",
             "at least 1",
             "labels.disk all ?",
@@ -119,7 +119,7 @@ final class LiveSettingsTest {
             "vm-manager:link-patiense 1s",
             "Did you mean 'link-patience'",
             "storage-management:socket-folder /tmp",
-            "restart the node")
+            "run 'mycelium restart'")
         .forEach(
             (setting, error) ->
                 assertThatThrownBy(() -> checkBundled(setting)).hasMessageContaining(error));
