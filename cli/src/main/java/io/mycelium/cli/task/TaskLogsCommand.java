@@ -48,6 +48,7 @@ final class TaskLogsCommand extends FleetCommand {
   /** Whether the output ends with the notice that the log can't be read. */
   private boolean isUnreachable;
 
+  /** Whether the output has a line of the program, and not only notices. */
   private boolean hasPrinted;
 
   @Override
@@ -105,7 +106,7 @@ final class TaskLogsCommand extends FleetCommand {
 
   private boolean print(JsonNode json) {
     LogLineFacts line = Answers.facts(json, LogLineFacts.class);
-    hasPrinted = true;
+    hasPrinted |= line.notice() == null;
     isUnreachable = LogLineFacts.UNREACHABLE.equals(line.notice());
     print(output.each(json, _ -> lines.time(line) + line.line()));
     return !out().checkError();
