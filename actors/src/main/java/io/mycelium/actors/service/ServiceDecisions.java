@@ -110,9 +110,15 @@ final class ServiceDecisions {
 
   private void scale(Scaling scaling) {
     int needed = scaling.within(situation.times().needed());
-    if (needed > state.wanted()
-        || (needed < state.wanted() && state.in(Stage.STARTING).isEmpty())) {
+    List<Replica> starting = state.in(Stage.STARTING);
+    // A slow start from zero may finish, but a replica without room must not keep all the others.
+    boolean mayShrink = starting.isEmpty() || state.in(Stage.HEALTHY).size() >= Math.max(needed, 1);
+    if (needed > state.wanted()) {
       add(new ServiceEvent.Scaled(needed, situation.connections()));
+    } else if (needed < state.wanted() && mayShrink) {
+      add(new ServiceEvent.Scaled(needed, situation.connections()));
+      starting.forEach(
+          each -> add(new ServiceEvent.Stopping(each.task(), "it is no longer needed")));
     }
   }
 

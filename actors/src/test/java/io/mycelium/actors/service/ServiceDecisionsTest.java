@@ -178,6 +178,22 @@ final class ServiceDecisionsTest {
   }
 
   @Test
+  void range_shrinks_whileAReplicaWaitsForRoom() {
+    ServiceModel full = new ServiceModel("north");
+    full.connections = 11;
+    full.set("serve", "1..3").pass(10).starts =
+        each -> each.wasHealthy() ? Phase.RUNNING : Phase.SUBMITTED;
+    full.connections = 500;
+    assertThat(full.pass(10).state.in(Stage.STARTING)).hasSize(1);
+
+    full.connections = 0;
+
+    assertThat(full.pass(70).state.replicas())
+        .extracting(Replica::stage)
+        .containsExactly(Stage.HEALTHY);
+  }
+
+  @Test
   void anyHistory_endsEvenlySpreadAndQuiet_andCanBeRemoved() {
     for (int seed = 0; seed < 40; seed++) {
       ServiceModel model = new ServiceModel("a", "a", "a", "b", "b", "c").set("serve", "3");
