@@ -27,6 +27,7 @@ final class GroupedHelp {
           "get problems",
           "describe service web",
           "dashboard --no-open",
+          "restart",
           "down");
 
   /** The title of the commands that no group names. */
