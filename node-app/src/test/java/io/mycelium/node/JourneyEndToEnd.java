@@ -181,9 +181,9 @@ final class JourneyEndToEnd {
         mycelium down
         mycelium up --detach
         """);
-    assertProgramOutlivesItsNode();
     awaitPage("second edition");
     assertImageRuns();
+    assertProgramOutlivesItsNode();
     assertThat(runPipeline()).contains("count: 5 reused", "total: 1 reused");
     eventually(
         () -> assertThat(run("mycelium get jobs")).containsPattern("minutely\\.\\d.* succeeded"));
@@ -193,7 +193,6 @@ final class JourneyEndToEnd {
   private void assertProgramOutlivesItsNode() throws IOException, InterruptedException {
     run(
         """
-        mycelium wait node worker-1 --for state=up
         MYCELIUM_STARTUP_CACHE=off worker restart
         touch worker/nodes/worker-1/data/books/stop
         mycelium task output long --stdout --wait >ticks
