@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * time of {@code expired} is the latest start of a retention that has ended, and each other file
  * stands for one that was deleted earlier than that. A file {@code DIGEST.damaged} stands for a
  * damaged copy, and explains no absence. The time of {@code DIGEST.erased} is that of the file's
- * last erasure. Each of these files stays for one retention.
+ * last erasure. That of {@code DIGEST.needed} is when open work last needed a file that no member
+ * had, so that no earlier expiry explains its absence. Each of these files stays for one retention.
  *
  * <p>Only an erasure waits for its record. Without the others, a backup keeps a file for longer.
  *
@@ -28,6 +29,7 @@ public record FileDeletions(Path root) {
   private static final int NAME_DIGITS = 32;
   private static final String DAMAGED = ".damaged";
   private static final String ERASED = ".erased";
+  private static final String NEEDED = ".needed";
 
   /** The time of the marker. It is no whole second, so that rounding changes it too. */
   private static final long MARKER_MS = 1_000_000_000_001L;
@@ -121,6 +123,24 @@ public record FileDeletions(Path root) {
     return recorded(DAMAGED);
   }
 
+  private Path need(Digest digest) {
+    return folder().resolve(digest.hex() + NEEDED);
+  }
+
+  /** Starts the retention of a lost file anew, because open work needs it. */
+  public void noteNeed(Digest digest, long nowMs) {
+    try {
+      touch(need(digest), nowMs);
+    } catch (IOException e) {
+      LOG.warn("backups may drop the lost file {}, which work needs: {}", digest, e.toString());
+    }
+  }
+
+  /** The lost files that open work has needed within one retention. */
+  public List<Digest> needed() {
+    return recorded(NEEDED);
+  }
+
   private List<Digest> recorded(String suffix) {
     return Stream.ofNullable(folder().toFile().list())
         .flatMap(Stream::of)
@@ -153,8 +173,9 @@ public record FileDeletions(Path root) {
 
   /** Whether the node may have deleted a file whose retention began at this time or later. */
   public boolean explains(Digest digest, long keptAtMs) throws IOException {
+    long latestMs = Math.max(keptAtMs, modifiedMs(need(digest), keptAtMs));
     return Files.exists(path(digest))
-        || FileDecisions.isExpired(keptAtMs, modifiedMs(expired(), Long.MIN_VALUE));
+        || FileDecisions.isExpired(latestMs, modifiedMs(expired(), Long.MIN_VALUE));
   }
 
   static void touch(Path file, long timeMs) throws IOException {

@@ -27,7 +27,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -160,12 +159,7 @@ public final class FileKeeper {
   /** Returns how many files still lack their second copy. */
   private long pass(FileNodes nodes) {
     long askedMs = folder.nowMs();
-    Optional<Set<Digest>> open =
-        folder.deletions().damaged().isEmpty()
-                && IntStream.range(0, FileFolder.GROUPS)
-                    .allMatch(group -> folder.list(group).isEmpty())
-            ? Optional.empty()
-            : needed.get();
+    Optional<Set<Digest>> open = needed.get();
     Times times = beginExpiry(open, askedMs);
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
@@ -189,6 +183,9 @@ public final class FileKeeper {
     folder.deletions().damaged().stream()
         .filter(digest -> open.isEmpty() || open.get().contains(digest))
         .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
+    open.map(peers::withoutCopy)
+        .orElseGet(folder.deletions()::needed)
+        .forEach(digest -> folder.deletions().noteNeed(digest, folder.nowMs()));
     long oldestMs = settled.ago(limits.retention()).toEpochMilli();
     folder.noteExpiry(oldestMs);
     return new Times(askedMs, oldestMs, limits.retention(), settled.hasUnrecordedStepBack());

@@ -106,6 +106,26 @@ final class FileDeletionsTest extends FileFleetFixture {
   }
 
   @Test
+  void lostFile_isNotExplainedByItsAge_whileWorkNeedsIt() throws IOException {
+    Node node = fleet.start("a");
+    FileDeletions deletions = new FileDeletions(node.directory);
+    Digest digest = keep(node, content).digest();
+    long keptAtMs = node.folder.nowMs();
+    Files.delete(node.folder.open(digest).orElseThrow());
+
+    fleet.needed = Optional.of(Set.of(digest));
+    fleet.after(FileFleet.RETENTION.multipliedBy(2));
+    assertThat(deletions.explains(digest, keptAtMs)).as("while work needs it").isFalse();
+    fleet.needed = Optional.empty();
+    fleet.after(FileFleet.RETENTION.multipliedBy(2));
+    assertThat(deletions.explains(digest, keptAtMs)).as("while work may need it").isFalse();
+    fleet.needed = Optional.of(Set.of());
+    fleet.after(FileFleet.RETENTION.multipliedBy(2));
+    assertThat(deletions.explains(digest, keptAtMs)).isTrue();
+    assertThat(deletions.needed()).isEmpty();
+  }
+
+  @Test
   void pass_thatBeganBeforeAnErasure_doesNotProtectTheErasedFiles() throws IOException {
     Node node = fleet.start("a");
     StoredFile file = keep(node, content);
