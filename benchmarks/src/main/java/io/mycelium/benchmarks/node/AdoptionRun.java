@@ -68,12 +68,29 @@ final class AdoptionRun {
     for (HostNode node : List.of(worker, member)) {
       String role = node.equals(worker) ? "worker" : "member";
       inject(role + "'s JVM killed", rounds, node, node::kill);
+      killWarden(role + "'s warden killed", node);
       inject(role + "'s warden and JVM killed", rounds, node, () -> killBoth(node).undo());
     }
     inject("member restarted", rounds, member, this::restartMember);
     inject("worker cut off", rounds, worker, () -> hold(worker.host()::isolate, CUT_OFF));
     inject("member down", 1, worker, () -> hold(() -> killBoth(member), outage));
     return rows;
+  }
+
+  /** The JVM stays, so there is no time to measure. */
+  private void killWarden(String name, HostNode node) {
+    int repeatedBefore = repeated();
+    for (int round = 1; round <= rounds; round++) {
+      progress.printf("round %d of %d: %s%n", round, rounds, name).flush();
+      node.killWarden().undo();
+      awaitCounts(member, 20);
+      awaitCounts(worker, 20);
+    }
+    addRepeated(name, repeatedBefore);
+  }
+
+  private void addRepeated(String name, int before) {
+    rows.add(Row.limited(BENCH, name + ": work repeated", "counts", repeated() - before, 0));
   }
 
   private void restartMember() {
@@ -114,8 +131,7 @@ final class AdoptionRun {
       awaitCounts(member, 20);
       awaitCounts(worker, 20);
     }
-    rows.add(
-        Row.limited(BENCH, name + ": work repeated", "counts", repeated() - repeatedBefore, 0));
+    addRepeated(name, repeatedBefore);
     double median = Samples.of(seconds).median();
     rows.add(Row.limited(BENCH, name + ": READY to running", "s", median, MAX_RESUME_SECONDS));
   }
