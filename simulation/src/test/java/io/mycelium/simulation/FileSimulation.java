@@ -3,6 +3,7 @@ package io.mycelium.simulation;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.StoredFile;
@@ -16,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -182,26 +184,40 @@ final class FileSimulation {
   private void eraseTask(String task) {
     List<Digest> files = work.filesOf(task).stream().map(StoredFile::digest).toList();
     work.files.remove(task);
-    Set<Digest> shared = work.usedBy(other -> !work.sealed.contains(other));
-    List<Digest> going = files.stream().filter(file -> !shared.contains(file)).toList();
-    going.forEach(invariants::erasing);
     network.cutOff.clear();
     if (random.nextBoolean()) {
       network.cutOff.add(any(network.machines).id);
     }
+    eraseFiles(task, files);
+  }
+
+  /** Repeats the erasure later if a silent member stops it. */
+  private void eraseFiles(String task, List<Digest> files) {
+    Set<Digest> shared = work.usedBy(other -> !work.sealed.contains(other));
+    List<Digest> going = files.stream().filter(file -> !shared.contains(file)).toList();
+    going.forEach(invariants::erasing);
     List<FileMachine> missed =
         network.machines.stream()
             .filter(node -> !node.up || network.cutOff.contains(node.id))
             .toList();
     story.add("erase: %s with %s, missed by %s".formatted(task, going, missed));
     long beganMs = network.nowMs;
-    anyMember()
-        .eraser(() -> meanwhile(this::upload, this::submit, this::finish, this::deliverCopy))
-        .deleteFurther(
-            new Erasure(FileWork.taskOf(task), true, 0, List.of(), List.of(), 0),
-            files,
-            new ErasureLog(work, work::record));
-    going.forEach(file -> invariants.erased(file, beganMs, missed));
+    try {
+      anyMember()
+          .eraser(() -> meanwhile(this::upload, this::submit, this::finish, this::deliverCopy))
+          .deleteFurther(
+              new Erasure(FileWork.taskOf(task), true, 0, List.of(), List.of(), 0),
+              files,
+              new ErasureLog(work, work::record));
+      going.forEach(file -> invariants.erased(file, beganMs, missed));
+    } catch (FileStoreException e) {
+      if (Collections.disjoint(network.cutOff, network.memberIds())) {
+        throw e;
+      }
+      story.add("refused: " + e.getMessage());
+      network.advance(FileClaims.NAMED_WITHIN);
+      eraseFiles(task, files);
+    }
   }
 
   private void pass() {

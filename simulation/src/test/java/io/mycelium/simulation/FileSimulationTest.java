@@ -36,7 +36,7 @@ final class FileSimulationTest {
       delimiter = ';',
       value = {
         "NEEDED_FILES_STAY; distribution/file/FileDecisions; times.oldestMs(); times.nowMs()",
-        "NEEDED_FILES_STAY; node/erasure/FileEraser; pause.accept(NAMED_WITHIN); ''",
+        "NEEDED_FILES_STAY; node/erasure/FileEraser; pause.accept(CLAIMED_WITHIN); ''",
         "ERASED_FILES_GO; distribution/file/FileFolder; deletions.noteErasure(digest, untilMs); ''",
         "ERASED_FILES_GO; node/erasure/ErasureOrders; others.removeAll(involved); others.clear()"
       })

@@ -66,7 +66,7 @@ public final class FileFolder {
   private final InstantSource clock;
   private final FileQuota quota;
   private final FileDeletions deletions;
-  private final FileClaims claims = new FileClaims();
+  private final FileClaims claims = new FileClaims(this::nowMs);
   private final FreshlyVerified fresh;
   private final boolean forcesGroups;
   private final String draftPrefix = "drafts/" + UUID.randomUUID() + "-";

@@ -37,8 +37,8 @@ public interface FileStore {
    */
   void keep(Collection<StoredFile> files);
 
-  /** Protects files from erasures; see {@link FileClaims#addOutputs}. Call it before keep. */
-  default void claim(String owner, Collection<StoredFile> outputs) {}
+  /** The claims that protect this node's new files from erasures. Claim a file before keep. */
+  FileClaims claims();
 
   /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
   default void keepAll(List<StoredFile> files) {

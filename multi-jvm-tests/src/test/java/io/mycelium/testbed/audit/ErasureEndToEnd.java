@@ -139,6 +139,8 @@ final class ErasureEndToEnd {
         "many",
         IntStream.range(0, 6).mapToObj(n -> MARKER + n + "\n").collect(Collectors.joining()));
     done("run people print --each-line WORK/many --job batched --batch 2 --parallel 1");
+    done("run people write --after-job batched --id first-merge");
+    done("task erase first-merge");
     done("run people write --after-job batched --id merge --output-dir WORK/merged");
     assertThat(work.resolve("merged/out")).content().contains("Lovelace5");
     assertThat(done("audit why file WORK/merged/out --all")).contains("job batched");

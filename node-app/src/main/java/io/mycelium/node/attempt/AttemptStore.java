@@ -292,11 +292,16 @@ public final class AttemptStore {
   private List<StoredFile> addOutputs(TaskId task, List<Path> outputs) {
     try {
       List<StoredFile> added = files.addAll(outputs);
-      files.claim(task.value(), added);
+      files.claims().addOutputs(task.value(), added);
       return added;
     } catch (FileStoreException e) {
       throw e.reason() == FileStoreException.Reason.NO_ROOM ? new NoRoomHere(e) : e;
     }
+  }
+
+  /** Protects the files that a task stores from erasures, until the result has run. */
+  Runnable holdClaims(TaskId task) {
+    return files.claims().hold(task.value());
   }
 
   /** Whether the node's disk is so full that writes fail. */
@@ -313,7 +318,7 @@ public final class AttemptStore {
   TaskFile keep(String claimant, String name, Path file, Consumer<Digest> added) {
     gate.run();
     StoredFile stored = files.add(file);
-    files.claim(claimant, List.of(stored));
+    files.claims().addOutputs(claimant, List.of(stored));
     added.accept(stored.digest());
     files.keep(List.of(stored));
     return TaskFile.of(name, stored);

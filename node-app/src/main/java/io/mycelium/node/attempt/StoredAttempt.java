@@ -46,6 +46,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   private final AttemptLogs.Log log;
   private final Consumer<StoredAttempt> reported;
   private final Path folder;
+  private final Runnable releaseClaims;
 
   private volatile SlotTasks.Running running = () -> {};
   private volatile @Nullable BatchAttempt batch;
@@ -71,6 +72,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     this.log = log;
     this.reported = reported;
     this.folder = store.folderOf(call.holder());
+    this.releaseClaims = store.holdClaims(call.holder().task());
   }
 
   /** Lets its program outlive this JVM; to be called before its start. */
@@ -360,6 +362,7 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
       return;
     }
     ended = true;
+    releaseClaims.run();
     if (!outputs.isEmpty() || keptLog != null) {
       runner.stored(new AttemptFiles(outputs, keptLog));
     }

@@ -19,13 +19,13 @@ import io.mycelium.node.reference.ReferenceSearch;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +40,8 @@ public record FileEraser(
     implements TaskEraser.StoredFiles {
   private static final Logger LOG = LoggerFactory.getLogger(FileEraser.class);
 
-  /** The time that work without a claim gets to name a file, as on a node before 0.4.0. */
-  private static final Duration NAMED_WITHIN = Duration.ofSeconds(2);
+  /** An erasure waits this long for work that has just stored a file and not yet claimed it. */
+  private static final Duration CLAIMED_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration SURVEY_LIMIT = Duration.ofSeconds(5);
 
@@ -62,24 +62,18 @@ public record FileEraser(
     Tally tally = new Tally();
     // An entry for files that stay would make the node name them again, without end.
     if (!further.isEmpty() && !kept(traces.files(), tally).keySet().containsAll(further)) {
-      // The follower waits for no silent node, since that would hold up all later erasures.
-      delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally, Set::of);
+      delete(List.of(new TaskEraser.Group(erasure.tasks(), traces)), log, tally);
     }
   }
 
   @Override
   public void delete(List<TaskEraser.Group> groups, ErasureLog log, Tally tally) {
-    delete(groups, log, tally, orders.known());
-  }
-
-  private void delete(
-      List<TaskEraser.Group> groups, ErasureLog log, Tally tally, Supplier<Set<NodeId>> awaited) {
     Set<Digest> deleted = new HashSet<>();
     Map<Digest, String> staying = new HashMap<>();
     for (List<TaskEraser.Group> left = groups; !left.isEmpty(); ) {
       TaskTraces all = TaskTraces.ofAll(left.stream().map(TaskEraser.Group::traces).toList());
       long untilMs = awaitNewWork(all.files());
-      staying.putAll(keptForCertain(all.files(), awaited, tally));
+      staying.putAll(keptForCertain(all.files(), tally));
       List<TaskEraser.Group> again = new ArrayList<>();
       for (TaskEraser.Group group : left) {
         List<Digest> going =
@@ -117,11 +111,10 @@ public record FileEraser(
   }
 
   /** Like {@link #kept}, but fails if a node that told no claims may have one to another file. */
-  private Map<Digest, String> keptForCertain(
-      Set<Digest> some, Supplier<Set<NodeId>> awaited, Tally tally) {
+  private Map<Digest, String> keptForCertain(Set<Digest> some, Tally tally) {
     ClaimSurvey.Findings found = new ClaimSurvey(orders.relay()).to(some);
     tally.older(found.older());
-    Set<NodeId> silent = new HashSet<>(awaited.get());
+    Set<NodeId> silent = new HashSet<>(orders.known().get());
     silent.removeAll(found.answered());
     // INVARIANT: attempts are read before references, for the same reason as claims.
     StoredTask attempt = references.oldestAttemptOn(silent).orElse(null);
@@ -130,11 +123,19 @@ public record FileEraser(
         some.stream()
             .filter(file -> !kept.containsKey(file) && !file.equals(FileFolder.EMPTY.digest()))
             .toList();
-    if (attempt != null && lastStoredMs(going) > attempt.startedMs() - NAMED_WITHIN.toMillis()) {
+    long storedMs = silent.isEmpty() ? 0 : lastStoredMs(going);
+    if (attempt != null && storedMs > attempt.startedMs() - CLAIMED_WITHIN.toMillis()) {
       throw new FileStoreException(
           FileStoreException.Reason.UNAVAILABLE,
           "task %1$s may have stored an equal file, and its node does not answer or runs a version before 0.4.0; wait for that attempt to end, or run 'mycelium task cancel %1$s'"
               .formatted(attempt.first().task()));
+    }
+    long waitMs = storedMs + FileClaims.NAMED_WITHIN.toMillis() - files.peers().folder().nowMs();
+    if (waitMs > 0 && !Collections.disjoint(silent, orders.members().get())) {
+      throw new FileStoreException(
+          FileStoreException.Reason.UNAVAILABLE,
+          "new work may be about to use an equal file, and a member does not answer or runs a version before 0.4.0; repeat the command in %d s"
+              .formatted(Math.ceilDiv(waitMs, 1_000)));
     }
     return kept;
   }
@@ -203,8 +204,8 @@ public record FileEraser(
   private long awaitNewWork(Set<Digest> some) {
     long nowMs = files.peers().folder().nowMs();
     long storedMs = lastStoredMs(List.copyOf(some));
-    if (nowMs - storedMs < NAMED_WITHIN.toMillis()) {
-      pause.accept(NAMED_WITHIN);
+    if (nowMs - storedMs < CLAIMED_WITHIN.toMillis()) {
+      pause.accept(CLAIMED_WITHIN);
     }
     return Math.max(nowMs, storedMs);
   }

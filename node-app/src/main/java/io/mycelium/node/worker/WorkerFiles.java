@@ -3,6 +3,7 @@ package io.mycelium.node.worker;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
@@ -103,8 +104,8 @@ public final class WorkerFiles implements FileStore {
   }
 
   @Override
-  public void claim(String owner, Collection<StoredFile> outputs) {
-    folder.claims().addOutputs(owner, outputs);
+  public FileClaims claims() {
+    return folder.claims();
   }
 
   @Override

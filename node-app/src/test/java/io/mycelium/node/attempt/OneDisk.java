@@ -2,6 +2,7 @@ package io.mycelium.node.attempt;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
@@ -38,8 +39,8 @@ final class OneDisk implements FileStore {
   }
 
   @Override
-  public void claim(String owner, Collection<StoredFile> outputs) {
-    disk.claims().addOutputs(owner, outputs);
+  public FileClaims claims() {
+    return disk.claims();
   }
 
   @Override

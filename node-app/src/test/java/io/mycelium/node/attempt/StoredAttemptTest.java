@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -48,6 +49,7 @@ class StoredAttemptTest {
   private final OneDisk files;
   private final Heard runner = new Heard();
   private volatile long freeBytes = 1L << 40;
+  private volatile Duration ahead = Duration.ZERO;
   private LogFolder logs;
   private final List<TaskFile> recorded = new ArrayList<>();
 
@@ -61,7 +63,7 @@ class StoredAttemptTest {
                 root.resolve("files"),
                 new FileLimits(1 << 30, 0, Duration.ofDays(1), Duration.ZERO),
                 _ -> freeBytes,
-                InstantSource.system()));
+                () -> InstantSource.system().instant().plus(ahead)));
   }
 
   private boolean erasable;
@@ -158,6 +160,23 @@ class StoredAttemptTest {
     String end = runner.end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     Awaitility.await().atMost(PATIENCE).until(() -> Files.notExists(folder));
     return end;
+  }
+
+  @Test
+  void outputs_thatWaitForTheirSecondCopy_stayClaimedOnABusyNode() throws IOException {
+    files.alone = true;
+    StoredAttempt attempt = start(List.of(), () -> {});
+    Files.writeString(
+        Files.createDirectories(new AttemptFolders(folder).outputs()).resolve("a"), "a");
+    attempt.succeeded(new byte[0]);
+    Awaitility.await().atMost(PATIENCE).until(() -> files.claimOwners().contains("t"));
+
+    ahead = Duration.ofHours(1);
+    files.claims().addOutputs("other", Collections.nCopies(300_000, FileFolder.EMPTY));
+
+    assertThat(files.claimOwners()).contains("t");
+    attempt.cancel();
+    Awaitility.await().atMost(PATIENCE).until(() -> Files.notExists(folder));
   }
 
   @Test

@@ -272,6 +272,10 @@ final class FileEraserTest {
     Target target = target(List.of(), List.of(output));
 
     assertThatThrownBy(() -> erase(target)).hasMessageContaining("task cancel slow");
+    Erasure late = new Erasure(new TaskId("ada"), true, 1, List.of(), List.of(), 0);
+    ErasureLog erasures = new ErasureLog(h2.store().reader(), this::appendAndApply);
+    assertThatThrownBy(() -> eraser().deleteFurther(late, List.of(output.digest()), erasures))
+        .hasMessageContaining("task cancel slow");
     assertThat(folder.has(output.content())).isTrue();
 
     connect(temp);
@@ -290,6 +294,21 @@ final class FileEraserTest {
         .singleElement()
         .asString()
         .contains("before 0.4.0");
+    assertThat(folder.has(input.content())).isFalse();
+  }
+
+  @Test
+  void memberThatTellsNoClaims_stopsTheErasureOfARecentFile() {
+    answerBy(_ -> new RelayEndpoint.Answer(LocalErasure.DONE, "[]"));
+    members.add(OTHER);
+    TaskFile input = upload("Ada");
+    Target target = target(List.of(), List.of(input));
+
+    now = now.plusSeconds(100);
+    assertThatThrownBy(() -> erase(target)).hasMessageContaining("repeat the command in 20 s");
+    assertThat(folder.has(input.content())).isTrue();
+    now = now.plusSeconds(20);
+    var _ = erase(target);
     assertThat(folder.has(input.content())).isFalse();
   }
 

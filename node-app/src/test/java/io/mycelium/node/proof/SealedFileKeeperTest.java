@@ -6,6 +6,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.proof.SealEvent.Seal;
 import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
 import io.mycelium.distribution.file.FileStore;
@@ -66,6 +67,11 @@ final class SealedFileKeeperTest {
     @Override
     public StoredFile add(Path file) {
       return own.add(file);
+    }
+
+    @Override
+    public FileClaims claims() {
+      return own.claims();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileChunks;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
@@ -58,13 +59,13 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   @Override
-  public void claim(String owner, Collection<StoredFile> outputs) {
-    peers.folder().claims().addOutputs(owner, outputs);
+  public FileClaims claims() {
+    return peers.folder().claims();
   }
 
   @Override
   public void keep(Collection<StoredFile> files) {
-    peers.folder().claims().addInputs(files);
+    claims().addInputs(files);
     List<StoredFile> sought = new ArrayList<>();
     List<StoredFile> here = new ArrayList<>();
     FileCopy times = FileCopy.of(FileFolder.EMPTY, 0, 0);
@@ -119,7 +120,7 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
 
   /** Starts the retention of files anew, and returns those that have too few copies or none. */
   public List<StoredFile> lacking(List<StoredFile> files) {
-    peers.folder().claims().addInputs(files);
+    claims().addInputs(files);
     FilePeers.Survey survey = peers.survey(digests(files), true, FilePeers.ANSWER_LIMIT);
     FileNodes nodes = peers.nodes().get();
     return files.stream()

@@ -13,6 +13,7 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.entity.EntityClient;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +42,8 @@ public final class FollowedJobs implements AwaitedJobs {
   /** The items of a dependent job ask one after the other, and share an answer for this long. */
   private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
+  private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(1);
+
   /** More outputs are passed as lists, which leaves room for the task's own files. */
   private static final int MAX_DIRECT = FileNames.MAX_FILES / 4;
 
@@ -49,6 +53,7 @@ public final class FollowedJobs implements AwaitedJobs {
   private final StoredTasks stored;
   private final FleetFiles files;
   private final Map<String, CompletableFuture<Optional<End>>> asked = new ConcurrentHashMap<>();
+  private final Map<JobName, List<TaskFile>> remembered = new ConcurrentHashMap<>();
 
   /** The port of one member. */
   public FollowedJobs(NodeContext context, FleetFiles files) {
@@ -64,21 +69,21 @@ public final class FollowedJobs implements AwaitedJobs {
     if (earlier != null) {
       return earlier;
     }
-    Thread.startVirtualThread(
-        () -> {
-          Optional<End> end = Optional.empty();
-          try {
-            end = await(new JobName(job));
-            if (end.filter(outcome -> outcome.failure().isEmpty()).isPresent()) {
-              answer.complete(end);
-              Deadline.pauseUnlessInterrupted(REMEMBERED);
-            }
-          } finally {
-            asked.remove(job);
-            answer.complete(end);
-          }
-        });
+    Thread.startVirtualThread(() -> FileClaims.during(() -> complete(answer, job)));
     return answer;
+  }
+
+  /** Returns a moment after the answer, so that the files stay claimed until events name them. */
+  private Optional<End> complete(CompletableFuture<Optional<End>> answer, String job) {
+    Optional<End> end = Optional.empty();
+    try {
+      end = await(new JobName(job));
+    } finally {
+      asked.remove(job);
+      answer.complete(end);
+    }
+    Deadline.pauseUnlessInterrupted(WRITTEN_WITHIN);
+    return end;
   }
 
   private Optional<End> await(JobName name) {
@@ -86,7 +91,7 @@ public final class FollowedJobs implements AwaitedJobs {
       try {
         JobState job = jobs.require(name);
         if (job.status() == JobState.Status.SUCCEEDED) {
-          return Optional.of(new End(outputs(name, job), ""));
+          return Optional.of(new End(recentOutputs(name, job), ""));
         }
         if (!job.isOpen()) {
           return Optional.of(
@@ -112,6 +117,19 @@ public final class FollowedJobs implements AwaitedJobs {
     return Optional.of(
         End.unavailable(
             "the outputs of job %s can't become inputs: %s".formatted(job, why.getMessage())));
+  }
+
+  /** An erasure may have deleted the lists and results that were stored for an earlier answer. */
+  private List<TaskFile> recentOutputs(JobName name, JobState job) {
+    List<TaskFile> known = remembered.get(name);
+    if (known != null && files.lacking(TaskFile.contents(known)).isEmpty()) {
+      return known;
+    }
+    List<TaskFile> collected = outputs(name, job);
+    remembered.put(name, collected);
+    CompletableFuture.delayedExecutor(REMEMBERED.toSeconds(), TimeUnit.SECONDS)
+        .execute(() -> remembered.remove(name));
+    return collected;
   }
 
   private List<TaskFile> outputs(JobName name, JobState job) {

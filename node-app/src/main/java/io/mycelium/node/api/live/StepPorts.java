@@ -320,7 +320,7 @@ public final class StepPorts {
     /** No event names a list or a stored result until a later step starts or the run ends. */
     private void claim(TaskId run, byte[] content) {
       if (content.length > 0) {
-        files.claim(run.value(), List.of(InlineFiles.identify(content)));
+        files.claims().addOutputs(run.value(), List.of(InlineFiles.identify(content)));
       }
     }
 
