@@ -35,7 +35,7 @@ record AdoptionDecisions(
   /** How long after its deadline a wait goes on while no other node could take the task. */
   static final Duration MAX_OVERTIME = Duration.ofHours(1);
 
-  private static final String MEMBERS_RESTARTED = "the fleet's members were restarted";
+  private static final String MEMBERS_AWAY = "the fleet's members were away";
 
   /** The terms of an attempt's start; null if the attempt must end with its incarnation. */
   @Nullable AdoptionTerms terms(TaskState.Running running) {
@@ -102,7 +102,7 @@ record AdoptionDecisions(
 
   private static List<TaskEvent> lostWithoutMembers(TaskState.Running running, FleetView view) {
     String reason =
-        "its node was lost while %s; the attempt does not count".formatted(MEMBERS_RESTARTED);
+        "its node was lost while %s; the attempt does not count".formatted(MEMBERS_AWAY);
     List<TaskEvent> lost = TaskDecisions.lost(running, running.attempt(), reason, true);
     return TaskDecisions.andPlaced(
         running,
@@ -126,7 +126,7 @@ record AdoptionDecisions(
       return List.of();
     }
     boolean counts = !program.restarting() && !hasJustStartedAfter(program.since());
-    String excuse = program.restarting() ? "its node was restarted on purpose" : MEMBERS_RESTARTED;
+    String excuse = program.restarting() ? "its node was restarted on purpose" : MEMBERS_AWAY;
     Duration ran = program.ranUntil(now);
     Duration wait =
         Collections.max(
@@ -144,7 +144,9 @@ record AdoptionDecisions(
             counts));
   }
 
-  /** A member that has just started can't tell whether the fleet had any member before. */
+  /**
+   * A member that has just started or resumed can't tell whether the fleet had any member before.
+   */
   private boolean hasJustStartedAfter(Instant time) {
     return uptime.compareTo(AdoptionTerms.RESTART_WAIT) < 0 && now.minus(uptime).isAfter(time);
   }
@@ -161,7 +163,7 @@ record AdoptionDecisions(
       Instant until =
           lasts(pause, Duration.ZERO) && pause.until().isAfter(least) ? pause.until() : least;
       return List.of(
-          new TaskEvent.Paused(pause.attempt(), MEMBERS_RESTARTED, pause.ran(), now, until, false));
+          new TaskEvent.Paused(pause.attempt(), MEMBERS_AWAY, pause.ran(), now, until, false));
     }
     if (mayRun
         || lasts(pause, Duration.ZERO)
@@ -194,12 +196,15 @@ record AdoptionDecisions(
   }
 
   /** Ends the wait with the loss of the attempt; {@code mayRun} as in {@link #waited}. */
-  static List<TaskEvent> lost(TaskState.Paused paused, String why, boolean mayRun, FleetView view) {
+  List<TaskEvent> lost(TaskState.Paused paused, String why, boolean mayRun, FleetView view) {
     TaskEvent.Paused pause = paused.pause();
+    // A program may bring down its member's whole machine, and must not do so for ever.
+    boolean counts =
+        pause.counts()
+            || (paused.attempt() > TaskDecisions.MAX_ATTEMPTS && isMember.test(paused.node()));
     String reason =
-        "%s, and %s%s"
-            .formatted(pause.reason(), why, pause.counts() ? "" : "; the attempt does not count");
-    List<TaskEvent> lost = TaskDecisions.lost(paused, paused.attempt(), reason, !pause.counts());
+        "%s, and %s%s".formatted(pause.reason(), why, counts ? "" : "; the attempt does not count");
+    List<TaskEvent> lost = TaskDecisions.lost(paused, paused.attempt(), reason, !counts);
     return TaskDecisions.andPlaced(
         paused,
         mayRun ? CutOffDecisions.andHeld(paused.last(), lost) : lost,

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
  *
  * @param allowed whether every node reads the events of an adoption
  * @param lostAfter the fleet's setting; empty for the default
- * @param uptime how long this member has hosted entities
+ * @param uptime how long this member has hosted entities without a restart or a freeze
  * @param removed whether a node was removed from the fleet or revoked
- * @param member whether a node is this member, or another one in the cluster
+ * @param member whether a node is this member, or one that it has seen in the cluster
  */
 public record AdoptionPorts(
     BooleanSupplier allowed,

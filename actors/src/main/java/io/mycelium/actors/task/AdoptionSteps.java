@@ -175,6 +175,6 @@ final class AdoptionSteps {
   }
 
   private List<TaskEvent> lost(TaskState.Paused paused, String why) {
-    return AdoptionDecisions.lost(paused, why, mayRun(paused), queue.view());
+    return ports.adoptionRules().lost(paused, why, mayRun(paused), queue.view());
   }
 }

@@ -349,6 +349,28 @@ final class AdoptionTest {
     assertLostAfter(0, counted);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 8, 0", "true, 9, 1", "false, 9, 0"})
+  void program_thatEndsItsMembersMachineAgainAndAgain_countsAfterEightAttempts(
+      boolean onMember, long attempt, int counted) {
+    isMember = onMember;
+    task.clear();
+    task.<TaskReply>runCommand(to -> new TaskCommand.Submit(Tasks.reading(), CAUSE, to));
+    for (long next = 1; next <= attempt; next++) {
+      Lease lease = new Lease(TASK, next, OWN, SEARCH, Tasks.ONE, next, next, 7);
+      task.runCommand(new TaskCommand.FromInstance(new LeaseReply.Granted(lease, runner.getRef())));
+      report(new RunnerReport.Progress(TASK, next, 0, "", "", false, null, 0, TOKEN));
+      memberStart = seconds.addAndGet(60);
+      task.runCommand(new TaskCommand.NodeEnded(next, next, "lost", false));
+      fleet.set(Tasks.fleet(List.of(Tasks.facts(OWN, next + 1)), SEARCH));
+      report(new RunnerReport.NotRunning(TASK, next));
+    }
+
+    assertThat((TaskState.Open) after(0))
+        .returns(attempt + 1, TaskState.Open::attempt)
+        .returns(counted, open -> open.losses().counted());
+  }
+
   @Test
   void holdOfOnCutOff_followsAnUncountedLoss() {
     gateOpen = false;

@@ -77,9 +77,13 @@ public final class Tasks {
   }
 
   public static NodeFacts facts(NodeId node) {
+    return facts(node, 1);
+  }
+
+  static NodeFacts facts(NodeId node, long incarnation) {
     return new NodeFacts(
         node,
-        1,
+        incarnation,
         NodeKind.RHIZOMORPH,
         "north",
         new Capacity(0.5, GIB, 2 * GIB, 10 * GIB),

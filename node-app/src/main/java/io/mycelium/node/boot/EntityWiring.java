@@ -33,6 +33,7 @@ import io.mycelium.node.release.JournalStatements;
 import io.mycelium.node.wiring.NodeContext;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,13 +121,14 @@ final class EntityWiring {
   }
 
   private AdoptionPorts adoption(Supplier<SporeFleetViews.Reach> reach) {
-    long startedNanos = System.nanoTime();
+    Presence presence = new Presence(InstantSource.system(), () -> reach.get().members());
+    context.repeat(Duration.ZERO, WAKE_EVERY, presence::observe);
     return new AdoptionPorts(
         () -> allows(Feature.ADOPTION),
         context.live().reading(LostAfter::from),
-        () -> Duration.ofNanos(System.nanoTime() - startedNanos),
+        presence::uptime,
         context.self().expulsion().revoked()::has,
-        node -> node.equals(context.node()) || reach.get().members().contains(node));
+        node -> node.equals(context.node()) || presence.wasMember(node));
   }
 
   private TaskQueue taskQueue(Supplier<SporeFleetViews.Reach> reach) {
