@@ -96,7 +96,8 @@ final class KeptWork {
         || world.turnover.hasDeparted(known.machine.id)) {
       return true;
     }
-    long ranMs = program.ranMs() - known.ranBeforeMs;
+    // The fleet leaves out up to 45 s in which the program ran, but its node did not answer.
+    long ranMs = program.ranMs() - known.ranBeforeMs - 45_000;
     Duration option = program.terms.lostAfter();
     long usualMs = ranMs < 30_000 ? 0 : Math.min(ranMs, 600_000);
     long waitMs =

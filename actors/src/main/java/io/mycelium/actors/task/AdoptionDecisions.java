@@ -35,6 +35,9 @@ record AdoptionDecisions(
   /** How long after its deadline a wait goes on while no other node could take the task. */
   static final Duration MAX_OVERTIME = Duration.ofHours(1);
 
+  /** A loss is detected within this time, so a node that was silent for longer still ran. */
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(45);
+
   private static final String MEMBERS_AWAY = "the fleet's members were away";
 
   /** The terms of an attempt's start; null if the attempt must end with its incarnation. */
@@ -79,16 +82,21 @@ record AdoptionDecisions(
    * Pauses or ends the attempt of an incarnation that has ended.
    *
    * @param began when the attempt began to run
+   * @param silence as in {@link #paused}
    */
   List<TaskEvent> nodeEnded(
-      TaskState state, TaskCommand.NodeEnded ended, Instant began, FleetView view) {
+      TaskState state,
+      TaskCommand.NodeEnded ended,
+      Instant began,
+      Duration silence,
+      FleetView view) {
     if (isSuperseded(state, ended.incarnation())) {
       return List.of();
     }
     if (state instanceof TaskState.Running running
         && running.attempt() == ended.attempt()
         && !running.cancelling()) {
-      List<TaskEvent> pause = paused(running, ended.orderly());
+      List<TaskEvent> pause = paused(running, ended.orderly(), silence);
       if (!pause.isEmpty()) {
         return pause;
       }
@@ -115,8 +123,9 @@ record AdoptionDecisions(
    *
    * @param stopped whether the node was stopped on purpose, which ends its programs unless it has
    *     announced a restart
+   * @param silence how long its runner has not answered, which does not add to the program's age
    */
-  List<TaskEvent> paused(TaskState.Running running, boolean stopped) {
+  List<TaskEvent> paused(TaskState.Running running, boolean stopped, Duration silence) {
     KeptProgram program = running.program();
     Duration lostAfter = LostAfter.of(running.order(), setting);
     if (program == null
@@ -127,7 +136,7 @@ record AdoptionDecisions(
     }
     boolean counts = !program.restarting() && !hasJustStartedAfter(program.since());
     String excuse = program.restarting() ? "its node was restarted on purpose" : MEMBERS_AWAY;
-    Duration ran = program.ranUntil(now);
+    Duration ran = program.ranUntil(now.minus(Collections.min(List.of(silence, MAX_SILENCE))));
     Duration wait =
         Collections.max(
             List.of(

@@ -47,6 +47,9 @@ final class AttemptProgress {
   private double fraction;
   private @Nullable Health health;
 
+  /** When the runner was first asked since its last report; null if no answer is due. */
+  private @Nullable Long askedNanos;
+
   AttemptProgress(long attempt, long nowNanos) {
     this.attempt = attempt;
     this.sinceNanos = nowNanos;
@@ -123,6 +126,21 @@ final class AttemptProgress {
   @Nullable ActorRef<RunnerCommand> runner(NetworkTask body) {
     LeaseReply.Granted granted = grants.get(body.loads().getFirst().component());
     return granted == null ? null : granted.runner();
+  }
+
+  void runnerAsked(long nowNanos) {
+    if (askedNanos == null) {
+      askedNanos = nowNanos;
+    }
+  }
+
+  void endSilence() {
+    askedNanos = null;
+  }
+
+  /** How long the runner has owed an answer. A time in which nobody asked is no silence. */
+  Duration silence(long nowNanos) {
+    return askedNanos == null ? Duration.ZERO : Duration.ofNanos(nowNanos - askedNanos);
   }
 
   boolean answered() {

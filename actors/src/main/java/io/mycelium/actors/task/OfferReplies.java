@@ -37,7 +37,8 @@ record OfferReplies(
     List<TaskEvent> events = List.of();
     if (state instanceof TaskState.Running running) {
       if (offer.incarnation() > running.incarnation()) {
-        events = ports.adoptionRules().paused(running, false);
+        events =
+            ports.adoptionRules().paused(running, false, memory.silence(ports.nanos().getAsLong()));
       } else if (offer.incarnation() == running.incarnation()) {
         events = declared(running, offer.token(), offer.restarting());
         if (offer.restarting() && running.program() == null && events.isEmpty()) {

@@ -101,6 +101,7 @@ final class RunnerClient {
       startOrStop(running, memory);
       return;
     }
+    memory.runnerAsked(ports.nanos().getAsLong());
     runner.tell(new RunnerCommand.Watch(task, running.attempt(), reports, giveBack));
   }
 

@@ -167,10 +167,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           state instanceof TaskState.Known known
               ? admit(state, content.retry(known, cause, queue.view()), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
-      case TaskCommand.NodeEnded ended ->
-          carry(
-              state,
-              ports.adoptionRules().nodeEnded(state, ended, past.times().entered(), queue.view()));
+      case TaskCommand.NodeEnded ended -> nodeEnded(state, ended);
       case TaskCommand.Move(var from, _, var replyTo) ->
           carry(state, mayRunCutOff(state) ? List.of() : TaskMoves.move(state, from, queue.view()))
               .thenReply(replyTo::tell, this::described);
@@ -226,6 +223,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       adoption = null;
       memory = new AttemptProgress(0, ports.nanos().getAsLong());
     }
+    memory.endSilence();
     queue.track(state);
     steps.reset(state);
     content.recovered();
@@ -279,6 +277,15 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
             .thenReply(command.replyTo()::tell, after -> TaskDescriptions.notOpen(task, after));
   }
 
+  private Decision<TaskEvent, TaskState> nodeEnded(TaskState state, TaskCommand.NodeEnded ended) {
+    Duration silence = memory.silence(ports.nanos().getAsLong());
+    return carry(
+        state,
+        ports
+            .adoptionRules()
+            .nodeEnded(state, ended, past.times().entered(), silence, queue.view()));
+  }
+
   private boolean mayRunCutOff(TaskState state) {
     return state instanceof TaskState.Paused paused && adoption != null && adoption.mayRun(paused);
   }
@@ -307,6 +314,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       return carry(state, content.encrypted(report, adoption.reported(paused, report)));
     }
     runner.reported();
+    memory.endSilence();
     switch (report) {
       case RunnerReport.Progress progress -> {
         boolean healthChanged = !Objects.equals(memory.health(), progress.health());

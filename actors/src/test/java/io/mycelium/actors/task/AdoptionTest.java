@@ -243,6 +243,31 @@ final class AdoptionTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"15, 20, 0", "40, 20, 40", "15, 245, 215"})
+  void wait_afterASilence_followsTheAgeAtItsStart(long ran, long silent, long wait) {
+    run(Tasks.reading(), ran);
+    after(0);
+    after(silent);
+    endNode(1, false);
+    assertLostAfter(wait, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void silence_thatAReportOrARecoveryHasEnded_shortensNoWait(boolean recovers) {
+    run(Tasks.reading(), 15);
+    after(0);
+    if (recovers) {
+      task.restart();
+    } else {
+      report(new RunnerReport.Progress(TASK, 1, 0, ""));
+    }
+    seconds.addAndGet(20);
+    endNode(1, false);
+    assertLostAfter(35, 1);
+  }
+
+  @ParameterizedTest
   @ValueSource(longs = {0, 900})
   void wait_followsTheOption(long wait) {
     run(Tasks.with("lost-after=" + Duration.ofSeconds(wait)), 40);
