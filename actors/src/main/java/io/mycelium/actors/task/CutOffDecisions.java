@@ -53,6 +53,14 @@ final class CutOffDecisions {
     return lost;
   }
 
+  /** Lets a retry wait instead of placing it, because the last attempt may still run. */
+  static TaskDecisions.Submission held(TaskDecisions.Submission retry) {
+    return retry instanceof TaskDecisions.Submission.New(List<TaskEvent> events)
+            && events.getFirst() instanceof TaskEvent.Retried retried
+        ? new TaskDecisions.Submission.New(List.of(retried, new TaskEvent.Held(retried.attempt())))
+        : retry;
+  }
+
   /** A clause for the cancellation of a task whose lost attempt may continue; otherwise empty. */
   static String stillRunning(NetworkTask body, boolean isCutOff) {
     return isCutOff && continuation(body).isPositive()

@@ -165,7 +165,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           Decision.reply(replyTo::tell, ArchivedTask.notRetried(task));
       case TaskCommand.Retry(var cause, var replyTo) ->
           state instanceof TaskState.Known known
-              ? admit(state, content.retry(known, cause, queue.view()), replyTo)
+              ? admit(state, retry(known, cause), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
       case TaskCommand.NodeEnded ended -> nodeEnded(state, ended);
       case TaskCommand.Move(var from, _, var replyTo) ->
@@ -252,6 +252,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskDecisions.Submission.Refused(var reason, String text, var ownRelease) ->
           Decision.reply(replyTo::tell, new Refused(task, reason, text, ownRelease));
     };
+  }
+
+  private TaskDecisions.Submission retry(TaskState.Known task, Cause cause) {
+    TaskDecisions.Submission retry = content.retry(task, cause, queue.view());
+    return earlier.mayContinue(task, ports.clock().instant()) ? CutOffDecisions.held(retry) : retry;
   }
 
   private Decision<TaskEvent, TaskState> awaitEnd(TaskState state, ActorRef<TaskReply> replyTo) {

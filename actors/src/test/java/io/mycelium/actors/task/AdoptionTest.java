@@ -10,6 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.AdoptionTerms;
@@ -435,6 +436,25 @@ final class AdoptionTest {
     task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
     removed = true;
     assertLostAfter(302, 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 301, true", "true, 302, false", "false, 301, true", "false, 302, false"})
+  void retry_afterACancelThatMissedTheAttempt_waitsWhileThatMayRun(
+      boolean lostFirst, long laterSeconds, boolean waits) {
+    run(continuing(), 5);
+    if (lostFirst) {
+      endNode(1, false);
+    }
+    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(CAUSE, to));
+    endNode(1, false);
+    task.restart();
+    seconds.addAndGet(laterSeconds);
+
+    task.<TaskReply>runCommand(to -> new TaskCommand.Retry(Cause.of("ada", "retry"), to));
+
+    assertThat(described().attempt()).isEqualTo(waits ? 1 : 2);
+    assertThat(described().detail().contains("attempt 1 may continue")).isEqualTo(waits);
   }
 
   @ParameterizedTest
