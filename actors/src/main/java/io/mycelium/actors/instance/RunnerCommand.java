@@ -56,40 +56,6 @@ public sealed interface RunnerCommand extends WireMessage {
       lane = Objects.requireNonNullElse(lane, Lane.NONE);
     }
 
-    /** An attempt that ends with its node's incarnation. */
-    public Start(
-        Lease lease,
-        List<Lease> beside,
-        String operation,
-        byte[] input,
-        ActorRef<RunnerReport> replyTo,
-        long continueMs,
-        List<TaskFile> files,
-        int milliCpus,
-        int priority,
-        long offlineMs,
-        boolean erasable,
-        boolean standing,
-        Lane lane,
-        boolean batch) {
-      this(
-          lease,
-          beside,
-          operation,
-          input,
-          replyTo,
-          continueMs,
-          files,
-          milliCpus,
-          priority,
-          offlineMs,
-          erasable,
-          standing,
-          lane,
-          batch,
-          null);
-    }
-
     /** An attempt that no worker runs by itself. */
     public Start(
         Lease lease,
@@ -115,7 +81,8 @@ public sealed interface RunnerCommand extends WireMessage {
           false,
           false,
           Lane.NONE,
-          false);
+          false,
+          null);
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -127,7 +94,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       this(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, false, Lane.NONE,
-          false);
+          false, null);
     }
 
     /** The run of a resident that a worker without a link starts by itself. */
@@ -139,7 +106,7 @@ public sealed interface RunnerCommand extends WireMessage {
         ActorRef<RunnerReport> replyTo) {
       return new Start(
           lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0, false, true, Lane.NONE,
-          false);
+          false, null);
     }
   }
 

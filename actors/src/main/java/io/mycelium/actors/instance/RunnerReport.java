@@ -51,19 +51,6 @@ public sealed interface RunnerReport extends WireMessage {
       token = token != null && AttemptOffer.isToken(token) ? token : null;
     }
 
-    /** Progress of an attempt that is not adoptable. */
-    public Progress(
-        TaskId task,
-        long attempt,
-        double fraction,
-        String message,
-        String status,
-        boolean queued,
-        @Nullable Health health,
-        long awaitedBytes) {
-      this(task, attempt, fraction, message, status, queued, health, awaitedBytes, null);
-    }
-
     /** Progress of an attempt that does not wait for memory. */
     public Progress(
         TaskId task,
@@ -73,7 +60,7 @@ public sealed interface RunnerReport extends WireMessage {
         String status,
         boolean queued,
         @Nullable Health health) {
-      this(task, attempt, fraction, message, status, queued, health, 0);
+      this(task, attempt, fraction, message, status, queued, health, 0, null);
     }
 
     /** Progress without a health check. */

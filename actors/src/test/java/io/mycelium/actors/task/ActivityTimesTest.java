@@ -61,7 +61,9 @@ final class ActivityTimesTest {
     NodeOffer older = new NodeOffer(List.of(), 1_000, 0);
     submit(Tasks.search());
     start(1, 1);
-    var _ = memory.progress(new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 64), 0);
+    var _ =
+        memory.progress(
+            new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 64, null), 0);
     view.capabilities().putOffer(NODE, older.leavingForTasks(63));
 
     for (NodeOffer other : List.of(older, older.leavingForTasks(64))) {
@@ -137,7 +139,9 @@ final class ActivityTimesTest {
   void attempt_thatWaitsOnItsNode_isQueued() {
     submit(Tasks.search());
     start(1, 1);
-    var _ = memory.progress(new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 1), 0);
+    var _ =
+        memory.progress(
+            new RunnerReport.Progress(Tasks.TASK, 1, 0, "", "", true, null, 1, null), 0);
     expect(9, Kind.QUEUED, 1);
   }
 

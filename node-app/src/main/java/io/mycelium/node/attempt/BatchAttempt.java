@@ -162,7 +162,8 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
                 false,
                 false,
                 call.lane(),
-                false),
+                false,
+                null),
             this);
     if (isCancelled) {
       running.cancel();

@@ -61,7 +61,8 @@ class StandingOrdersTest {
             false,
             true,
             Lane.NONE,
-            false),
+            false,
+            null),
         false);
   }
 

@@ -73,22 +73,6 @@ public interface SlotTasks {
       boolean batch,
       @Nullable Adoption adoption) {
 
-    /** An attempt that ends with this incarnation. */
-    public Call(
-        LeaseHolder holder,
-        String operation,
-        byte[] input,
-        List<TaskFile> files,
-        @Nullable Path folder,
-        int priority,
-        boolean erasable,
-        boolean standing,
-        Lane lane,
-        boolean batch) {
-      this(
-          holder, operation, input, files, folder, priority, erasable, standing, lane, batch, null);
-    }
-
     /** An attempt of an unknown submitter. */
     public Call(
         LeaseHolder holder,
@@ -99,7 +83,9 @@ public interface SlotTasks {
         int priority,
         boolean erasable,
         boolean standing) {
-      this(holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE, false);
+      this(
+          holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE, false,
+          null);
     }
 
     /** An attempt without files. */

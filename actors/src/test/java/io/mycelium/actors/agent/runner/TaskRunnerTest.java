@@ -216,7 +216,8 @@ class TaskRunnerTest {
             true,
             false,
             Lane.NONE,
-            false));
+            false,
+            null));
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessageClass(RunnerReport.Progress.class);
     slot.listener(1).failed("no account of Ada");
@@ -298,7 +299,8 @@ class TaskRunnerTest {
               false,
               false,
               lane,
-              false));
+              false,
+              null));
     }
     holder.receiveSeveralMessages(3);
 
