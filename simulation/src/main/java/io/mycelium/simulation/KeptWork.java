@@ -22,7 +22,7 @@ final class KeptWork {
   private final World world;
   private final Map<LeaseHolder, Declared> declared = new HashMap<>();
 
-  /** What the journal has of an adoptable attempt. */
+  /** The journal's record of an adoptable attempt. */
   private static final class Declared {
     final Machine machine;
     final long ranBeforeMs;

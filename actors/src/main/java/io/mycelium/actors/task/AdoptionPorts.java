@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What a task needs to know to wait for a paused attempt. No call blocks.
+ * The facts by which a task waits for a paused attempt. No call blocks.
  *
  * @param allowed whether every node reads the events of an adoption
  * @param lostAfter the fleet's setting; empty for the default

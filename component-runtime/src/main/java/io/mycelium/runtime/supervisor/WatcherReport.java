@@ -22,11 +22,11 @@ public record WatcherReport(Phase phase, long leftBy, long ranTicks, long sinceT
   public enum Phase {
     /** The watcher has not reported yet. */
     STARTING,
-    /** It runs under its owner's lease, or for its time of {@code on-cut-off}. */
+    /** The program runs under its owner's lease, or for its time of {@code on-cut-off}. */
     RUNNING,
     /** All its processes are stopped. */
     PAUSED,
-    /** It has exited, and all its output is in the folder. */
+    /** The program has exited, and all its output is in the folder. */
     ENDED,
     /** Some of its output could not be written. */
     UNSTORED,

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * What a node needs to let programs outlive its JVM.
+ * The parts with which a node lets programs outlive its JVM.
  *
  * @param leases the folder of its leases
  * @param maxPause the longest pause, unless a task's {@code lost-after} is longer

@@ -63,7 +63,7 @@ public final class KeptAttempts {
     RESUMED,
     /** This JVM has reported its outcome. */
     ENDED,
-    /** It is being killed and deleted. */
+    /** The program is being killed, and its folder deleted. */
     DROPPED
   }
 
