@@ -5,7 +5,6 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,9 +33,6 @@ final class EarlierAttempts {
   private @Nullable Lease givenUp;
   private @Nullable Long waitsSinceNanos;
 
-  /** When the last attempt was given up or paused; null if it has reported its end. */
-  private @Nullable Instant leftAt;
-
   /** {@code stop} asks for the end of the attempt that holds a lease, and for a report. */
   EarlierAttempts(Consumer<Lease> stop, LongSupplier nanos) {
     this.stop = stop;
@@ -54,15 +50,10 @@ final class EarlierAttempts {
     if (running != null || event.sequenceNr() == 1) {
       givenUp = null;
       waitsSinceNanos = null;
-      leftAt = null;
-    } else if (after instanceof TaskState.Paused
-        || (after instanceof TaskState.Waiting waiting && waiting.losses().held())) {
-      leftAt = event.time().wall();
     } else if (before != null
         && !stopped.contains(before.attempt())
         && EventCodes.givesUp(TaskActor.EVENTS.decode(event.payload()))) {
       givenUp = before;
-      leftAt = event.time().wall();
     }
   }
 
@@ -78,15 +69,6 @@ final class EarlierAttempts {
     stop.accept(givenUp);
     next.detail("waits for attempt %d to stop".formatted(givenUp.attempt()));
     return now - waitsSinceNanos < STOP_LIMIT.toNanos();
-  }
-
-  /** Whether the last attempt of an ended task may still run under {@code on-cut-off}. */
-  boolean mayContinue(TaskState.Known task, Instant now) {
-    Duration hold = CutOffDecisions.hold(task.order().body());
-    return leftAt != null
-        && hold.isPositive()
-        && !stopped.contains(task.attempt())
-        && now.isBefore(leftAt.plus(hold));
   }
 
   /** Notes that an attempt does not run any more; true if the next one has waited for that. */

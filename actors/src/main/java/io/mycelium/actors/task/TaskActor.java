@@ -64,6 +64,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final AwaitingEnd awaiting = new AwaitingEnd();
   private final TaskPast past = new TaskPast();
   private final EarlierAttempts earlier;
+  private final ContinuingAttempt continuing = new ContinuingAttempt();
   private final TaskContent content;
   private Cause origin;
   private AttemptProgress memory;
@@ -122,6 +123,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   protected void applied(Envelope event, TaskState after) {
     past.applied(event, after);
     earlier.applied(event, after);
+    continuing.applied(event, after);
     content.applied(event);
   }
 
@@ -256,7 +258,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   private TaskDecisions.Submission retry(TaskState.Known task, Cause cause) {
     TaskDecisions.Submission retry = content.retry(task, cause, queue.view());
-    return earlier.mayContinue(task, ports.clock().instant()) ? CutOffDecisions.held(retry) : retry;
+    boolean mustWait = continuing.mayRun(ports.clock().instant(), queue.view());
+    return mustWait ? CutOffDecisions.held(retry) : retry;
   }
 
   private Decision<TaskEvent, TaskState> awaitEnd(TaskState state, ActorRef<TaskReply> replyTo) {

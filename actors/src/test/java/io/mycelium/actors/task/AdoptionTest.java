@@ -438,23 +438,27 @@ final class AdoptionTest {
     assertLostAfter(302, 1);
   }
 
+  private long attemptAfterCancelAndRetry(long laterSeconds) {
+    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(CAUSE, to));
+    task.runCommand(new TaskCommand.LeaseLost(lease(1), "lost", true));
+    endNode(1, false);
+    seconds.addAndGet(laterSeconds);
+    task.<TaskReply>runCommand(to -> new TaskCommand.Retry(Cause.of("ada", "r" + seconds), to));
+    return described().attempt();
+  }
+
   @ParameterizedTest
-  @CsvSource({"true, 301, true", "true, 302, false", "false, 301, true", "false, 302, false"})
-  void retry_afterACancelThatMissedTheAttempt_waitsWhileThatMayRun(
-      boolean lostFirst, long laterSeconds, boolean waits) {
+  @ValueSource(booleans = {true, false})
+  void retry_afterACancelThatMissedTheAttempt_waitsWhileThatMayRun(boolean lostFirst) {
     run(continuing(), 5);
     if (lostFirst) {
       endNode(1, false);
     }
-    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(CAUSE, to));
-    endNode(1, false);
+
+    assertThat(attemptAfterCancelAndRetry(301)).isEqualTo(1);
+    assertThat(described().detail()).contains("attempt 1 may continue");
     task.restart();
-    seconds.addAndGet(laterSeconds);
-
-    task.<TaskReply>runCommand(to -> new TaskCommand.Retry(Cause.of("ada", "retry"), to));
-
-    assertThat(described().attempt()).isEqualTo(waits ? 1 : 2);
-    assertThat(described().detail().contains("attempt 1 may continue")).isEqualTo(waits);
+    assertThat(attemptAfterCancelAndRetry(1)).isEqualTo(2);
   }
 
   @ParameterizedTest
