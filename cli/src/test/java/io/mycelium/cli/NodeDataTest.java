@@ -76,7 +76,7 @@ final class NodeDataTest {
           resume               | note  | 0 | note: a last copy
           drain --move         | note  | 1 | drained, but a last copy. --force
           drain --move --force | note  | 0 | note: a last copy
-          drain --move --force | tasks | 1 | still has 1 tasks after 10 s
+          drain --move --force | tasks | 1 | still has 1 tasks after 10 s.* or on-cut-off
           drain --move         | early | 1 | ended early: resumed
           drain --move         | none  | 0 | drained: +true
           """)

@@ -146,7 +146,7 @@ final class DrainOptions {
                 patience.toSeconds(),
                 open.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
                 move
-                    ? "no other node can run them: wait with --wait, or cancel them"
+                    ? "no other node can run them, or on-cut-off lets them continue on this one: wait with --wait, or cancel them"
                     : "use --move, or a longer --timeout"));
   }
 }
