@@ -10,6 +10,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileReferences;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.StoredFile;
@@ -41,7 +42,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 
@@ -157,8 +157,7 @@ final class FileMachine implements WorkerFiles.Members {
             new FileUploads(folder),
             LIMITS,
             () -> {
-              Optional<Set<Digest>> needed =
-                  references.reader().ofOpenWork().map(found -> found.files(_ -> true));
+              Optional<FileReferences> needed = references.reader().ofOpenWork();
               meanwhile.run();
               return needed;
             },

@@ -136,11 +136,6 @@ public record FileDeletions(Path root) {
     }
   }
 
-  /** The lost files that open work has needed within one retention. */
-  public List<Digest> needed() {
-    return recorded(NEEDED);
-  }
-
   private List<Digest> recorded(String suffix) {
     return Stream.ofNullable(folder().toFile().list())
         .flatMap(Stream::of)

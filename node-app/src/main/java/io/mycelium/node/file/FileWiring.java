@@ -69,11 +69,7 @@ public final class FileWiring {
     this.references = referencesWith(files::read);
     this.keeper =
         new FileKeeper(
-            files,
-            uploads,
-            limits,
-            () -> references.ofOpenWork().map(all -> all.files(_ -> true)),
-            context.folders().settledClock());
+            files, uploads, limits, references::ofOpenWork, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
 
     this.attempts = local.attempts(files, this::requireVersion);

@@ -12,6 +12,7 @@ import io.mycelium.distribution.file.FileDecisions.Need;
 import io.mycelium.distribution.file.FileDecisions.Times;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileReferences;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
 import java.time.Duration;
@@ -57,7 +58,7 @@ public final class FileKeeper {
   private final FileFolder folder;
   private final FileUploads uploads;
   private final FileLimits limits;
-  private final Supplier<Optional<Set<Digest>>> needed;
+  private final Supplier<Optional<FileReferences>> references;
   private final SettledClock settled;
   private final Lock makingRoom = new ReentrantLock();
   private long fullUntilMs;
@@ -73,7 +74,7 @@ public final class FileKeeper {
   /**
    * A keeper.
    *
-   * @param needed the files of all open tasks, jobs and schedules; empty while that is not known,
+   * @param references those of all open tasks, jobs and schedules; empty while they are unknown,
    *     and then no file expires
    * @param settled the clock by which files expire
    */
@@ -81,14 +82,14 @@ public final class FileKeeper {
       FleetFiles files,
       FileUploads uploads,
       FileLimits limits,
-      Supplier<Optional<Set<Digest>>> needed,
+      Supplier<Optional<FileReferences>> references,
       SettledClock settled) {
     this.files = files;
     this.peers = files.peers();
     this.folder = peers.folder();
     this.uploads = uploads;
     this.limits = limits;
-    this.needed = needed;
+    this.references = references;
     this.settled = settled;
     this.known = new HashSet<>(peers.names().get().keySet());
   }
@@ -159,7 +160,7 @@ public final class FileKeeper {
   /** Returns how many files still lack their second copy. */
   private long pass(FileNodes nodes) {
     long askedMs = folder.nowMs();
-    Optional<Set<Digest>> open = needed.get();
+    Optional<FileReferences> open = references.get();
     Times times = beginExpiry(open, askedMs);
     long failed = 0;
     for (int group = 0; group < FileFolder.GROUPS; group++) {
@@ -177,18 +178,21 @@ public final class FileKeeper {
     return failed;
   }
 
-  /** Records for the backups which retentions are over. */
-  private Times beginExpiry(Optional<Set<Digest>> open, long askedMs) {
-    // A damaged file stays listed while work may need it.
-    folder.deletions().damaged().stream()
-        .filter(digest -> open.isEmpty() || open.get().contains(digest))
-        .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
-    open.map(peers::withoutCopy)
-        .orElseGet(folder.deletions()::needed)
-        .forEach(digest -> folder.deletions().noteNeed(digest, folder.nowMs()));
+  private Times beginExpiry(Optional<FileReferences> open, long askedMs) {
     long oldestMs = settled.ago(limits.retention()).toEpochMilli();
-    folder.noteExpiry(oldestMs);
+    open.ifPresent(known -> noteExpiry(known, oldestMs));
     return new Times(askedMs, oldestMs, limits.retention(), settled.hasUnrecordedStepBack());
+  }
+
+  /** Records for the backups which retentions are over. Those of needed files start again first. */
+  private void noteExpiry(FileReferences open, long oldestMs) {
+    folder.deletions().damaged().stream()
+        .filter(digest -> open.to(digest).isPresent())
+        .forEach(digest -> folder.deletions().noteDamage(digest, folder.nowMs()));
+    peers
+        .withoutCopy(open.files(FileDecisions::needsCopy))
+        .forEach(digest -> folder.deletions().noteNeed(digest, folder.nowMs()));
+    folder.noteExpiry(oldestMs);
   }
 
   private FilePeers.Survey survey(List<FileCopy> own) {
@@ -197,12 +201,13 @@ public final class FileKeeper {
   }
 
   private Facts facts(
-      FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open, FileNodes nodes) {
+      FileCopy own, FilePeers.Survey survey, Optional<FileReferences> open, FileNodes nodes) {
     Digest digest = own.file().digest();
     Set<NodeId> holders = survey.holders(own.file());
     return new Facts(
         own,
-        open.map(all -> all.contains(digest) ? Need.NEEDED : Need.UNNEEDED).orElse(Need.UNKNOWN),
+        open.map(all -> all.to(digest).isPresent() ? Need.NEEDED : Need.UNNEEDED)
+            .orElse(Need.UNKNOWN),
         survey.latest(digest).orElse(own).keptAtMs(),
         folder.deletions().erasedUntilMs(digest),
         !nodes.suffice(holders) || !nodes.takers(digest, holders).isEmpty());
@@ -242,7 +247,7 @@ public final class FileKeeper {
       }
       uploads.dropIdle(IDLE_UPLOAD);
       long askedMs = folder.nowMs();
-      Optional<Set<Digest>> open = needed.get();
+      Optional<FileReferences> open = references.get();
       FileNodes nodes = peers.nodes().get();
       Times times = beginExpiry(open, askedMs);
       for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {

@@ -113,16 +113,16 @@ final class FileDeletionsTest extends FileFleetFixture {
     long keptAtMs = node.folder.nowMs();
     Files.delete(node.folder.open(digest).orElseThrow());
 
-    fleet.needed = Optional.of(Set.of(digest));
-    fleet.after(FileFleet.RETENTION.multipliedBy(2));
-    assertThat(deletions.explains(digest, keptAtMs)).as("while work needs it").isFalse();
     fleet.needed = Optional.empty();
     fleet.after(FileFleet.RETENTION.multipliedBy(2));
     assertThat(deletions.explains(digest, keptAtMs)).as("while work may need it").isFalse();
+    fleet.needed = Optional.of(Set.of(digest));
+    fleet.after(FileFleet.RETENTION.multipliedBy(2));
+    assertThat(deletions.explains(digest, keptAtMs)).as("while work needs it").isFalse();
     fleet.needed = Optional.of(Set.of());
     fleet.after(FileFleet.RETENTION.multipliedBy(2));
     assertThat(deletions.explains(digest, keptAtMs)).isTrue();
-    assertThat(deletions.needed()).isEmpty();
+    assertThat(node.directory.resolve("deleted").toFile().list()).containsExactly("expired");
   }
 
   @Test

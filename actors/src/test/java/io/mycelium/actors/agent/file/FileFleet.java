@@ -10,6 +10,8 @@ import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileReference;
+import io.mycelium.distribution.file.FileReferences;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.peer.BundleAccess;
@@ -134,7 +136,7 @@ final class FileFleet implements AutoCloseable {
               limits,
               () -> {
                 nowMs.addAndGet(neededTakesMs);
-                return needed;
+                return needed.map(FileFleet::asInputs);
               },
               new SettledClock() {
                 @Override
@@ -248,5 +250,10 @@ final class FileFleet implements AutoCloseable {
   @Override
   public void close() {
     running.values().forEach(Node::stop);
+  }
+
+  private static FileReferences asInputs(Set<Digest> files) {
+    return FileReferences.of(
+        0, files.stream().map(file -> new FileReference(file, "task", FileReference.Reason.INPUT)));
   }
 }
