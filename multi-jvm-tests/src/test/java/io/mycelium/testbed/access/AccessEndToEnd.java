@@ -297,6 +297,7 @@ final class AccessEndToEnd {
     Path group = fleet.node("node-1").directory().resolve("files").resolve(digest.substring(0, 2));
     Files.copy(copy, Files.createDirectories(group).resolve(digest));
 
+    Waiting.awaitTrue("the loss", Waiting.LIMIT, () -> done("get nodes").contains("lost"));
     assertThat(done("task erase gone"))
         .contains("with 3 of its files", "stays, because task kept", "node-2 did not answer");
     away.release().awaitReady();

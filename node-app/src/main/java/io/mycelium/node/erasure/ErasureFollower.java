@@ -5,6 +5,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.persistence.JournalReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the log of erasures on a member, and passes entries on to the workers that they name. A
@@ -35,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * caller; blocks.
  */
 public final class ErasureFollower implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureFollower.class);
+
   /** A new worker is in this node's copy of the roster long before. */
   static final Duration UNKNOWN_LIMIT = Duration.ofDays(1);
 
@@ -46,6 +52,7 @@ public final class ErasureFollower implements Runnable {
   private final BiConsumer<Erasure, List<Digest>> further;
   private final InstantSource clock;
   private final Map<NodeId, Queue<Entry>> ofWorkers = new HashMap<>();
+  private final List<Handover> handovers = new ArrayList<>();
   private @Nullable Position read;
   private Position noted = Position.START;
 
@@ -76,6 +83,9 @@ public final class ErasureFollower implements Runnable {
 
   private record Entry(Erasure erasure, Position before, Instant time) {}
 
+  /** The files that a node has named in answer to an entry, and that are not erased yet. */
+  private record Handover(Entry entry, List<Digest> files) {}
+
   /**
    * A follower that has read nothing yet.
    *
@@ -101,13 +111,16 @@ public final class ErasureFollower implements Runnable {
         noted = readNote();
         read = noted;
       }
+      handovers.removeIf(this::tryToErase);
       for (List<Envelope> page = after(read); !page.isEmpty(); page = after(read)) {
         read = apply(page, read);
       }
       passOn();
       Position done =
-          ofWorkers.values().stream()
-              .map(waiting -> waiting.element().before())
+          Stream.concat(
+                  ofWorkers.values().stream().map(Queue::element),
+                  handovers.stream().map(Handover::entry))
+              .map(Entry::before)
               .min(Comparator.comparingLong(Position::sequenceNr))
               .orElse(read);
       if (!done.equals(noted)) {
@@ -148,10 +161,9 @@ public final class ErasureFollower implements Runnable {
     }
     // A later entry often has the files that the node names for an earlier one.
     entries.stream()
-        .map(Entry::erasure)
-        .filter(erasure -> !nodes.local().apply(erasure).isEmpty())
+        .filter(entry -> !nodes.local().apply(entry.erasure()).isEmpty())
         .toList()
-        .forEach(erasure -> further.accept(erasure, nodes.local().apply(erasure)));
+        .forEach(entry -> erase(new Handover(entry, nodes.local().apply(entry.erasure()))));
     for (Entry entry : entries) {
       entry.erasure().nodes().stream()
           .filter(node -> !nodes.members().get().contains(node))
@@ -168,16 +180,33 @@ public final class ErasureFollower implements Runnable {
     ofWorkers.forEach(
         (worker, waiting) -> {
           waiting.removeIf(entry -> !known.contains(worker) && entry.time().isBefore(old));
-          while (!waiting.isEmpty() && applyOn(worker, waiting.element().erasure())) {
+          while (!waiting.isEmpty() && applyOn(worker, waiting.element())) {
             waiting.remove();
           }
         });
     ofWorkers.values().removeIf(Queue::isEmpty);
   }
 
-  private boolean applyOn(NodeId worker, Erasure erasure) {
-    Optional<List<Digest>> answer = nodes.worker().apply(worker, erasure);
-    answer.ifPresent(files -> further.accept(erasure, files));
+  /** An erasure may be refused for as long as an attempt runs, and must not hold up later ones. */
+  private void erase(Handover handover) {
+    if (!tryToErase(handover)) {
+      handovers.add(handover);
+    }
+  }
+
+  private boolean tryToErase(Handover handover) {
+    try {
+      further.accept(handover.entry().erasure(), handover.files());
+      return true;
+    } catch (FileStoreException e) {
+      LOG.warn("files of an erased task stay for now: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private boolean applyOn(NodeId worker, Entry entry) {
+    Optional<List<Digest>> answer = nodes.worker().apply(worker, entry.erasure());
+    answer.ifPresent(files -> erase(new Handover(entry, files)));
     return answer.isPresent();
   }
 }

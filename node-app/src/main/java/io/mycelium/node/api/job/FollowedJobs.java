@@ -12,6 +12,7 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.FileLists;
 import io.mycelium.api.FileNames;
+import io.mycelium.audit.erasure.Erasure;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileStoreException;
@@ -20,7 +21,9 @@ import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.task.BatchedItems;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.node.wiring.NodeContext;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.StoredRow;
 import io.mycelium.runtime.exec.KilledMarker;
 import java.time.Duration;
 import java.util.List;
@@ -52,14 +55,19 @@ public final class FollowedJobs implements AwaitedJobs {
   private final JobQueries jobs;
   private final StoredTasks stored;
   private final FleetFiles files;
+  private final JournalReader journal;
   private final Map<String, CompletableFuture<Optional<End>>> asked = new ConcurrentHashMap<>();
-  private final Map<JobName, List<TaskFile>> remembered = new ConcurrentHashMap<>();
+  private final Map<JobName, Collected> remembered = new ConcurrentHashMap<>();
+
+  /** The outputs of a job, and the length of the log of erasures before they were collected. */
+  private record Collected(List<TaskFile> outputs, long erasures) {}
 
   /** The port of one member. */
   public FollowedJobs(NodeContext context, FleetFiles files) {
     this.jobs = new JobQueries(new EntityClient(context.entities(), context.journal()), context);
     this.stored = new StoredTasks(context.journal());
     this.files = files;
+    this.journal = context.journal();
   }
 
   @Override
@@ -121,12 +129,14 @@ public final class FollowedJobs implements AwaitedJobs {
 
   /** An erasure may have deleted the lists and results that were stored for an earlier answer. */
   private List<TaskFile> recentOutputs(JobName name, JobState job) {
-    List<TaskFile> known = remembered.get(name);
-    if (known != null && files.lacking(TaskFile.contents(known)).isEmpty()) {
-      return known;
+    long erasures = journal.last(Erasure.ENTITY).map(StoredRow::sequenceNr).orElse(0L);
+    Collected known = remembered.get(name);
+    if (known != null && known.erasures() == erasures) {
+      files.claims().addInputs(TaskFile.contents(known.outputs()));
+      return known.outputs();
     }
     List<TaskFile> collected = outputs(name, job);
-    remembered.put(name, collected);
+    remembered.put(name, new Collected(collected, erasures));
     CompletableFuture.delayedExecutor(REMEMBERED.toSeconds(), TimeUnit.SECONDS)
         .execute(() -> remembered.remove(name));
     return collected;
