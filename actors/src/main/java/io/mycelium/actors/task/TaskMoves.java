@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.placement.FleetView;
 import io.mycelium.actors.placement.Placement;
 import io.mycelium.api.NodeId;
@@ -15,7 +16,7 @@ final class TaskMoves {
   /**
    * Ends the attempt on a node, which does not count as a loss. Nothing happens unless another node
    * could run the task, and so the request may be repeated until the drain is known here. The wait
-   * for a paused attempt ends in any case.
+   * for a paused attempt ends in any case, unless a user has bound the task to the node.
    */
   static List<TaskEvent> move(TaskState state, NodeId from, FleetView view) {
     if (!(state instanceof TaskState.Attempting current)
@@ -24,8 +25,8 @@ final class TaskMoves {
       return List.of();
     }
     TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true, true);
-    if (state instanceof TaskState.Paused) {
-      return List.of(moved);
+    if (state instanceof TaskState.Paused paused) {
+      return isBound(paused.order()) ? List.of() : List.of(moved);
     }
     // An unreachable node can't be told to stop, so its attempt must wait for the node's removal.
     if (view.nodes().stream().anyMatch(node -> node.node().equals(from) && !node.reachable())) {
@@ -40,5 +41,11 @@ final class TaskMoves {
       return List.of();
     }
     return Stream.concat(Stream.of(moved), TaskDecisions.place(waiting, others).stream()).toList();
+  }
+
+  /** Whether a task can run on one node only, and no service or resident would replace it. */
+  static boolean isBound(TaskState.Order order) {
+    return order.body().work().requirements().node() != null
+        && !(order.origin() instanceof TaskOrigin.Endless);
   }
 }
