@@ -258,7 +258,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   private TaskDecisions.Submission retry(TaskState.Known task, Cause cause) {
     TaskDecisions.Submission retry = content.retry(task, cause, queue.view());
-    boolean mustWait = continuing.mayRun(ports.clock().instant(), queue.view());
+    boolean mustWait =
+        !cause.command().equals(TaskCommand.Retry.FORCED)
+            && continuing.mayRun(ports.clock().instant(), queue.view());
     return mustWait ? CutOffDecisions.held(retry) : retry;
   }
 

@@ -55,7 +55,10 @@ public sealed interface TaskCommand extends WireMessage {
   }
 
   /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
-  record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
+  record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {
+    /** The command in the cause of a retry that does not wait for the time of on-cut-off. */
+    public static final String FORCED = "forced-retry";
+  }
 
   /** Moves the task off a drained node if another can run it; repeatable, returns a description. */
   record Move(NodeId from, Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}

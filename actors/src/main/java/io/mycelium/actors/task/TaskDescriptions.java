@@ -103,15 +103,20 @@ final class TaskDescriptions {
       return "paused: its node is back; " + memory.detail();
     }
     if (continues.isPositive()) {
-      return "%s, and the attempt may continue for %s before it is paused (on-cut-off); %s, or longer"
-          .formatted(pause.reason(), continues, until);
+      return "%s, and the attempt may continue for %s before it is paused (on-cut-off); %s, or longer; %s"
+          .formatted(pause.reason(), continues, until, howToForce(paused.order()));
     }
-    if (!now.isBefore(pause.until())) {
+    if (!now.isBefore(pause.until()) || TaskMoves.isBound(paused.order())) {
       return "paused: %s; the fleet waits for the node while no other can take the task"
           .formatted(pause.reason());
     }
     return "paused: %s; %s; 'mycelium node drain %s --move' ends the wait"
         .formatted(pause.reason(), until, paused.node().shortForm());
+  }
+
+  private static String howToForce(TaskState.Order order) {
+    return "if the attempt is gone, run 'mycelium task cancel %1$s' and 'mycelium task retry %1$s --force'"
+        .formatted(order.task());
   }
 
   private static Description waiting(TaskState.Waiting waiting, QueueClient queue, Instant now) {
@@ -138,8 +143,12 @@ final class TaskDescriptions {
     TaskState.Order order = waiting.order();
     if (waiting.losses().held()) {
       detail =
-          "attempt %d may continue for %s after its node was lost (on-cut-off); after that: %s"
-              .formatted(waiting.attempt(), CutOffDecisions.continuation(order.body()), detail);
+          "attempt %d may continue for %s after its node was lost (on-cut-off); after that: %s; %s"
+              .formatted(
+                  waiting.attempt(),
+                  CutOffDecisions.continuation(order.body()),
+                  detail,
+                  howToForce(order));
     }
     return new Description(
         order.task(),

@@ -461,6 +461,26 @@ final class AdoptionTest {
     assertThat(attemptAfterCancelAndRetry(1)).isEqualTo(2);
   }
 
+  @Test
+  void forcedRetry_endsTheHoldOfOnCutOff() {
+    run(continuing(), 5);
+    endNode(1, false);
+    assertThat(described().detail()).contains("task retry t-1 --force");
+    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(CAUSE, to));
+    Cause forced = Cause.of("ada", TaskCommand.Retry.FORCED);
+    task.<TaskReply>runCommand(to -> new TaskCommand.Retry(forced, to));
+    assertThat(described().attempt()).isEqualTo(2);
+  }
+
+  @Test
+  void drain_keepsAPausedAttempt_whoseTaskIsBoundToItsNode() {
+    run(Tasks.search(Tasks.demanding(new Work.Requirements(0, null, OWN))), 60);
+    endNode(1, false);
+    task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
+    assertThat(described().awaitsAdoption()).isTrue();
+    assertThat(described().detail()).doesNotContain("--move");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"soon", "-1s", "25h"})
   void setting_outOfRange_isRefused(String value) {

@@ -12,6 +12,7 @@ import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Runs a failed or cancelled task again. */
@@ -20,6 +21,11 @@ final class TaskRetryCommand extends FleetCommand {
 
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
 
+  @Option(
+      names = "--force",
+      description = "Starts it although an attempt may still run under on-cut-off.")
+  private boolean force;
+
   @Parameters(paramLabel = "TASK")
   private String task = "";
 
@@ -27,7 +33,10 @@ final class TaskRetryCommand extends FleetCommand {
   public Integer call() {
     ApiClient client = fleet.client();
     JsonNode answer =
-        client.json(TasksApi.RETRY_TASK.at(Names.whole(client, ResourceKind.TASKS, task)));
+        client.json(
+            TasksApi.RETRY_TASK
+                .at(Names.whole(client, ResourceKind.TASKS, task))
+                .query("force", force ? true : null));
     TaskId whole = new TaskId(Answers.name(answer));
     if (waiting.isWanted()) {
       answer = waiting.await(client, whole, Unfinished.task(whole, fleet), err());

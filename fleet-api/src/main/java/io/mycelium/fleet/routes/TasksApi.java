@@ -86,10 +86,15 @@ public final class TasksApi {
 
   public static final Operation<Void, Resource> RETRY_TASK =
       API.order(
-          "/v1/tasks/{task}/retry",
-          "retryTask",
-          TaskStatusFacts.class,
-          "Runs a failed or cancelled task again");
+              "/v1/tasks/{task}/retry",
+              "retryTask",
+              TaskStatusFacts.class,
+              "Runs a failed or cancelled task again")
+          .with(
+              query(
+                  "force",
+                  boolean.class,
+                  "Whether to start although an attempt may still run under on-cut-off"));
 
   public static final Operation<Void, Resource> ERASE_TASK =
       API.order(

@@ -29,8 +29,8 @@ public interface FleetCommands {
   /** Tells a task to stop. */
   Outcome cancel(TaskId task, Principal who);
 
-  /** Runs a failed or cancelled task again. */
-  Outcome retry(TaskId task, Principal who);
+  /** Runs a failed or cancelled task again; {@code force} skips the wait of on-cut-off. */
+  Outcome retry(TaskId task, boolean force, Principal who);
 
   /** Submits the work of an ended task under a new id, for the release that it ran. */
   Outcome rerun(TaskId task, TaskId newId, Principal who);

@@ -248,7 +248,7 @@ public final class FakeFleet
   }
 
   @Override
-  public Outcome retry(TaskId task, Principal who) {
+  public Outcome retry(TaskId task, boolean force, Principal who) {
     return cancelled.remove(task)
         ? Outcome.done(task.value(), Map.of("state", "submitted"))
         : new Outcome.Refused(Outcome.Reason.CONFLICT, "task %s has not failed".formatted(task));

@@ -61,7 +61,8 @@ public final class Routes {
             request -> commands.cancel(request.task(), request.who()).orThrow()),
         Route.of(
             TasksApi.RETRY_TASK,
-            request -> commands.retry(request.task(), request.who()).orThrow()),
+            request ->
+                commands.retry(request.task(), request.flag("force"), request.who()).orThrow()),
         Route.of(
             TasksApi.RERUN_TASK,
             request -> {

@@ -310,7 +310,7 @@ final class ActorFleetCommands implements FleetCommands {
   }
 
   @Override
-  public Outcome retry(TaskId task, Principal who) {
+  public Outcome retry(TaskId task, boolean force, Principal who) {
     TaskOrigin origin = asking.originOf(task);
     Optional<String> owner = new ReservedIds(asking).endlessOwner(origin);
     if (owner.isPresent()) {
@@ -324,7 +324,7 @@ final class ActorFleetCommands implements FleetCommands {
           Outcome.Reason.CONFLICT,
           "task %s is a batch; retry its items with 'mycelium job retry'".formatted(task));
     }
-    Cause cause = cause(who, "retry");
+    Cause cause = cause(who, force ? TaskCommand.Retry.FORCED : "retry");
     return admission
         .refusalOfRetry(task, who)
         .or(() -> prepareRetry(task, who))
