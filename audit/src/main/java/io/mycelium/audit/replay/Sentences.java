@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskCipher;
+import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskState;
@@ -129,7 +130,12 @@ final class Sentences {
                       .orElse("Task " + e.predecessor()),
                   task,
                   with("output", e.inputs()));
-      case TaskEvent.Retried e -> "%s retried %s.".formatted(who(e.cause()), task);
+      case TaskEvent.Retried e ->
+          "%s retried %s%s."
+              .formatted(
+                  who(e.cause()),
+                  task,
+                  e.cause().command().equals(TaskCommand.Retry.FORCED) ? " with --force" : "");
       case TaskEvent.IsolationRaised e ->
           "Later attempts get a process of their own: %s.".formatted(e.evidence());
       case TaskEvent.Held e ->

@@ -143,8 +143,9 @@ final class TaskOptionsEndToEnd {
 
     assertThat(ended(leaf).reason())
         .contains("[predecessor-failed] predecessor root failed", "no disk");
-    List.of("root", "child", "leaf").forEach(id -> done("task retry " + id));
+    List.of("root --force", "child", "leaf").forEach(id -> done("task retry " + id));
     assertThat(result(leaf)).isEqualTo("ran");
+    assertThat(done("audit why task root")).contains("retried task root with --force");
   }
 
   @Test
