@@ -44,6 +44,9 @@ public final class ErasureFollower implements Runnable {
   /** A new worker is in this node's copy of the roster long before. */
   static final Duration UNKNOWN_LIMIT = Duration.ofDays(1);
 
+  /** Each repetition of a refused erasure reads the references, and may add to the log. */
+  static final Duration RETRY_AFTER = Duration.ofMinutes(1);
+
   private static final int PAGE = 500;
 
   private final JournalReader journal;
@@ -53,6 +56,7 @@ public final class ErasureFollower implements Runnable {
   private final InstantSource clock;
   private final Map<NodeId, Queue<Entry>> ofWorkers = new HashMap<>();
   private final List<Handover> handovers = new ArrayList<>();
+  private Instant triedAt = Instant.EPOCH;
   private @Nullable Position read;
   private Position noted = Position.START;
 
@@ -84,7 +88,12 @@ public final class ErasureFollower implements Runnable {
   private record Entry(Erasure erasure, Position before, Instant time) {}
 
   /** The files that a node has named in answer to an entry, and that are not erased yet. */
-  private record Handover(Entry entry, List<Digest> files) {}
+  private record Handover(Entry entry, List<Digest> files) {
+    boolean covers(Handover other) {
+      return entry.erasure().tasks().equals(other.entry.erasure().tasks())
+          && files.containsAll(other.files);
+    }
+  }
 
   /**
    * A follower that has read nothing yet.
@@ -111,7 +120,10 @@ public final class ErasureFollower implements Runnable {
         noted = readNote();
         read = noted;
       }
-      handovers.removeIf(this::tryToErase);
+      if (Duration.between(triedAt, clock.instant()).abs().compareTo(RETRY_AFTER) >= 0) {
+        triedAt = clock.instant();
+        handovers.removeIf(this::tryToErase);
+      }
       for (List<Envelope> page = after(read); !page.isEmpty(); page = after(read)) {
         read = apply(page, read);
       }
@@ -189,7 +201,8 @@ public final class ErasureFollower implements Runnable {
 
   /** An erasure may be refused for as long as an attempt runs, and must not hold up later ones. */
   private void erase(Handover handover) {
-    if (!tryToErase(handover)) {
+    if (handovers.stream().noneMatch(pending -> pending.covers(handover))
+        && !tryToErase(handover)) {
       handovers.add(handover);
     }
   }

@@ -13,7 +13,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.file.FileStoreException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +25,7 @@ final class ErasureFollowerTest {
   private static final NodeId WORKER = new NodeId("1".repeat(64));
 
   private final List<String> erased = new ArrayList<>();
+  private Instant now = Instant.EPOCH;
   private String refused = "first";
 
   @Test
@@ -32,7 +33,7 @@ final class ErasureFollowerTest {
       @TempDir Path journal, @TempDir Path node) {
     try (H2Log h2 = new H2Log(journal)) {
       SignedLog log = new SignedLog(h2.store(), node);
-      List.of("first", "second").forEach(task -> append(log, task));
+      List.of("first", "second", "first").forEach(task -> append(log, task));
 
       follower(h2, node).run();
       assertThat(erased).containsExactly("second");
@@ -41,6 +42,9 @@ final class ErasureFollowerTest {
       restarted.run();
       erased.clear();
       refused = "";
+      restarted.run();
+      assertThat(erased).isEmpty();
+      now = now.plus(ErasureFollower.RETRY_AFTER);
       restarted.run();
       follower(h2, node).run();
       assertThat(erased).containsExactly("first");
@@ -71,6 +75,6 @@ final class ErasureFollowerTest {
           }
           erased.add(entry.task().value());
         },
-        InstantSource.system());
+        () -> now);
   }
 }
