@@ -106,7 +106,11 @@ final class TaskDescriptions {
       return "%s, and the attempt may continue for %s before it is paused (on-cut-off); %s, or longer; %s"
           .formatted(pause.reason(), continues, until, howToForce(paused.order()));
     }
-    if (!now.isBefore(pause.until()) || TaskMoves.isBound(paused.order())) {
+    if (TaskMoves.isBound(paused.order())) {
+      return "paused: %s; %s, and an hour longer, since no other node can take the task"
+          .formatted(pause.reason(), until);
+    }
+    if (!now.isBefore(pause.until())) {
       return "paused: %s; the fleet waits for the node while no other can take the task"
           .formatted(pause.reason());
     }

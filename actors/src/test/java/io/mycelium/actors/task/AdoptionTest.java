@@ -478,7 +478,7 @@ final class AdoptionTest {
     endNode(1, false);
     task.<TaskReply>runCommand(to -> new TaskCommand.Move(OWN, CAUSE, to));
     assertThat(described().awaitsAdoption()).isTrue();
-    assertThat(described().detail()).doesNotContain("--move");
+    assertThat(described().detail()).contains("an hour longer").doesNotContain("--move");
   }
 
   @ParameterizedTest

@@ -117,7 +117,7 @@ public final class TaskProblems {
                       task,
                       activity,
                       "is paused",
-                      "bring its node back, end the wait with 'mycelium node drain NODE --move'"),
+                      "bring its node back, move a task without --on with 'mycelium node drain NODE --move'"),
                   List.of()));
       case NO_ROOM ->
           Optional.of(
