@@ -75,6 +75,8 @@ final class ConfigEndToEnd {
 
     done("task cancel first");
     FleetNode down = fleet.node("node-2").hold().kill();
+    // A write that is sent to the dead node's shard gets no answer.
+    awaitOutput("get nodes", "lost");
     done("config set greeter:greeting Hei --on node=node-2");
     down.release().awaitReady();
     assertThat(done("run greeter main --on node-2")).contains("Hei");
