@@ -1,9 +1,11 @@
 package io.mycelium.benchmarks.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.mycelium.benchmarks.fixture.HttpLoad;
 import io.mycelium.benchmarks.measure.Row;
 import io.mycelium.benchmarks.measure.Samples;
-import io.mycelium.machine.warden.WardenState;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.testbed.Fault;
 import io.mycelium.testbed.HostFleet;
 import io.mycelium.testbed.HostNode;
@@ -65,13 +67,14 @@ final class AdoptionRun {
       fleet.tasks().submit(TaskOrder.running("counter", "count").on(node));
       awaitCounts(node, 20);
     }
+    // A warden that replaces a killed one runs in the foreground, where it refuses a restart.
+    inject("member restarted", rounds, member, this::restartMember);
     for (HostNode node : List.of(worker, member)) {
       String role = node.equals(worker) ? "worker" : "member";
       inject(role + "'s JVM killed", rounds, node, node::kill);
       killWarden(role + "'s warden killed", node);
       inject(role + "'s warden and JVM killed", rounds, node, () -> killBoth(node).undo());
     }
-    inject("member restarted", rounds, member, this::restartMember);
     inject("worker cut off", rounds, worker, () -> hold(worker.host()::isolate, CUT_OFF));
     inject("member down", 1, worker, () -> hold(() -> killBoth(member), outage));
     return rows;
@@ -82,7 +85,12 @@ final class AdoptionRun {
     int repeatedBefore = repeated();
     for (int round = 1; round <= rounds; round++) {
       progress.printf("round %d of %d: %s%n", round, rounds, name).flush();
+      JsonNode killed = state(node).path("process");
       node.killWarden().undo();
+      Waiting.awaitTrue(
+          "the next warden of " + node.host(),
+          Waiting.LIMIT,
+          () -> !state(node).path("process").equals(killed) && readyJvm(node) != 0);
       awaitCounts(member, 20);
       awaitCounts(worker, 20);
     }
@@ -138,11 +146,17 @@ final class AdoptionRun {
 
   /** The process of the node; 0 unless it is ready. */
   private static long readyJvm(HostNode node) {
-    return WardenState.read(node.host().file(DATA))
-        .flatMap(state -> state.nodes().stream().findFirst())
-        .filter(WardenState.NodeState::isReady)
-        .map(WardenState.NodeState::pid)
-        .orElse(0L);
+    JsonNode entry = state(node).path("nodes").path(0);
+    return entry.path("phase").asText().equals("ready") ? entry.at("/process/pid").asLong() : 0;
+  }
+
+  /** The warden's state file, which names its directory by a path that exists only on its host. */
+  private static JsonNode state(HostNode node) {
+    try {
+      return Json.literal(Files.readString(node.host().file(DATA + "/warden.json")));
+    } catch (IOException _) {
+      return MissingNode.getInstance();
+    }
   }
 
   private int repeated() {
