@@ -54,7 +54,7 @@ final class SimulatedCluster {
           List.copyOf(members).forEach(this::watch);
           workers.forEach(this::watchWorker);
           all().forEach(this::startIfDown);
-          if (!workers.isEmpty()) {
+          if (all.size() > machines.size()) {
             members.forEach(member -> member.gateway.updateListing());
           }
           members.stream()

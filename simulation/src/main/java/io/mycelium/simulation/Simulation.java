@@ -14,6 +14,9 @@ final class Simulation {
   /** Above the longest backoff, and below the limits that would end a stuck attempt. */
   private static final long SETTLE_MS = Duration.ofMinutes(7).toMillis();
 
+  /** Under a wrong clock any program may look old, and the fleet then waits ten minutes for it. */
+  private static final long WRONG_CLOCK_SETTLE_MS = Duration.ofMinutes(11).toMillis();
+
   static {
     CrashWatch.install();
   }
@@ -96,7 +99,10 @@ final class Simulation {
     }
     world.story.note(phase);
     start.run();
-    long deadlineMs = world.time.millis() + SETTLE_MS;
+    boolean clockWasWrong =
+        Stream.of(Action.CLOCK_AHEAD, Action.CLOCK_BEHIND)
+            .anyMatch(world.faults.counts()::containsKey);
+    long deadlineMs = world.time.millis() + (clockWasWrong ? WRONG_CLOCK_SETTLE_MS : SETTLE_MS);
     while (isSound() && world.time.millis() < deadlineMs && lack.apply(world).isPresent()) {
       pass(5);
     }
