@@ -325,7 +325,9 @@ final class InstanceEffects {
     for (Waiting.Entry entry : waiting.takeAbandoned(state)) {
       String reason =
           state.slot(entry.generation()).map(Slot::detail).orElse("the load was abandoned");
-      entry.replyTo().tell(new LeaseReply.Refused(entry.request().asked(), reason, retryable));
+      // A paused program can't move to a node with more memory, so its task asks again.
+      boolean again = retryable || entry.request().adopted() != null;
+      entry.replyTo().tell(new LeaseReply.Refused(entry.request().asked(), reason, again));
     }
   }
 
