@@ -21,6 +21,7 @@
     <module>fleet-api</module>
     <module>audit</module>
     <module>machine</module>
+    <module>sheets</module>
     <module>cli</module>
     <module>component-kit</module>
     <module>components/support</module>
@@ -70,6 +71,7 @@
     <config.version>1.4.9</config.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <fastcsv.version>4.1.0</fastcsv.version>
     <felix.version>7.0.5</felix.version>
     <google-java-format.version>1.33.0</google-java-format.version>
     <h2.version>2.4.240</h2.version>
@@ -178,6 +180,7 @@
       <dependency><groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>sheets</artifactId><version>0.1.0</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>simulation</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId><version>0.1.0</version></dependency>
 
@@ -238,6 +241,7 @@
       <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${oauth2-oidc-sdk.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>

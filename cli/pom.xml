@@ -33,6 +33,7 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>machine</artifactId></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>sheets</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency>

@@ -21,6 +21,7 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>sheets</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
   </dependencies>

@@ -45,6 +45,7 @@ class ArchitectureTest {
           "fleet-api",
           "audit",
           "machine",
+          "sheets",
           "cli",
           "node-app");
 
