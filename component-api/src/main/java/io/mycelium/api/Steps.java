@@ -35,6 +35,10 @@ public interface Steps {
    *     {@link #start} adds the result of a task that wrote files to its outputs, as {@code
    *     ./stdout}. Nodes before version 0.4.0 refuse that option
    * @param reuse whether earlier work is taken; if empty, only if the key covers all its inputs
+   * @param itemArguments whether its items bring further arguments, so that {@link #resolve} misses
+   *     none. Since API 0.1.3
+   * @param rerun whether its tasks run even if they could be reused. Their results then replace the
+   *     earlier ones; those of a limited token only for that token. Since API 0.1.3
    */
   record Step(
       String name,
@@ -43,7 +47,27 @@ public interface Steps {
       String operation,
       List<String> arguments,
       Map<String, String> options,
-      Optional<Boolean> reuse) {}
+      Optional<Boolean> reuse,
+      boolean itemArguments,
+      boolean rerun) {
+    /** A step whose items have no arguments, and which repeats no reusable work. */
+    public Step(
+        String name,
+        String component,
+        String versions,
+        String operation,
+        List<String> arguments,
+        Map<String, String> options,
+        Optional<Boolean> reuse) {
+      this(name, component, versions, operation, arguments, options, reuse, false, false);
+    }
+
+    /** The same step for other versions. Since API 0.1.3. */
+    public Step withVersions(String range) {
+      return new Step(
+          name, component, range, operation, arguments, options, reuse, itemArguments, rerun);
+    }
+  }
 
   /**
    * The release of a step.
@@ -56,8 +80,19 @@ public interface Steps {
   record Resolved(
       String version, String content, String settings, String whyNotReused, int parallel) {}
 
-  /** One task of a step, with its input files or {@linkplain FileLists lists} of them. */
-  record Item(String name, List<Entry> files) {}
+  /**
+   * One task of a step.
+   *
+   * @param files its input files, or {@linkplain FileLists lists} of them
+   * @param arguments beside those of the step; each is a string, unless the operation declares its
+   *     type. Since API 0.1.3
+   */
+  record Item(String name, List<Entry> files, Map<String, String> arguments) {
+    /** An item without arguments of its own. */
+    public Item(String name, List<Entry> files) {
+      this(name, files, Map.of());
+    }
+  }
 
   /** How far the task of an item is. */
   enum State {
@@ -112,6 +147,15 @@ public interface Steps {
 
   /** The content of a list. */
   byte[] read(TaskId run, Entry list);
+
+  /**
+   * Some bytes of a stored file from an offset on; none only at its end. Since API 0.1.3.
+   *
+   * @throws UnsupportedOperationException from an implementation for an earlier API
+   */
+  default byte[] content(TaskId run, Entry file, long offset) {
+    throw new UnsupportedOperationException("reading a file needs the component API 0.1.3");
+  }
 
   /** Stores a list on two nodes. */
   Entry write(TaskId run, byte[] list);

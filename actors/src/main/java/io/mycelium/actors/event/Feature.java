@@ -50,6 +50,7 @@ public enum Feature {
   WORKER_DEPARTURES("0.3.0", "removing a worker without the root", Scope.MEMBERS),
 
   ADOPTION("0.4.0", "the adoption of a paused program"),
+  COMPONENT_API_0_1_3("0.4.0", "a release for the component API 0.1.3"),
   HEARTBEATS("0.4.0", "a heartbeat"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ;

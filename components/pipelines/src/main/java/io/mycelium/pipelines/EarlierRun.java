@@ -75,12 +75,12 @@ final class EarlierRun {
   }
 
   /** Stores the steps of this run, and keeps the earlier form of those that have not succeeded. */
-  void replace(Collection<StepRun> runs) {
+  void replace(Pipeline pipeline, Collection<StepRun> runs) {
     Map<String, @Nullable Object> next = new HashMap<>();
-    runs.forEach(
-        run ->
-            next.put(
-                run.step.name(), run.hasSucceeded() ? fields(run) : steps.get(run.step.name())));
+    pipeline.steps().forEach(step -> next.put(step.name(), steps.get(step.name())));
+    runs.stream()
+        .filter(StepRun::hasSucceeded)
+        .forEach(run -> next.put(run.step.name(), fields(run)));
     try {
       if (!next.equals(steps)) {
         var _ = context.keyValue().put(key, Json.bytes(Map.of(name, next)), version);

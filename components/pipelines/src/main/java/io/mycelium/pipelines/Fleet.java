@@ -6,6 +6,7 @@ import io.mycelium.api.Steps;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -46,6 +47,16 @@ record Fleet(Steps steps, TaskContext task) {
   /** The files, with the content of each list in its place. */
   List<Entry> expand(List<Entry> packed) {
     return FileLists.expand(packed, list -> ask((port, run) -> port.read(run, list)));
+  }
+
+  /** The content of a file that fits into memory. */
+  byte[] content(Entry file) {
+    ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.sizeBytes()));
+    while (content.hasRemaining()) {
+      byte[] part = ask((port, run) -> port.content(run, file, content.position()));
+      content.put(part);
+    }
+    return content.array();
   }
 
   /** The files if they are at most {@code room}, and else lists of them. */

@@ -3,8 +3,9 @@ package io.mycelium.pipelines;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Words for a name that is not known. */
+/** Lists and compares names. */
 final class Names {
   private static final int MAX_LISTED = 12;
 
@@ -25,6 +26,14 @@ final class Names {
   static String some(Collection<String> names, int most) {
     return names.stream().limit(most).collect(Collectors.joining(", "))
         + (names.size() > most ? " and %d more".formatted(names.size() - most) : "");
+  }
+
+  /** A name, and then its folders, the longest first. */
+  static Stream<String> withFolders(String name) {
+    return Stream.iterate(
+        name,
+        part -> !part.isEmpty(),
+        part -> part.substring(0, Math.max(0, part.lastIndexOf('/'))));
   }
 
   /** The share of both names that their longest common subsequence covers. */

@@ -66,20 +66,29 @@ final class Omissions {
     return omissions.warnings;
   }
 
-  /** The same for the inputs of a run. */
+  /**
+   * The same for the inputs of a run; {@code isRead} knows those that are read without a source.
+   */
   static List<Warning> ofInputs(
-      List<Source> sources, List<Batch> inputs, List<String> emptyFolders) {
+      List<Source> sources,
+      List<Batch> inputs,
+      List<String> emptyFolders,
+      Predicate<String> isRead) {
     Omissions omissions = new Omissions(sources, inputs, emptyFolders);
     sources.forEach(omissions::check);
     if (sources.stream().noneMatch(Source::partial)) {
-      omissions.checkUnread();
+      omissions.checkUnread(isRead);
     }
     return omissions.warnings;
   }
 
   private void check(Source source) {
-    // A glob without any match is an error, which Source reports.
-    if (source.partial() || positionsOf(source).isEmpty()) {
+    if (source.partial()) {
+      return;
+    }
+    if (positionsOf(source).isEmpty()) {
+      // Unless the source is optional, that is an error, which Source reports.
+      checkFiles(source, _ -> source.optional());
       return;
     }
     checkAlternatives(source);
@@ -90,7 +99,9 @@ final class Omissions {
       checkFiles(source, _ -> true);
     } else {
       Set<String> read = takenBy(source).map(File::item).collect(Collectors.toSet());
-      checkItems(source);
+      if (!source.optional()) {
+        checkItems(source);
+      }
       checkStdout(source, read);
       checkSilentItems(source);
       if (source.glob().lastPart().contains("*")) {
@@ -249,10 +260,11 @@ final class Omissions {
     return file.entry().name().equals(Source.STDOUT);
   }
 
-  private void checkUnread() {
+  private void checkUnread(Predicate<String> isRead) {
     Function<File, String> given = file -> file.name().split("/", 2)[0];
     Set<String> unread = files.stream().map(given).collect(Collectors.toCollection(TreeSet::new));
     taken.keySet().stream().flatMap(this::takenBy).map(given).forEach(unread::remove);
+    files.stream().filter(file -> isRead.test(file.name())).map(given).forEach(unread::remove);
     if (!unread.isEmpty()) {
       warnings.add(
           new Warning(

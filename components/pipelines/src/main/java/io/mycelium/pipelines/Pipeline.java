@@ -1,6 +1,7 @@
 package io.mycelium.pipelines;
 
 import io.mycelium.api.Steps;
+import io.mycelium.sheet.Sheet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,22 +19,35 @@ record Pipeline(
   /**
    * A step.
    *
-   * @param each the source of its items; null if it has one task
+   * @param each the sources of its items; none if it has one task
+   * @param itemAs the argument that gets an item's name
    * @param files the sources of files for each of its tasks
    * @param parallel the most open tasks; 0 to follow the fleet
    */
-  record Step(Steps.Step work, @Nullable Source each, List<Source> files, int parallel, Field at) {
+  record Step(
+      Steps.Step work,
+      List<ItemSource> each,
+      @Nullable String itemAs,
+      List<Source> files,
+      int parallel,
+      Field at) {
     String name() {
       return work.name();
     }
 
     List<Source> sources() {
-      return Stream.concat(Stream.ofNullable(each), files.stream()).toList();
+      return Stream.concat(each.stream().map(ItemSource::source), files.stream()).toList();
     }
 
     /** Whether {@code each} and {@code files} read the same step. */
     boolean needsTwice() {
-      return each != null && files.stream().anyMatch(source -> source.step().equals(each.step()));
+      return each.stream()
+          .anyMatch(own -> files.stream().anyMatch(all -> all.step().equals(own.source().step())));
+    }
+
+    /** The variables of the arguments that all its tasks get. */
+    List<String> variables() {
+      return work.arguments().stream().map(StepArguments::keyOf).map(Sheet::variable).toList();
     }
 
     /** The steps that it reads. */

@@ -1,6 +1,7 @@
 package io.mycelium.pipelines;
 
 import io.mycelium.api.Steps;
+import io.mycelium.api.TaskFailedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,23 +20,50 @@ import org.jspecify.annotations.Nullable;
 final class PipelineReader {
   static final List<String> FIELDS = List.of("pipeline", "steps", "outputs", "strict");
   static final List<String> STEP_FIELDS =
-      List.of("run", "versions", "files", "each", "with", "options", "parallel", "reuse");
+      List.of(
+          "run", "versions", "files", "each", "item-as", "with", "options", "parallel", "reuse");
 
+  static final List<String> ROWS_FIELDS = List.of("rows", "name", "files");
+  static final List<String> GATHER_FIELDS = List.of("gather", "depth");
+
+  private static final int MAX_DEPTH = 8;
   private static final int MAX_STEPS = 100;
   private static final int MAX_PARALLEL = 1_000;
+  private static final Pattern SET = Pattern.compile("[^.=]+\\.[^=:]+:?=.*", Pattern.DOTALL);
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
   private PipelineReader() {}
 
   /** Throws a {@link TaskFailedException} with the line and the remedy. */
   static Pipeline read(String text) {
+    return read(text, List.of(), List.of());
+  }
+
+  /**
+   * The same with the options of one run.
+   *
+   * @param set each like {@code STEP.KEY=VALUE}
+   * @param rerun the steps that take no earlier work
+   */
+  static Pipeline read(String text, List<String> set, List<String> rerun) {
     Field root = Field.parse(text);
     Map<String, Field> fields = root.fields(FIELDS);
     Field all = required(root, fields, "steps");
     Map<String, Pipeline.Step> steps = new LinkedHashMap<>();
     Set<String> warnings = new LinkedHashSet<>();
     StepArguments arguments = new StepArguments(warnings::add);
-    all.fields().forEach((name, field) -> steps.put(name, step(name, field, arguments)));
+    for (String given : set) {
+      if (!SET.matcher(given).matches()) {
+        throw new TaskFailedException(
+            "invalid-pipeline", "--set '%s' is not like STEP.KEY=VALUE".formatted(given));
+      }
+      requireStep("--set", given.substring(0, given.indexOf('.')), all.fields().keySet());
+    }
+    rerun.forEach(name -> requireStep("--rerun", name, all.fields().keySet()));
+    all.fields()
+        .forEach(
+            (name, field) ->
+                steps.put(name, step(name, field, arguments, set, rerun.contains(name))));
     if (steps.isEmpty() || steps.size() > MAX_STEPS) {
       throw all.refusal("it has %d steps; give 1 to %d".formatted(steps.size(), MAX_STEPS));
     }
@@ -65,6 +93,15 @@ final class PipelineReader {
         fields.containsKey("strict") && flag(fields.get("strict")));
   }
 
+  /** Refuses a step that an option of the command names, unless it exists. */
+  static void requireStep(String option, String name, Collection<String> steps) {
+    if (!steps.contains(name)) {
+      throw new TaskFailedException(
+          "invalid-pipeline",
+          "%s: there is no step '%s'; %s".formatted(option, name, Names.advice(name, steps)));
+    }
+  }
+
   private static Field required(Field parent, Map<String, Field> fields, String key) {
     return Optional.ofNullable(fields.get(key))
         .orElseThrow(() -> parent.refusal("the field '%s' is missing; add it".formatted(key)));
@@ -77,7 +114,8 @@ final class PipelineReader {
     return name;
   }
 
-  private static Pipeline.Step step(String name, Field at, StepArguments arguments) {
+  private static Pipeline.Step step(
+      String name, Field at, StepArguments arguments, List<String> set, boolean rerun) {
     if (name(name, at).equals(Source.INPUT)) {
       throw at.refusal("'input' stands for the files of the run; give the step another name");
     }
@@ -91,19 +129,31 @@ final class PipelineReader {
     }
     Map<String, String> options = new TreeMap<>();
     inside(fields.get("options")).forEach((key, value) -> options.put(key, option(value)));
-    Field each = fields.get("each");
+    List<String> given = arguments.of(inside(fields.get("with")));
+    for (String argument : set) {
+      if (argument.startsWith(name + ".")) {
+        given = arguments.with(given, name, argument.substring(name.length() + 1));
+      }
+    }
+    List<ItemSource> each =
+        Optional.ofNullable(fields.get("each")).map(PipelineReader::each).orElse(List.of());
+    String itemAs =
+        Optional.ofNullable(fields.get("item-as")).map(key -> itemAs(key, each)).orElse(null);
     return new Pipeline.Step(
         new Steps.Step(
             name,
             parts[0],
             Optional.ofNullable(fields.get("versions")).map(Field::text).orElse("*"),
             parts[1],
-            arguments.of(inside(fields.get("with"))),
+            given,
             options,
-            Optional.ofNullable(fields.get("reuse")).map(PipelineReader::flag)),
-        each == null ? null : Source.of(each, ""),
+            Optional.ofNullable(fields.get("reuse")).map(PipelineReader::flag),
+            itemAs != null || each.stream().anyMatch(ItemSource.Rows.class::isInstance),
+            rerun),
+        each,
+        itemAs,
         sources(fields.get("files")),
-        Optional.ofNullable(fields.get("parallel")).map(PipelineReader::parallel).orElse(0),
+        Optional.ofNullable(fields.get("parallel")).map(is -> number(is, MAX_PARALLEL)).orElse(0),
         at);
   }
 
@@ -127,13 +177,59 @@ final class PipelineReader {
     return Boolean.parseBoolean(field.text());
   }
 
-  private static int parallel(Field field) {
-    int tasks = field.text().matches("[0-9]{1,9}") ? Integer.parseInt(field.text()) : 0;
-    if (tasks < 1 || tasks > MAX_PARALLEL) {
-      throw field.refusal(
-          "it is '%s'; give a number from 1 to %d".formatted(field.text(), MAX_PARALLEL));
+  private static int number(Field field, int most) {
+    int number = field.text().matches("[0-9]{1,9}") ? Integer.parseInt(field.text()) : 0;
+    if (number < 1 || number > most) {
+      throw field.refusal("it is '%s'; give a number from 1 to %d".formatted(field.text(), most));
     }
-    return tasks;
+    return number;
+  }
+
+  private static String itemAs(Field key, List<ItemSource> each) {
+    if (each.isEmpty()) {
+      throw key.refusal("the step has no items; give it 'each', or remove this field");
+    }
+    return name(key.text(), key);
+  }
+
+  private static List<ItemSource> each(Field list) {
+    List<ItemSource> each = new ArrayList<>();
+    list.items().forEach(entry -> addItemSources(entry, "", each));
+    if (each.isEmpty()) {
+      throw list.refusal("it is empty; name a source, or remove this field");
+    }
+    return each;
+  }
+
+  /** An entry is a text, has {@code rows} or {@code gather}, or is {@code FOLDER: ENTRY}. */
+  private static void addItemSources(Field entry, String folder, List<ItemSource> each) {
+    Set<String> keys = entry.isMapping() ? entry.fields().keySet() : Set.of();
+    if (keys.isEmpty()) {
+      each.add(new ItemSource.Matches(Source.of(entry, folder)));
+    } else if (keys.contains("gather")) {
+      Map<String, Field> fields = entry.fields(GATHER_FIELDS);
+      each.add(
+          new ItemSource.Gather(
+              Source.of(required(entry, fields, "gather"), folder),
+              Optional.ofNullable(fields.get("depth")).map(is -> number(is, MAX_DEPTH)).orElse(1)));
+    } else if (keys.contains("rows") || keys.size() > 1) {
+      Map<String, Field> fields = entry.fields(ROWS_FIELDS);
+      if (!folder.isEmpty()) {
+        throw entry.refusal("the files of rows take no folder; give one to the other sources");
+      }
+      each.add(
+          new ItemSource.Rows(
+              Source.of(required(entry, fields, "rows"), ""),
+              required(entry, fields, "name").text(),
+              Optional.ofNullable(fields.get("files")).stream()
+                  .flatMap(columns -> columns.items().stream())
+                  .map(Field::text)
+                  .toList()));
+    } else if (folder.isEmpty()) {
+      entry.fields().forEach((name, inside) -> addItemSources(inside, name + "/", each));
+    } else {
+      throw entry.refusal("expected a source, such as STEP/*/ or {gather: STEP}");
+    }
   }
 
   /** Each is a text, or {@code FOLDER: TEXT}. */

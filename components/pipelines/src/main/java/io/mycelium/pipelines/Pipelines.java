@@ -9,8 +9,6 @@ import io.mycelium.api.TaskFailedException;
 import io.mycelium.api.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,25 +63,8 @@ public final class Pipelines implements Component {
   private static Map<String, Object> plan(Request request, Fleet fleet, EarlierRun earlier) {
     Runner runner = new Runner(request, fleet, true, earlier::change);
     runner.run();
-    List<Map<String, Object>> rows = new ArrayList<>();
-    for (StepRun run : runner.steps()) {
-      List<String> changing =
-          run.step.needs().stream().filter(step -> !runner.isWhole(step)).toList();
-      String why = run.reason;
-      if (why.isEmpty() && !changing.isEmpty()) {
-        why =
-            runner
-                .ownReason(run)
-                .orElse(
-                    "only if the outputs of %s change".formatted(String.join(" or ", changing)));
-      }
-      Object count =
-          changing.isEmpty() ? run.ran : run.ran == 0 ? "not known yet" : "at least " + run.ran;
-      rows.add(
-          new HashMap<>(
-              Map.of(
-                  "name", run.step.name(), "would-run", count, "reused", run.reused, "why", why)));
-    }
+    List<Map<String, Object>> rows =
+        runner.steps().stream().map(run -> Forecast.of(run, runner)).toList();
     // The command prints only the rows as JSON.
     rows.getLast().put(Warnings.FIELD, runner.warnings());
     return Map.of("items", rows, Warnings.FIELD, runner.warnings());
@@ -96,7 +77,7 @@ public final class Pipelines implements Component {
       runner.run();
     } finally {
       if (!fleet.task().cancelled()) {
-        earlier.replace(runner.steps());
+        earlier.replace(request.pipeline(), runner.steps());
       }
       runner.steps().forEach(run -> fleet.task().log(summary(run)));
     }

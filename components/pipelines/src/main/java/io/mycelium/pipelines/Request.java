@@ -2,8 +2,10 @@ package io.mycelium.pipelines;
 
 import io.mycelium.api.json.Json;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +13,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param strict whether a warning fails the task
  * @param emptyFolders the folders without files among the inputs, which only the client has seen
+ * @param until the last steps to run; none for all
+ * @param keepGoing whether work that does not depend on a failure goes on
  */
-record Request(Pipeline pipeline, boolean strict, List<String> emptyFolders) {
+record Request(
+    Pipeline pipeline,
+    boolean strict,
+    List<String> emptyFolders,
+    List<String> until,
+    boolean keepGoing) {
   /**
    * Reads a pipeline, or JSON with it as {@code text} or {@code strict-text}. Version 0.1.0 ignores
-   * {@code strict} beside the first, and refuses it beside the second.
+   * the options beside the first, and refuses the second.
    */
   static Request read(byte[] input) {
     Map<String, @Nullable Object> fields = fields(input);
@@ -23,13 +32,64 @@ record Request(Pipeline pipeline, boolean strict, List<String> emptyFolders) {
         PipelineReader.read(
             fields.getOrDefault("strict-text", fields.get("text")) instanceof String text
                 ? text
-                : new String(input, StandardCharsets.UTF_8));
-    return new Request(
-        pipeline,
-        pipeline.strict() || (fields.get("strict") instanceof Boolean strict && strict),
-        fields.get("empty-folders") instanceof List<?> names
-            ? names.stream().map(String::valueOf).toList()
-            : List.of());
+                : new String(input, StandardCharsets.UTF_8),
+            texts(fields, "set"),
+            texts(fields, "rerun"));
+    List<String> until = texts(fields, "until").stream().distinct().toList();
+    List<String> names = pipeline.steps().stream().map(Pipeline.Step::name).toList();
+    until.forEach(name -> PipelineReader.requireStep("--until", name, names));
+    Request request =
+        new Request(
+            pipeline,
+            pipeline.strict() || flag(fields, "strict"),
+            texts(fields, "empty-folders"),
+            until,
+            flag(fields, "keep-going"));
+    List<String> chosen = request.steps().stream().map(Pipeline.Step::name).toList();
+    texts(fields, "rerun")
+        .forEach(name -> PipelineReader.requireStep("--rerun with --until", name, chosen));
+    return request;
+  }
+
+  /** The steps that run, each after those that it reads. */
+  List<Pipeline.Step> steps() {
+    Set<String> needed = new HashSet<>(until);
+    for (Pipeline.Step step : pipeline.steps().reversed()) {
+      if (needed.contains(step.name())) {
+        needed.addAll(step.needs());
+      }
+    }
+    return pipeline.steps().stream()
+        .filter(step -> until.isEmpty() || needed.contains(step.name()))
+        .toList();
+  }
+
+  /** The files of the run. With {@code until}, those of these steps; of several, in folders. */
+  List<Source> outputs() {
+    return until.isEmpty()
+        ? pipeline.outputs()
+        : pipeline.steps().stream()
+            .filter(step -> until.contains(step.name()))
+            .map(
+                step ->
+                    new Source(
+                        step.name(),
+                        Glob.ALL,
+                        until.size() > 1 ? step.name() + "/" : "",
+                        step.at()))
+            .toList();
+  }
+
+  private static boolean flag(Map<String, @Nullable Object> fields, String key) {
+    return fields.get(key) instanceof Boolean flag && flag;
+  }
+
+  private static List<String> texts(Map<String, @Nullable Object> fields, String key) {
+    return switch (fields.get(key)) {
+      case null -> List.of();
+      case List<?> list -> list.stream().map(String::valueOf).toList();
+      case Object one -> one.toString().isEmpty() ? List.of() : List.of(one.toString());
+    };
   }
 
   private static Map<String, @Nullable Object> fields(byte[] input) {

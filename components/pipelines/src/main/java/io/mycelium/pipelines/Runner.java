@@ -21,13 +21,18 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt of a run, on one thread. A failure stops new tasks, and lets the open ones end. */
+/**
+ * One attempt of a run, on one thread. A failure lets the open tasks end, and stops new ones: all,
+ * or with {@code keep-going} those that depend on it.
+ */
 final class Runner {
   private static final Duration RECORD_EVERY = Duration.ofSeconds(1);
   private static final int MAX_STARTED_AT_ONCE = 100;
 
-  private final Pipeline pipeline;
-  private final List<String> emptyFolders;
+  /** With one more item's, the arguments of a call stay below the limit of its size. */
+  private static final int MAX_ARGUMENT_CHARACTERS = 50_000;
+
+  private final Request request;
   private final Warnings warnings;
   private final Fleet fleet;
   private final boolean dryRun;
@@ -36,36 +41,40 @@ final class Runner {
   private final Set<String> ownOpen = new HashSet<>();
   private final Set<String> counted = new HashSet<>();
   private final Set<String> checked = new HashSet<>();
-  private List<Source.Batch> inputs = List.of();
+  private final Set<String> sheetWarnings = new HashSet<>();
+  private Upstream upstream = new Upstream(List.of(), steps);
   private @Nullable TaskFailedException failure;
   private Deadline nextRecord = Deadline.now();
 
   /** Resolves all steps; {@code changes} says what differs from the run before, if it knows. */
   Runner(Request request, Fleet fleet, boolean dryRun, Function<StepRun, String> changes) {
-    this.pipeline = request.pipeline();
-    this.emptyFolders = request.emptyFolders();
+    this.request = request;
     this.warnings = new Warnings(fleet.task(), request.strict());
     this.fleet = fleet;
     this.dryRun = dryRun;
     this.changes = changes;
-    for (Pipeline.Step step : pipeline.steps()) {
+    for (Pipeline.Step step : request.steps()) {
       boolean wantsStdout = readersOf(step.name()).stream().anyMatch(Source::namesStdout);
-      steps.put(step.name(), StepRun.resolve(step, fleet, wantsStdout));
+      steps.put(step.name(), new StepRun(step, fleet, wantsStdout));
     }
-    pipeline.warnings().forEach(warnings::add);
+    request.pipeline().warnings().forEach(warnings::add);
     warnings.failIfFatal();
   }
 
   private List<Source> readersOf(String name) {
     return Stream.concat(
-            pipeline.steps().stream().flatMap(step -> step.sources().stream()),
-            pipeline.outputs().stream())
+            request.pipeline().steps().stream().flatMap(step -> step.sources().stream()),
+            request.pipeline().outputs().stream())
         .filter(source -> source.step().equals(name))
         .toList();
   }
 
   List<String> warnings() {
     return warnings.texts();
+  }
+
+  Upstream upstream() {
+    return upstream;
   }
 
   Collection<StepRun> steps() {
@@ -82,7 +91,8 @@ final class Runner {
   }
 
   private void runSteps() {
-    inputs = List.of(new Source.Batch("", fleet.expand(fleet.ask(Steps::inputs))));
+    List<Entry> inputs = fleet.expand(fleet.ask(Steps::inputs));
+    upstream = new Upstream(List.of(new Source.Batch("", inputs)), steps);
     checkInputs();
     record(false);
     try {
@@ -100,7 +110,11 @@ final class Runner {
     }
     record(true);
     if (failure != null) {
-      throw failure;
+      int others = steps.values().stream().mapToInt(step -> step.failed).sum() - 1;
+      throw others == 0
+          ? failure
+          : new TaskFailedException(
+              failure.code(), "%s (%d more failed)".formatted(failure.getMessage(), others));
     }
     warnings.failIfFatal();
   }
@@ -108,7 +122,7 @@ final class Runner {
   /** The outputs of a run that has succeeded, or lists of them. */
   List<Entry> outputs() {
     try {
-      return fleet.pack(Source.gather(pipeline.outputs(), this::outputsOf), FileNames.MAX_FILES);
+      return fleet.pack(Source.gather(request.outputs(), upstream::outputsOf), FileNames.MAX_FILES);
     } catch (TaskFailedException e) {
       throw warnings.addedTo(e);
     }
@@ -117,14 +131,18 @@ final class Runner {
   /** Finds the faults that the input files show before any task starts. */
   private void checkInputs() {
     Predicate<Source> isInput = source -> source.step().equals(Source.INPUT);
-    var _ = Source.gather(pipeline.outputs().stream().filter(isInput).toList(), this::outputsOf);
-    for (Pipeline.Step step : pipeline.steps()) {
-      var _ = Source.gather(step.files().stream().filter(isInput).toList(), this::outputsOf);
-      Optional.ofNullable(step.each())
-          .filter(isInput)
-          .ifPresent(each -> each.requireMatch(each.items(inputs.getFirst()).size(), inputs));
+    var _ = Source.gather(request.outputs().stream().filter(isInput).toList(), upstream::outputsOf);
+    Set<String> inSheets = new HashSet<>();
+    for (StepRun step : steps.values()) {
+      var _ =
+          Source.gather(step.step.files().stream().filter(isInput).toList(), upstream::outputsOf);
+      read(step);
+      step.sheetsOf(Source.INPUT).forEach(sheet -> inSheets.addAll(sheet.used()));
     }
-    Omissions.ofInputs(readersOf(Source.INPUT), inputs, emptyFolders).forEach(warnings::add);
+    // The sheets of the steps that don't run are not read.
+    Predicate<String> isRead = request.until().isEmpty() ? inSheets::contains : _ -> true;
+    Omissions.ofInputs(readersOf(Source.INPUT), upstream.inputs(), request.emptyFolders(), isRead)
+        .forEach(warnings::add);
     warnings.failIfFatal();
   }
 
@@ -148,15 +166,16 @@ final class Runner {
   }
 
   private boolean mayStart() {
-    return failure == null && !warnings.areFatal();
+    return (failure == null || request.keepGoing()) && !warnings.areFatal();
   }
 
-  private List<Source.Batch> outputsOf(String step) {
-    return step.equals(Source.INPUT) ? inputs : Objects.requireNonNull(steps.get(step)).outputs;
-  }
-
-  boolean isWhole(String step) {
-    return step.equals(Source.INPUT) || Objects.requireNonNull(steps.get(step)).hasSucceeded();
+  private void read(StepRun step) {
+    step.read(upstream, fleet, steps.values().stream().allMatch(each -> each.open.isEmpty()));
+    step.step.sources().stream()
+        .flatMap(source -> step.sheetsOf(source.step()))
+        .flatMap(sheet -> sheet.warnings().stream())
+        .filter(sheetWarnings::add)
+        .forEach(warnings::add);
   }
 
   /** Starts what can start, and takes the ends of tasks; false if nothing is left to do. */
@@ -164,23 +183,25 @@ final class Runner {
     boolean advanced = false;
     for (StepRun step : steps.values()) {
       try {
-        if (mayStart()) {
-          step.read(this::isWhole, this::outputsOf, fleet);
-          advanced |= start(step);
+        if (mayStart() && !step.isRefused) {
+          read(step);
+          advanced |= mayStart() && start(step);
         }
         checkOutputs(step);
       } catch (TaskFailedException e) {
+        step.isRefused = true;
         fail(step, e);
       } catch (IllegalArgumentException e) {
+        step.isRefused = true;
         fail(step, step.step.at().refusal(String.valueOf(e.getMessage())));
       }
     }
     List<String> open =
         steps.values().stream().flatMap(step -> step.open.keySet().stream()).distinct().toList();
-    boolean waits = mayStart() && steps.values().stream().anyMatch(step -> !step.waiting.isEmpty());
+    boolean waits = mayStart() && steps.values().stream().anyMatch(StepRun::hasWaiting);
     if (!open.isEmpty()) {
       boolean canStart =
-          steps.values().stream().anyMatch(step -> step.room() > 0 && !step.waiting.isEmpty());
+          steps.values().stream().anyMatch(step -> step.room() > 0 && step.hasWaiting());
       await(open, advanced && canStart ? Duration.ZERO : RECORD_EVERY);
     } else if (waits && !advanced) {
       fleet.pause();
@@ -197,13 +218,16 @@ final class Runner {
   private boolean start(StepRun step) {
     List<Steps.Item> next = new ArrayList<>();
     int files = 0;
+    int characters = 0;
     for (Steps.Item item : step.waiting) {
       if (next.size() >= Math.min(step.room(), MAX_STARTED_AT_ONCE)
+          || characters >= MAX_ARGUMENT_CHARACTERS
           || files >= Steps.MAX_PER_CALL - FileNames.MAX_FILES) {
         break;
       }
       next.add(step.whole(item, fleet));
       files += next.getLast().files().size();
+      characters += item.arguments().toString().length();
     }
     if (next.isEmpty()) {
       return false;
@@ -254,7 +278,9 @@ final class Runner {
         ? status.reason()
         : ownReason(step)
             .orElse(
-                "its input files are new"
+                (item.arguments().isEmpty()
+                        ? "its input files are new"
+                        : "its items are new or have changed")
                     + (item.name().isEmpty() ? "" : ", first for " + item.name()));
   }
 
@@ -263,7 +289,9 @@ final class Runner {
     String never = step.resolved.whyNotReused();
     String remedy = step.step.work().reuse().isEmpty() ? "; 'reuse: true' allows it" : "";
     return Optional.of(
-            never.isEmpty() ? changes.apply(step) : "not reused, since " + never + remedy)
+            step.step.work().rerun()
+                ? "the run was told to repeat it"
+                : never.isEmpty() ? changes.apply(step) : "not reused, since " + never + remedy)
         .filter(reason -> !reason.isEmpty());
   }
 

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folder comes before the name of each file; empty, or with its slash
  * @param partial whether it is meant to leave out items or files
+ * @param optional whether it may match nothing
  */
-record Source(String step, Glob glob, String folder, Field at, boolean partial) {
+record Source(String step, Glob glob, String folder, Field at, boolean partial, boolean optional) {
   /** Stands for the files of the run. */
   static final String INPUT = "input";
 
@@ -33,10 +34,12 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
   static final String STDOUT = "stdout";
 
   private static final Pattern NAMES_STDOUT = Pattern.compile("(.*[{,*])?stdout([,}*].*)?");
+  private static final Pattern WORDS =
+      Pattern.compile("((?:some |optional )*)(.*)", Pattern.DOTALL);
   private static final int MAX_SHOWN = 3;
 
   Source(String step, Glob glob, String folder, Field at) {
-    this(step, glob, folder, at, false);
+    this(step, glob, folder, at, false, false);
   }
 
   /**
@@ -59,10 +62,12 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
     }
   }
 
-  /** Reads {@code STEP} or {@code STEP/GLOB}, which may follow {@link #SOME}. */
+  /**
+   * Reads {@code STEP} or {@code STEP/GLOB}, which may follow {@code some} and {@code optional}.
+   */
   static Source of(Field at, String folder) {
-    boolean partial = at.text().startsWith(SOME);
-    String[] parts = at.text().substring(partial ? SOME.length() : 0).split("/", 2);
+    String words = WORDS.matcher(at.text()).replaceFirst("$1");
+    String[] parts = at.text().substring(words.length()).split("/", 2);
     try {
       FileNames.check(List.of(folder + "file"));
       return new Source(
@@ -70,7 +75,8 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
           parts.length == 1 || parts[1].isEmpty() ? Glob.ALL : Glob.of(parts[1]),
           folder,
           at,
-          partial);
+          words.contains(SOME),
+          words.contains("optional "));
     } catch (IllegalArgumentException e) {
       throw at.refusal(
           "'%s' is not like STEP or STEP/*.txt: %s".formatted(at.text(), e.getMessage()));
@@ -109,10 +115,11 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
                           match.substring(glob.base().length()), _ -> new ArrayList<>())
                       .add(
                           file.named(
-                              name.substring(
-                                  glob.ofFolders()
-                                      ? match.length() + 1
-                                      : name.lastIndexOf('/') + 1))));
+                              folder
+                                  + name.substring(
+                                      glob.ofFolders()
+                                          ? match.length() + 1
+                                          : name.lastIndexOf('/') + 1))));
     }
     return items.entrySet().stream().map(is -> new Steps.Item(is.getKey(), is.getValue())).toList();
   }
@@ -156,7 +163,7 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
 
   /** Refuses a glob that has matched nothing, and a run without the inputs that it reads. */
   void requireMatch(int matches, List<Batch> batches) {
-    if (matches > 0 || (glob.text().isEmpty() && !step.equals(INPUT))) {
+    if (matches > 0 || optional || (glob.text().isEmpty() && !step.equals(INPUT))) {
       return;
     }
     List<String> names =
@@ -172,15 +179,17 @@ record Source(String step, Glob glob, String folder, Field at, boolean partial) 
     throw at.refusal(
         names.isEmpty()
             ? none
-            : "'%s' matches none of the files of %s, which are %s; change the glob"
-                .formatted(glob.text(), step, Names.some(names, MAX_SHOWN)));
+            : "'%s' matches none of the files of %s, which are %s; change the glob, or write 'optional %s'"
+                .formatted(glob.text(), step, Names.some(names, MAX_SHOWN), text()));
   }
 
   /** The error for a file of this source whose name is taken. */
   TaskFailedException clash(String name) {
-
     // Without the field 'outputs', a last step is a source by itself.
-    String list = at.path().matches("steps\\.[^.]+\\.files.*") ? "files" : "outputs";
+    String list =
+        at.path().matches("steps\\.[^.]+\\.(files|each).*")
+            ? at.path().split("\\.", -1)[2]
+            : "outputs";
     return at.refusal(
         "two files would be named '%s'; put those of %s into a folder, as in '%s: [..., %s: %s]'"
             .formatted(name, step, list, step, text()));

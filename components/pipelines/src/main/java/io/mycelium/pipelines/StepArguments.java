@@ -2,6 +2,7 @@ package io.mycelium.pipelines;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import io.mycelium.sheet.Sheet;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
@@ -38,16 +40,45 @@ record StepArguments(Consumer<String> warnings) {
     fields.forEach(
         (key, field) -> {
           arguments.add(argument(key, field));
-          String variable = key.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+          String variable = Sheet.variable(key);
           String other = keysByVariable.putIfAbsent(variable, key);
           if (other != null) {
             warnings.accept(
                 field.located(
-                    "'%s' and '%s' share the variable $MYCELIUM_INPUT_%s, which holds only one of them; rename one"
+                    "'%s' and '%s' share the variable $%s, which holds only one of them; rename one"
                         .formatted(other, key, variable)));
           }
         });
     return arguments;
+  }
+
+  /** The key of {@code KEY=VALUE} or {@code KEY:=JSON}. */
+  static String keyOf(String argument) {
+    int end = argument.indexOf('=');
+    return argument.substring(0, argument.startsWith(":=", end - 1) ? end - 1 : end);
+  }
+
+  /** The arguments of a step with one of {@code --set}, which replaces that with its key. */
+  List<String> with(List<String> arguments, String step, String argument) {
+    String key = keyOf(argument);
+    String value = argument.substring(argument.indexOf('=') + 1);
+    List<String> others = arguments.stream().filter(other -> !keyOf(other).equals(key)).toList();
+    if (others.size() == arguments.size() && !others.isEmpty()) {
+      warnings.accept(
+          "--set %s.%s adds an argument that the step does not have in 'with'; %s"
+              .formatted(
+                  step,
+                  key,
+                  Names.advice(key, others.stream().map(StepArguments::keyOf).toList())));
+    }
+    if (argument.startsWith(key + "=")
+        && NUMBER.matcher(value).matches()
+        && !isTypedByNode(value)) {
+      warnings.accept(
+          "--set %s.%s stays a string, unless the operation declares its type; write %s:=%s for a number, or %s:='\"%s\"' for a string"
+              .formatted(step, argument, key, asJsonNumber(value), key, value));
+    }
+    return Stream.concat(others.stream(), Stream.of(argument)).toList();
   }
 
   private String argument(String key, Field field) {

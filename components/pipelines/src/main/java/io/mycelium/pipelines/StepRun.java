@@ -1,6 +1,5 @@
 package io.mycelium.pipelines;
 
-import io.mycelium.api.FileLists;
 import io.mycelium.api.FileLists.Entry;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.Steps;
@@ -11,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -23,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class StepRun {
   /** More files that all items share are passed as a list, to keep each task's event small. */
   private static final int MAX_REPEATED = 50;
-
-  private static final int MAX_ITEMS = FileLists.MAX_FILES;
 
   /** The node adds this output to a task whose leftover processes it has killed. */
   private static final String KILLED = ".mycelium-killed";
@@ -53,7 +50,13 @@ final class StepRun {
   private final List<Steps.ItemState> unrecorded = new ArrayList<>();
   private @Nullable Map<String, Entry> shared;
   private List<Entry> packed = List.of();
-  private int batchesRead;
+
+  /** Null for a step with one task. */
+  private final @Nullable StepItems each;
+
+  /** The items that wait for the files that all items share. */
+  private final List<Steps.Item> held = new ArrayList<>();
+
   private boolean hasAllItems;
   private String recorded = "";
 
@@ -62,38 +65,34 @@ final class StepRun {
   int reused;
   int failed;
 
+  /** Whether its sources are wrong, so that it starts nothing more. */
+  boolean isRefused;
+
   /** Why it runs, or why it has failed. */
   String reason = "";
 
   /** Why the fleet takes no further task now. */
   String delay = "";
 
-  private StepRun(Pipeline.Step step, Fleet fleet, boolean getsStdout) {
+  /** Checks a step and chooses its version. */
+  StepRun(Pipeline.Step step, Fleet fleet, boolean getsStdout) {
     this.step = step;
     this.getsStdout = getsStdout;
-    Steps.Step asked = work(step.work(), step.work().versions(), getsStdout);
-    this.resolved = fleet.ask((port, run) -> port.resolve(run, asked));
-  }
-
-  /** Checks a step and chooses its version. */
-  static StepRun resolve(Pipeline.Step step, Fleet fleet, boolean wantsStdout) {
+    this.each = step.each().isEmpty() ? null : new StepItems(step);
+    Steps.Step asked = withOptions(step.work(), getsStdout);
     try {
-      return new StepRun(step, fleet, wantsStdout);
+      this.resolved = fleet.ask((port, run) -> port.resolve(run, asked));
     } catch (IllegalArgumentException e) {
-      if (wantsStdout) {
-        // A node of version 0.3.0 refuses the option. The run then warns of the missing files.
-        return resolve(step, fleet, false);
-      }
       throw step.at().refusal(String.valueOf(e.getMessage()));
     }
   }
 
   /** The step for the version that was chosen. */
   Steps.Step work() {
-    return work(step.work(), resolved.version(), getsStdout);
+    return withOptions(step.work(), getsStdout).withVersions(resolved.version());
   }
 
-  private static Steps.Step work(Steps.Step asked, String versions, boolean withStdout) {
+  private static Steps.Step withOptions(Steps.Step asked, boolean withStdout) {
     Map<String, String> options = new TreeMap<>(asked.options());
     if (withStdout) {
       options.put(Source.STDOUT, "true");
@@ -101,11 +100,13 @@ final class StepRun {
     return new Steps.Step(
         asked.name(),
         asked.component(),
-        versions,
+        asked.versions(),
         asked.operation(),
         asked.arguments(),
         options,
-        asked.reuse());
+        asked.reuse(),
+        asked.itemArguments(),
+        asked.rerun());
   }
 
   /** Whether {@link Steps#start} has yet to add the standard output to a task's end. */
@@ -130,6 +131,9 @@ final class StepRun {
                 .findFirst()
                 .orElse(null);
     outputs.add(new Source.Batch(item, without(files, KILLED), printed));
+    if (each != null) {
+      each.succeeded(item);
+    }
   }
 
   private static boolean hasFile(List<Entry> files, String name) {
@@ -149,17 +153,51 @@ final class StepRun {
     return (step.parallel() == 0 ? resolved.parallel() : step.parallel()) - open.size();
   }
 
+  /** Whether it has items to start, now or once it has room. */
+  boolean hasWaiting() {
+    return !isRefused && !waiting.isEmpty();
+  }
+
+  /** The sheets that it has read from a step or the inputs. */
+  Stream<SheetItems> sheetsOf(String source) {
+    return Optional.ofNullable(each).stream()
+        .flatMap(items -> items.sources().stream())
+        .filter(items -> items.source.step().equals(source))
+        .map(items -> items.sheet);
+  }
+
+  /** See {@link StepItems#mayGain}. */
+  boolean mayGain(String item, Upstream upstream) {
+    return !hasSucceeded() && (each == null || isRefused || each.mayGain(item, upstream));
+  }
+
+  /** See {@link StepItems#expected}. */
+  Optional<Set<String>> expected(Upstream upstream) {
+    return each == null ? Optional.empty() : each.expected(upstream);
+  }
+
+  /** See {@link SourceItems#expectsOneEach}. */
+  boolean expectsOneEach(Upstream upstream) {
+    return each == null || each.first().expectsOneEach(upstream);
+  }
+
   /**
-   * Makes items of the outputs that have arrived, once the files that all items share are there.
+   * Makes items of the outputs that have arrived. They wait for the files that all items share.
+   *
+   * @param isIdle whether the run has no open task
    */
-  void read(
-      Predicate<String> isWhole, Function<String, List<Source.Batch>> outputsOf, Fleet fleet) {
-    if (hasAllItems || !step.files().stream().map(Source::step).allMatch(isWhole)) {
+  void read(Upstream upstream, Fleet fleet, boolean isIdle) {
+    if (hasAllItems) {
       return;
     }
-    Source each = step.each();
+    if (each != null) {
+      held.addAll(each.read(upstream, fleet, isIdle));
+    }
+    if (!step.files().stream().map(Source::step).allMatch(upstream::isWhole)) {
+      return;
+    }
     if (shared == null) {
-      List<Entry> files = Source.gather(step.files(), outputsOf);
+      List<Entry> files = Source.gather(step.files(), upstream::outputsOf);
       packed = fleet.pack(files, each == null ? FileNames.MAX_FILES : MAX_REPEATED);
       shared =
           each == null
@@ -167,26 +205,12 @@ final class StepRun {
               : files.stream().collect(Collectors.toMap(Entry::name, file -> file));
     }
     if (each == null) {
-      add(List.of(new Steps.Item("", List.of())));
-      hasAllItems = true;
-      return;
+      held.add(new Steps.Item("", List.of()));
     }
-    List<Source.Batch> batches = outputsOf.apply(each.step());
-    while (batchesRead < batches.size()) {
-      add(each.items(batches.get(batchesRead++)));
-    }
-    if (isWhole.test(each.step())) {
-      each.requireMatch(items, batches);
-      hasAllItems = true;
-    }
-  }
-
-  private void add(List<Steps.Item> more) {
-    items += more.size();
-    if (items > MAX_ITEMS) {
-      throw step.at().refusal("it has more than %d items; make larger parts".formatted(MAX_ITEMS));
-    }
-    waiting.addAll(more);
+    items += held.size();
+    waiting.addAll(held);
+    held.clear();
+    hasAllItems = each == null || each.isComplete();
   }
 
   /** An item with all files of its task. */
@@ -207,7 +231,8 @@ final class StepRun {
         item.name(),
         own.size() + packed.size() <= FileNames.MAX_FILES
             ? Stream.concat(packed.stream(), own.stream()).toList()
-            : fleet.pack(Stream.concat(common.values().stream(), own.stream()).toList(), 0));
+            : fleet.pack(Stream.concat(common.values().stream(), own.stream()).toList(), 0),
+        Map.copyOf(item.arguments()));
   }
 
   /** Notes an item's state for the record. */
@@ -220,7 +245,7 @@ final class StepRun {
     String state =
         hasSucceeded()
             ? "succeeded"
-            : failed > 0 && open.isEmpty()
+            : failed > 0 && open.isEmpty() && (isOver || !hasWaiting())
                 ? "failed"
                 : isOver
                     ? "stopped"

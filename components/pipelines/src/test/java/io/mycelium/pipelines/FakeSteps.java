@@ -7,6 +7,7 @@ import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,13 +19,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
  * A fleet whose tasks end in a random order, and which delays, cuts and loses answers. A task
  * writes the files that its arguments name, each with a digest of its work. The operation {@code
- * fail} fails.
+ * fail} fails, and so does an item with the argument value {@link #failing}.
  */
 final class FakeSteps implements Steps, TaskContext {
   final Map<String, Status> tasks = new LinkedHashMap<>();
@@ -34,14 +36,12 @@ final class FakeSteps implements Steps, TaskContext {
   final List<String> cancelled = new ArrayList<>();
   List<Entry> inputs = List.of();
   int mostOpen;
+  String failing = "bad";
 
   /** The digest of the settings once a task exists. */
   String laterSettings = "";
 
   final List<String> log = new ArrayList<>();
-
-  /** Whether the node knows the option {@code stdout}. */
-  boolean addsStdout = true;
 
   /** The attempt is told to stop after this many further calls. */
   int callsLeft = Integer.MAX_VALUE;
@@ -74,6 +74,19 @@ final class FakeSteps implements Steps, TaskContext {
     return Objects.requireNonNull(lists.get(list.digest()));
   }
 
+  /** A file whose content can be read. */
+  Entry stored(String name, String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    return new Entry(name, bytes.length, write(task(), bytes).digest());
+  }
+
+  @Override
+  public byte[] content(TaskId run, Entry file, long offset) {
+    called();
+    byte[] all = read(run, file);
+    return Arrays.copyOfRange(all, (int) offset, (int) Math.min(all.length, offset + 50));
+  }
+
   @Override
   public Entry write(TaskId run, byte[] list) {
     Entry entry = file("", Arrays.hashCode(list));
@@ -83,9 +96,6 @@ final class FakeSteps implements Steps, TaskContext {
 
   @Override
   public Resolved resolve(TaskId run, Step step) {
-    if (!addsStdout && step.options().containsKey("stdout")) {
-      throw new IllegalArgumentException("a step takes no option 'stdout'");
-    }
     return new Resolved("1.0.0", "", tasks.isEmpty() ? "" : laterSettings, "", 4);
   }
 
@@ -102,6 +112,7 @@ final class FakeSteps implements Steps, TaskContext {
     String id =
         step.operation()
             + step.arguments()
+            + (item.arguments().isEmpty() ? "" : new TreeMap<>(item.arguments()))
             + new TreeSet<>(files.stream().map(Entry::toString).toList());
     if (!tasks.containsKey(id)) {
       if (dryRun || random.nextInt(10) == 0) {
@@ -112,13 +123,15 @@ final class FakeSteps implements Steps, TaskContext {
       tasks.put(
           id,
           new Status(
-              step.operation().equals("fail") ? State.FAILED : State.SUCCEEDED,
+              step.operation().equals("fail") || item.arguments().containsValue(failing)
+                  ? State.FAILED
+                  : State.SUCCEEDED,
               id,
               true,
               "",
               outputs));
       open.add(id);
-      submitted.add(new Item(item.name(), files));
+      submitted.add(new Item(step.name() + ":" + item.name(), files, item.arguments()));
     }
     if (open.contains(id)) {
       return new Status(State.OPEN, id, true, "", List.of());

@@ -85,7 +85,7 @@ final class OmissionsTest {
             .toList();
     Source.Batch files = batch("", names.stream().filter(name -> !name.endsWith("/")));
 
-    assertNames(Omissions.ofInputs(sources(sources), List.of(files), empty), named);
+    assertNames(Omissions.ofInputs(sources(sources), List.of(files), empty, _ -> false), named);
   }
 
   private static Source.Batch batch(String item, Stream<String> names) {

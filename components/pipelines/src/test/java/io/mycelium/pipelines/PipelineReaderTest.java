@@ -41,7 +41,12 @@ final class PipelineReaderTest {
           steps:\\n  a: {run: x/y, each: a/*}                     | a reads a
           steps:\\n  a: {run: x/y, each: input/../*}              | an empty part, '.' or '..'
           steps:\\n  a: {run: x/y, each: 'input/[a'}              | is not closed
-          steps:\\n  a: {run: x/y, each: [input]}                 | expected a single value
+          steps:\\n  a: {run: x/y, each: [[input]]}               | expected a single value
+          steps:\\n  a: {run: x/y, each: []}                      | name a source
+          steps:\\n  a: {run: x/y, each: {rows: input}}           | the field 'name' is missing
+          steps:\\n  a: {run: x/y, each: {row: input, name: n}}   | Did you mean 'rows'?
+          steps:\\n  a: {run: x/y, each: {gather: input, depth: 0}} | give a number from 1 to 8
+          steps:\\n  a: {run: x/y, item-as: n}                    | the step has no items
           steps:\\n  a: {run: x/y, parallel: 0}                   | give a number from 1 to 1000
           steps:\\n  a: {run: x/y, reuse: maybe}                  | neither true nor false
           steps:\\n  a: {run: x/y, with: {x: &x [*x]}}            | too large or too deep
@@ -124,5 +129,9 @@ final class PipelineReaderTest {
     assertThat(schema.object("properties").names()).isEqualTo(PipelineReader.FIELDS);
     assertThat(schema.object("definitions").object("step").object("properties").names())
         .isEqualTo(PipelineReader.STEP_FIELDS);
+    assertThat(schema.object("definitions").object("rows").object("properties").names())
+        .isEqualTo(PipelineReader.ROWS_FIELDS);
+    assertThat(schema.object("definitions").object("gather").object("properties").names())
+        .isEqualTo(PipelineReader.GATHER_FIELDS);
   }
 }

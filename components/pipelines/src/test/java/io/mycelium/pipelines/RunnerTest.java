@@ -133,17 +133,6 @@ final class RunnerTest {
   }
 
   @Test
-  void stdout_onANodeWithoutTheOption_isTakenFromTheFiles() {
-    FakeSteps fleet = fleet(0, 0);
-    fleet.addsStdout = false;
-
-    assertThat(
-            run("{steps: {a: {run: c/a, with: {stdout: 1}}}, outputs: a/stdout}", fleet, false)
-                .outputs())
-        .hasSize(1);
-  }
-
-  @Test
   void omission_isAWarningWithAllNamesInTheLog_andStopsAStrictRunBeforeTheMerge() {
     FakeSteps fleet = fleet(6, 1);
     fleet.inputs =

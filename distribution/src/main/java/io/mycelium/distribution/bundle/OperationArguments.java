@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -66,6 +67,26 @@ public final class OperationArguments {
         .map(field -> WrittenJson.quoted(field.getKey()) + ":" + field.getValue())
         .collect(Collectors.joining(",", "{", "}"))
         .getBytes(UTF_8);
+  }
+
+  /**
+   * The arguments for texts such as the cells of a sheet. Each stays a string, unless its type is
+   * declared; an empty one of another declared type is left out.
+   */
+  public static List<String> ofTexts(Optional<String> declared, Map<String, String> texts) {
+    Set<String> typed =
+        declared.map(OperationInput::parse).orElse(List.of()).stream()
+            .filter(input -> !input.type().equals("text"))
+            .map(OperationInput::name)
+            .collect(Collectors.toSet());
+    return texts.entrySet().stream()
+        .filter(is -> !(typed.contains(is.getKey()) && is.getValue().isEmpty()))
+        .map(
+            is ->
+                typed.contains(is.getKey())
+                    ? is.getKey() + "=" + is.getValue()
+                    : is.getKey() + ":=" + WrittenJson.quoted(is.getValue()))
+        .toList();
   }
 
   /**

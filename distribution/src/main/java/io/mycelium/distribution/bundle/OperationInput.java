@@ -16,6 +16,11 @@ public record OperationInput(String name, String type, boolean optional) {
   private static final Pattern SHAPE =
       Pattern.compile("([A-Za-z_][\\w.-]*)(\\?)?:(text|number|boolean|json)");
 
+  /** The same inputs, of which none is required. */
+  public static String allOptional(String text) {
+    return text.replaceAll("\\??:", "?:");
+  }
+
   /** Reads inputs that are separated by spaces; an empty text is an operation without inputs. */
   public static List<OperationInput> parse(String text) {
     Map<String, OperationInput> inputs = new LinkedHashMap<>();

@@ -104,9 +104,14 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   /** Needs no room on this node. */
   @Override
   public byte[] read(StoredFile file) {
+    return read(file, 0, file.sizeBytes());
+  }
+
+  /** The bytes from {@code start} up to {@code end}. */
+  public byte[] read(StoredFile file, long start, long end) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     try {
-      fetcher.read(file, 0, file.sizeBytes(), content);
+      fetcher.read(file, start, end, content);
     } catch (IOException e) {
       throw FileStoreException.io("read file " + file.digest(), e);
     }

@@ -16,6 +16,7 @@ import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.OperationArguments;
+import io.mycelium.distribution.bundle.OperationInput;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.NodeNames;
@@ -36,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Checks the steps of runs with the rights of their submitters. Calls block, and throw refusals.
@@ -68,10 +70,29 @@ public final class StepAdmission {
   /**
    * A step that may run.
    *
-   * @param work without input files
+   * @param work without the input files and arguments of an item
+   * @param declared the inputs of the operation, if it declares them
    * @param whyNotReused empty if the step takes earlier work
    */
-  public record Admitted(SharedTasks.Asker asker, Work work, String whyNotReused, Deadline end) {
+  public record Admitted(
+      SharedTasks.Asker asker,
+      Work work,
+      Optional<String> declared,
+      String whyNotReused,
+      Deadline end) {
+    /**
+     * The work with an item's arguments; throws an {@link IllegalArgumentException} for bad ones.
+     */
+    public Work work(Steps.Step step, Steps.Item item) {
+      if (!step.itemArguments() && item.arguments().isEmpty()) {
+        return work;
+      }
+      List<String> own = OperationArguments.ofTexts(declared, item.arguments());
+      return work.withInput(
+          OperationArguments.input(
+              declared, Stream.concat(step.arguments().stream(), own.stream()).sorted().toList()));
+    }
+
     /** Without reuse, the run stands for the arguments, so that an id tells nothing about them. */
     public Digest key(Steps.Step step, String item, Work own, TaskId run) {
       return whyNotReused.isEmpty()
@@ -123,7 +144,8 @@ public final class StepAdmission {
     Principal who = require(run, component);
     Recipes recipes = launches.shared().recipes();
     Recipe recipe = recipes.of(component, VersionRange.parse(step.versions()), step.operation());
-    Work work = work(step, recipe);
+    Optional<String> declared = declaredInputs(step, recipe);
+    Work work = work(step, declared);
     JobPlan plan = new JobPlan(recipe.task(work), List.of(), 0);
     TaskId example = TaskOrigin.Step.idOf(recipe.key(work, ""), 1);
     Submitter by = new Submitter(who.name(), who.role().name(), run.trace());
@@ -139,13 +161,15 @@ public final class StepAdmission {
                 ? ""
                 : "it can use " + String.join(" and ", recipe.leftOut());
     return new Admitted(
-        new SharedTasks.Asker(who, run.trace(), recipe, recipes.settings(component), erasable),
+        new SharedTasks.Asker(
+            who, run.trace(), recipe, recipes.settings(component), erasable, step.rerun()),
         work,
+        declared,
         step.reuse().map(wanted -> wanted ? "" : "its step says so").orElse(doubt),
         Deadline.after(VALID));
   }
 
-  private Work work(Steps.Step step, Recipe recipe) {
+  private Optional<String> declaredInputs(Steps.Step step, Recipe recipe) {
     Manifest manifest =
         context.registry().manifest(recipe.component(), recipe.version()).orElseThrow().manifest();
     Set<String> operations = new TreeSet<>(manifest.operations().keySet());
@@ -157,9 +181,13 @@ public final class StepAdmission {
                   step.operation(),
                   Spelling.advice(step.operation(), operations)));
     }
+    return Optional.ofNullable(manifest.declaration().extras().inputs().get(step.operation()));
+  }
+
+  private Work work(Steps.Step step, Optional<String> declared) {
     byte[] input =
         OperationArguments.input(
-            Optional.ofNullable(manifest.declaration().extras().inputs().get(step.operation())),
+            step.itemArguments() ? declared.map(OperationInput::allOptional) : declared,
             step.arguments().stream().sorted().toList());
     return TaskBodies.of(
             new TaskSubmission(

@@ -58,6 +58,7 @@ import java.util.stream.Gatherers;
 /** Serves {@link Steps} to the components on this member, and their routes. */
 public final class StepPorts {
   private static final int AT_ONCE = 8;
+  private static final int MAX_CONTENT_BYTES = 512 << 10;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final KindPorts ports;
@@ -201,6 +202,13 @@ public final class StepPorts {
     }
 
     @Override
+    public byte[] content(TaskId run, Entry file, long offset) {
+      long start = Math.clamp(offset, 0, file.sizeBytes());
+      long end = Math.min(start + MAX_CONTENT_BYTES, file.sizeBytes());
+      return within(run, _ -> files.read(TaskFile.of(file).content(), start, end));
+    }
+
+    @Override
     public Entry write(TaskId run, byte[] list) {
       return within(
           run,
@@ -246,14 +254,7 @@ public final class StepPorts {
                               recorded.release().substring(recorded.release().indexOf('@') + 1))
                       .findFirst()
                       .orElse(step.versions()));
-      return new Step(
-          step.name(),
-          step.component(),
-          versions,
-          step.operation(),
-          step.arguments(),
-          step.options(),
-          step.reuse());
+      return step.withVersions(versions);
     }
 
     @Override
@@ -277,7 +278,12 @@ public final class StepPorts {
 
     private Status start(
         TaskId run, Step step, StepAdmission.Admitted admitted, Item item, boolean submits) {
-      Work work = admitted.work().withFiles(ListedFiles.files(item.files()));
+      Work work;
+      try {
+        work = admitted.work(step, item).withFiles(ListedFiles.files(item.files()));
+      } catch (IllegalArgumentException e) {
+        return status(Launch.failed(String.valueOf(e.getMessage())), "", false, List.of());
+      }
       Digest key = admitted.key(step, item.name(), work, run);
       SharedTasks.Found found;
       try {

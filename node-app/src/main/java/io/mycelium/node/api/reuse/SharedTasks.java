@@ -48,13 +48,32 @@ public final class SharedTasks {
    *
    * @param trace identifies the request; the tasks that have it are its own
    * @param settings see {@link Recipes#settings}
+   * @param reruns whether it takes only its own {@linkplain Reruns reruns}
    */
   public record Asker(
       Principal who,
       String trace,
       Recipe recipe,
       NavigableMap<Long, Digest> settings,
-      boolean erasable) {}
+      boolean erasable,
+      boolean reruns) {
+    /** An asker that takes earlier work. */
+    public Asker(
+        Principal who,
+        String trace,
+        Recipe recipe,
+        NavigableMap<Long, Digest> settings,
+        boolean erasable) {
+      this(who, trace, recipe, settings, erasable, false);
+    }
+
+    /** The cause of its submissions. */
+    Cause cause() {
+      String mark =
+          !reruns ? "" : who.components().isEmpty() ? Reruns.FOR_ALL : Reruns.FOR_SUBMITTER;
+      return new Cause(who.name(), TaskOrigin.Step.COMMAND, null, trace + mark);
+    }
+  }
 
   /**
    * The task for some work.

@@ -22,6 +22,8 @@ import io.mycelium.node.api.reuse.SharedTasks.Asker;
 import io.mycelium.node.api.reuse.SharedTasks.Found;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.persistence.JournalReader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,12 +68,11 @@ public final class TaskSearch {
       if (free.launch().status() != Launch.Status.DELAYED) {
         return free;
       }
-      Cause cause = new Cause(asker.who().name(), TaskOrigin.Step.COMMAND, null, asker.trace());
       TaskReply reply =
           asking.untilAnswered(
               TaskActor.KEY,
               free.task().value(),
-              replyTo -> new TaskCommand.Submit(body, cause, replyTo, asker.erasable()));
+              replyTo -> new TaskCommand.Submit(body, asker.cause(), replyTo, asker.erasable()));
       if (!(reply instanceof TaskReply.Refused refused)) {
         // Another submitter of the same body may have been first.
         boolean own =
@@ -89,31 +90,49 @@ public final class TaskSearch {
     }
   }
 
-  /** A usable task with this key, the asker's own or the first, or else the next free id. */
+  /**
+   * A usable task with this key, or else the next free id. That is the asker's own, or the first
+   * one that no rerun has replaced.
+   */
   Found find(Asker asker, Digest key, Work work) {
+    List<Optional<StoredTask>> tasks = tasksOf(key);
+    int replaced = Reruns.replaced(tasks, asker.who().name());
     String objection = "";
-    for (int number = 1; ; number++) {
-      TaskId id = TaskOrigin.Step.idOf(key, number);
-      StoredTask task = stored.find(id).orElse(null);
-      if (task == null && !stored.isArchived(id)) {
-        return Found.of(id, Launch.Status.DELAYED, objection, false);
-      }
-      if (task == null) {
+    for (int index = 0; index < tasks.size(); index++) {
+      StoredTask task = tasks.get(index).orElse(null);
+      boolean own = task != null && isOwn(asker, task);
+      if (asker.reruns() && !own) {
+        objection = "the run was told to repeat it";
+      } else if (task == null) {
         objection = "the earlier task is archived";
-        continue;
-      }
-      boolean own = isOwn(task.first().cause(), asker.who().name(), asker.trace());
-      if (!own && ReuseDecisions.waitsOtherwise(task, work)) {
+      } else if (!own && index < replaced) {
+        objection = "the earlier result is replaced";
+      } else if (!own && ReuseDecisions.waitsOtherwise(task, work)) {
         objection = "the earlier task waits for another kind of node";
-        continue;
+      } else {
+        objection = objection(asker, task, own);
+        if (objection.isEmpty()) {
+          return own && !task.hasSucceeded()
+              ? found(task, true)
+              : ownAmong(asker, tasks.subList(index + 1, tasks.size()), own)
+                  .orElse(found(task, own));
+        }
       }
-      objection = objection(asker, task, own);
-      if (objection.isEmpty()) {
-        Found first = found(id, task, own);
-        return own && !task.hasSucceeded()
-            ? first
-            : ownAfter(asker, key, number, own).orElse(first);
+    }
+    TaskId free = TaskOrigin.Step.idOf(key, tasks.size() + 1);
+    return Found.of(free, Launch.Status.DELAYED, objection, false);
+  }
+
+  /** The tasks of a key by their number; empty for an archived one. */
+  private List<Optional<StoredTask>> tasksOf(Digest key) {
+    List<Optional<StoredTask>> tasks = new ArrayList<>();
+    while (true) {
+      TaskId id = TaskOrigin.Step.idOf(key, tasks.size() + 1);
+      Optional<StoredTask> task = stored.find(id);
+      if (task.isEmpty() && !stored.isArchived(id)) {
+        return tasks;
       }
+      tasks.add(task);
     }
   }
 
@@ -121,20 +140,21 @@ public final class TaskSearch {
    * An earlier task can become usable after the asker has started its own, which then counts. With
    * {@code onlyOpen}, it counts until it ends.
    */
-  private Optional<Found> ownAfter(Asker asker, Digest key, int earlier, boolean onlyOpen) {
-    for (int number = earlier + 1; ; number++) {
-      TaskId id = TaskOrigin.Step.idOf(key, number);
-      StoredTask task = stored.find(id).orElse(null);
-      if (task == null && !stored.isArchived(id)) {
-        return Optional.empty();
-      }
-      if (task != null
-          && !(onlyOpen && task.state() instanceof TaskState.Ended)
-          && isOwn(task.first().cause(), asker.who().name(), asker.trace())
-          && objection(asker, task, true).isEmpty()) {
-        return Optional.of(found(id, task, true));
-      }
-    }
+  private Optional<Found> ownAmong(
+      Asker asker, List<Optional<StoredTask>> later, boolean onlyOpen) {
+    return later.stream()
+        .flatMap(Optional::stream)
+        .filter(task -> !(onlyOpen && task.state() instanceof TaskState.Ended))
+        .filter(task -> isOwn(asker, task) && objection(asker, task, true).isEmpty())
+        .findFirst()
+        .map(task -> found(task, true));
+  }
+
+  /** Another step of the same run may have started equal work, which is no rerun. */
+  private static boolean isOwn(Asker asker, StoredTask task) {
+    Cause cause = task.first().cause();
+    return isOwn(cause, asker.who().name(), asker.trace())
+        && (!asker.reruns() || Reruns.isMarked(cause));
   }
 
   private String objection(Asker asker, StoredTask task, boolean own) {
@@ -155,10 +175,11 @@ public final class TaskSearch {
   }
 
   static boolean isOwn(Cause cause, String principal, String trace) {
-    return cause.principal().equals(principal) && cause.trace().equals(trace);
+    return cause.principal().equals(principal) && Reruns.unmarked(cause).equals(trace);
   }
 
-  private static Found found(TaskId id, StoredTask task, boolean own) {
+  private static Found found(StoredTask task, boolean own) {
+    TaskId id = task.first().task();
     if (!(task.state() instanceof TaskState.Ended end)) {
       return Found.of(id, Launch.Status.OPEN, "", own);
     }

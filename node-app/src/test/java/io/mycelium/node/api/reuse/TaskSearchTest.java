@@ -2,7 +2,6 @@ package io.mycelium.node.api.reuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.TaskOrigin;
@@ -39,9 +38,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -72,9 +73,9 @@ final class TaskSearchTest {
       TaskSearch search =
           new TaskSearch(
               new NoEntities(), h2.store().reader(), published(bundles), _ -> Optional.empty());
-      TaskId first = start(log, 1);
+      TaskId first = start(log, 1, JOB);
       write(log, first, new TaskEvent.Succeeded(1, new byte[0]));
-      TaskId second = start(log, 2);
+      TaskId second = start(log, 2, JOB);
 
       assertThat(search.find(JOB, KEY, BODY.work()).task()).isEqualTo(second);
       write(log, second, new TaskEvent.Cancelled(1, "no"));
@@ -82,17 +83,69 @@ final class TaskSearchTest {
     }
   }
 
-  private static TaskId start(SignedLog log, int number) {
+  @Test
+  void rerun_replacesTheResult_onceItHasSucceeded_andThatOfALimitedTokenOnlyForIt(
+      @TempDir Path journal, @TempDir Path node, @TempDir Path bundles) throws IOException {
+    try (H2Log h2 = new H2Log(journal)) {
+      SignedLog log = new SignedLog(h2.store(), node);
+      Set<TaskId> gone = new HashSet<>();
+      ComponentRegistry registry = published(bundles);
+      TaskSearch search =
+          new TaskSearch(
+              new NoEntities(),
+              h2.store().reader(),
+              registry,
+              task -> Optional.of("gone").filter(_ -> gone.contains(task.first().task())));
+      Recipe recipe =
+          new Recipe(
+              COUNT,
+              VERSION,
+              Recipe.contentOf(registry.log().release(COUNT, VERSION).stream().toList()),
+              KEY,
+              List.of(),
+              false);
+      Principal limited = new Principal("bob", Role.OPERATOR, List.of("count"), "");
+      Function<Principal, TaskId> taken =
+          who -> search.find(asker(who, recipe, "later 1", false), KEY, BODY.work()).task();
+      TaskId first = succeed(log, start(log, 1, JOB));
+
+      SharedTasks.Asker own = asker(limited, recipe, "run 1", true);
+      assertThat(search.find(own, KEY, BODY.work()).launch().reason()).contains("repeat");
+      TaskId second = succeed(log, start(log, 2, own));
+      assertThat(search.find(own, KEY, BODY.work()).task()).isEqualTo(second);
+      assertThat(taken.apply(limited)).isEqualTo(second);
+      assertThat(taken.apply(JOB.who())).isEqualTo(first);
+
+      TaskId third = start(log, 3, asker(JOB.who(), recipe, "run 2", true));
+      assertThat(taken.apply(JOB.who())).isEqualTo(first);
+      var _ = succeed(log, third);
+      assertThat(List.of(limited, JOB.who())).map(taken).containsOnly(third);
+
+      gone.add(third);
+      assertThat(taken.apply(JOB.who()))
+          .as("a replaced result does not come back")
+          .isEqualTo(TaskOrigin.Step.idOf(KEY, 4));
+    }
+  }
+
+  private static SharedTasks.Asker asker(
+      Principal who, Recipe recipe, String trace, boolean reruns) {
+    return new SharedTasks.Asker(
+        who, trace, recipe, new TreeMap<>(Map.of(Long.MIN_VALUE, KEY)), false, reruns);
+  }
+
+  private static TaskId succeed(SignedLog log, TaskId task) {
+    write(log, task, new TaskEvent.Succeeded(1, new byte[0]));
+    return task;
+  }
+
+  private static TaskId start(SignedLog log, int number, SharedTasks.Asker by) {
     TaskId task = TaskOrigin.Step.idOf(KEY, number);
     NodeId node = new NodeId("a".repeat(64));
     write(
         log,
         task,
-        new TaskEvent.Submitted(
-            task,
-            BODY,
-            KEY,
-            new Cause(JOB.who().name(), TaskOrigin.Step.COMMAND, null, JOB.trace())),
+        new TaskEvent.Submitted(task, BODY, KEY, by.cause()),
         new TaskEvent.Placed(1, node, 1, List.of()),
         new TaskEvent.Running(1, List.of(new Lease(task, 1, node, COUNT, VERSION, 1, 1, 1))));
     return task;

@@ -1,0 +1,232 @@
+package io.mycelium.pipelines;
+
+import io.mycelium.api.FileLists;
+import io.mycelium.api.FileLists.Entry;
+import io.mycelium.api.Steps;
+import io.mycelium.api.TaskFailedException;
+import io.mycelium.sheet.Sheet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Makes the items of a step with {@code each}. The first source names them, and the others add the
+ * files and arguments that belong to each name.
+ */
+final class StepItems {
+  /** While tasks are open, a round examines about so many incomplete items. */
+  private static final int EXAMINED_EACH_ROUND = 1_000;
+
+  private static final int MAX_SHOWN = 3;
+
+  private final Pipeline.Step step;
+  private final List<SourceItems> sources;
+  private final List<String> variables;
+
+  /** For each source, its items that an item of the step has taken. */
+  private final Map<SourceItems, Set<String>> taken = new LinkedHashMap<>();
+
+  /** The items whose files may be incomplete. */
+  private final Set<String> incomplete = new LinkedHashSet<>();
+
+  /** The items that have a name, and have not succeeded. */
+  private final NavigableSet<String> unfinished = new TreeSet<>();
+
+  private int named;
+  private int allowance;
+  private boolean isComplete;
+
+  StepItems(Pipeline.Step step) {
+    this.step = step;
+    this.variables = step.variables();
+    this.sources = step.each().stream().map(SourceItems::new).toList();
+    sources.stream().skip(1).forEach(source -> taken.put(source, new HashSet<>()));
+  }
+
+  SourceItems first() {
+    return sources.getFirst();
+  }
+
+  List<SourceItems> sources() {
+    return sources;
+  }
+
+  /** Whether {@link #read} has returned all items. */
+  boolean isComplete() {
+    return isComplete;
+  }
+
+  /** The items that have become complete; may put some off unless the run {@code isIdle}. */
+  List<Steps.Item> read(Upstream upstream, Fleet fleet, boolean isIdle) {
+    List<Steps.Item> ready = new ArrayList<>();
+    if (isComplete) {
+      return ready;
+    }
+    List<String> names = first().read(upstream, fleet);
+    taken.keySet().forEach(source -> source.read(upstream, fleet));
+    named += names.size();
+    if (named > FileLists.MAX_FILES) {
+      throw step.at()
+          .refusal("it has more than %d items; make larger parts".formatted(FileLists.MAX_FILES));
+    }
+    incomplete.addAll(names);
+    unfinished.addAll(names);
+    boolean hasAll = sources.stream().allMatch(SourceItems::isComplete);
+    allowance += EXAMINED_EACH_ROUND + names.size();
+    if (hasAll || isIdle || allowance >= incomplete.size()) {
+      allowance = 0;
+      for (Iterator<String> each = incomplete.iterator(); each.hasNext(); ) {
+        if (join(each.next(), upstream, ready)) {
+          each.remove();
+        }
+      }
+    }
+    if (hasAll) {
+      requireAllTaken();
+      isComplete = true;
+    }
+    return ready;
+  }
+
+  /** Adds the item to {@code ready} or leaves it out, unless it must wait. */
+  private boolean join(String name, Upstream upstream, List<Steps.Item> ready) {
+    Map<SourceItems, List<Steps.Item>> parts = new LinkedHashMap<>();
+    for (SourceItems source : sources) {
+      Optional<List<Steps.Item>> own = source.belongingTo(name, upstream);
+      if (own.isEmpty()) {
+        return false;
+      }
+      parts.put(source, own.get());
+    }
+    first().items.remove(name);
+    taken.forEach(
+        (source, names) ->
+            parts.getOrDefault(source, List.of()).forEach(is -> names.add(is.name())));
+    List<Source> lacking =
+        sources.stream()
+            .filter(source -> parts.getOrDefault(source, List.of()).isEmpty())
+            .map(source -> source.source)
+            .filter(source -> !source.optional())
+            .toList();
+    if (lacking.stream().anyMatch(Source::partial)) {
+      unfinished.remove(name);
+    } else if (lacking.isEmpty()) {
+      ready.add(new Steps.Item(name, files(parts), arguments(name, parts)));
+    } else {
+      throw lacks(lacking.getFirst(), first().source, List.of(name));
+    }
+    return true;
+  }
+
+  private static List<Entry> files(Map<SourceItems, List<Steps.Item>> parts) {
+    Map<String, Entry> files = new TreeMap<>();
+    parts.forEach(
+        (source, items) -> {
+          for (Entry file : items.stream().flatMap(item -> item.files().stream()).toList()) {
+            if (files.put(file.name(), file) != null) {
+              throw items.size() == 1
+                  ? source.source.clash(file.name())
+                  : source
+                      .source
+                      .at()
+                      .refusal(
+                          "two files of the items %s would be named '%s'; write the source as '{gather: %s}'"
+                              .formatted(
+                                  Names.some(
+                                      items.stream().map(Steps.Item::name).toList(), MAX_SHOWN),
+                                  file.name(),
+                                  source.source.step()));
+            }
+          }
+        });
+    return List.copyOf(files.values());
+  }
+
+  private Map<String, String> arguments(String name, Map<SourceItems, List<Steps.Item>> parts) {
+    List<Map<String, String>> given =
+        Stream.concat(
+                parts.values().stream().flatMap(List::stream).map(Steps.Item::arguments),
+                Stream.ofNullable(step.itemAs()).map(key -> Map.of(key, name)))
+            .filter(arguments -> !arguments.isEmpty())
+            .toList();
+    Map<String, String> keys = new HashMap<>();
+    Map<String, String> all = new HashMap<>();
+    for (Map<String, String> arguments : given) {
+      arguments.forEach(
+          (key, value) -> {
+            String variable = Sheet.variable(key);
+            String other = keys.putIfAbsent(variable, key);
+            if (variables.contains(variable)
+                || (other != null && !(other.equals(key) && value.equals(all.get(key))))) {
+              throw step.at()
+                  .refusal(
+                      "the item '%s' would get two values for the argument '%s'; rename its column, or the argument of 'with', 'item-as' or --set"
+                          .formatted(name, key));
+            }
+            all.put(key, value);
+          });
+    }
+    // The arguments of a row need less memory than a copy.
+    return given.size() == 1 ? given.getFirst() : Map.copyOf(all);
+  }
+
+  private void requireAllTaken() {
+    if (first().source.partial() || first().source.optional()) {
+      return;
+    }
+    taken.forEach(
+        (source, names) -> {
+          List<String> left =
+              source.items.keySet().stream().filter(name -> !names.contains(name)).toList();
+          if (!left.isEmpty()) {
+            throw lacks(first().source, source.source, left);
+          }
+        });
+  }
+
+  private static TaskFailedException lacks(Source lacking, Source other, List<String> names) {
+    return lacking
+        .at()
+        .refusal(
+            "'%s' has no item for %s, which '%s' has; give the items equal names, as STEP/*/ does, or write '%s' to leave such items out"
+                .formatted(
+                    lacking.text(),
+                    Names.some(names, MAX_SHOWN),
+                    other.text(),
+                    Source.SOME + lacking.text()));
+  }
+
+  void succeeded(String item) {
+    unfinished.remove(item);
+  }
+
+  /** Whether an item can still succeed that has this name, is a folder of it, or lies below it. */
+  boolean mayGain(String name, Upstream upstream) {
+    return Names.withFolders(name).anyMatch(unfinished::contains)
+        || !unfinished.subSet(name + "/", name + "0").isEmpty()
+        || first().mayGain(name, upstream);
+  }
+
+  /** Names under which all items lie that have yet to succeed; empty if they can have any name. */
+  Optional<Set<String>> expected(Upstream upstream) {
+    return first()
+        .expected(upstream)
+        .map(
+            later -> {
+              Set<String> all = new TreeSet<>(unfinished);
+              all.addAll(later);
+              return all;
+            });
+  }
+}
