@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -89,14 +88,15 @@ final class PipelinesEndToEnd {
     write("mix/main.sh", RandomPipeline.PROGRAM);
     publish("mix", "{memory: 16 MiB, operations: {main: {command: [sh, main.sh]}},");
     long first = Long.getLong("pipelines.seed", 1);
-    Set<String> expected = new HashSet<>();
+    List<String> expected = new ArrayList<>();
     for (long seed = first; seed < first + Long.getLong("pipelines.graphs", 4); seed++) {
       RandomPipeline pipeline = new RandomPipeline(seed);
       for (int edit = 0; edit < 5; edit++, pipeline.edit()) {
         String folder = "random-%d-%d".formatted(seed, edit);
         write(folder + "/p.yaml", pipeline.yaml());
         pipeline.inputs.forEach((name, content) -> write(folder + "/" + name, content));
-        String run = detach("WORK/%s/p.yaml --file WORK/%s/in".formatted(folder, folder));
+        String run =
+            detach("WORK/@/p.yaml --file WORK/@/in".replace("@", folder) + pipeline.options());
         if (seed == first && edit == 0) {
           Waiting.awaitTrue("a step", LIMIT, () -> !results("mix").isEmpty());
           fleet.nodeOfId(facts(run).path("node").asText()).kill();
@@ -105,8 +105,7 @@ final class PipelinesEndToEnd {
 
         assertThat(TextFiles.tree(work.resolve(folder + "/out")))
             .as(folder)
-            .isEqualTo(pipeline.evaluate());
-        expected.addAll(pipeline.ran);
+            .isEqualTo(pipeline.evaluate(expected));
         assertThat(results("mix")).as(folder).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(facts(run).path("attempt").asInt())
             .isEqualTo(seed == first && edit == 0 ? 2 : 1);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -26,7 +27,7 @@ final class RandomPipeline {
   static final String PROGRAM =
       """
       cd "$MYCELIUM_INPUTS"
-      sum=$({ echo "$MYCELIUM_INPUT_SALT"; find . -type f | LC_ALL=C sort | xargs -r grep -H .; } | sha256sum)
+      sum=$({ echo "$MYCELIUM_INPUT_SALT$MYCELIUM_INPUT_NAME$MYCELIUM_INPUT_CELL"; find . -type f | LC_ALL=C sort | xargs -r grep -H .; } | sha256sum)
       digit() { echo $((0x$(echo "$sum" | cut -c"$1") % 3)); }
       for n in $(seq 0 "$(digit 1)"); do digit $((n + 2)) >"$MYCELIUM_OUTPUTS/o$n"; done
       printf %.64s "$sum"
@@ -36,67 +37,129 @@ final class RandomPipeline {
 
   final Map<String, String> inputs = new TreeMap<>();
 
-  /** The digests of the work that has run. */
-  final Set<String> ran = new HashSet<>();
-
   private final RandomGenerator random;
   private final List<Step> steps = new ArrayList<>();
 
-  private record Step(String name, String each, boolean ofItems, List<String> files, String salt) {}
+  /** The column {@code cell} of each row. Row N has the file N. */
+  private final List<String> cells = new ArrayList<>(List.of("007", "a b"));
+
+  /** The step that the next run repeats; empty for none. */
+  private String rerun = "";
+
+  /** How a step makes its items. */
+  private enum Each {
+    NONE,
+    FILES,
+    ROWS,
+    ITEMS,
+    JOIN,
+    GATHER
+  }
+
+  /**
+   * A step.
+   *
+   * @param from the sources of its items
+   * @param names steps with the same value have items of the same names
+   */
+  private record Step(
+      String name, Each each, List<String> from, int names, List<String> files, String salt) {}
+
+  /** The arguments of an item, joined as the program does, and its files. */
+  private record Item(String arguments, Map<String, String> files) {}
 
   RandomPipeline(long seed) {
     random = new SplittableRandom(seed);
     IntStream.range(0, 3).forEach(n -> inputs.put("in/f" + n, "0\n"));
+    writeSheet();
     IntStream.range(0, STEPS).forEach(index -> steps.add(step(index)));
   }
 
+  private void writeSheet() {
+    inputs.put(
+        "in/sheet.csv",
+        IntStream.range(0, cells.size())
+            .mapToObj(n -> "r%d,f%d,%s\n".formatted(n, n, cells.get(n)))
+            .collect(Collectors.joining("", "name,file,cell\n", "")));
+  }
+
   private Step step(int index) {
+    List<Step> before = steps.subList(0, index);
     List<String> earlier =
-        Stream.concat(Stream.of("input"), steps.stream().limit(index).map(Step::name)).toList();
-    int source = random.nextInt(earlier.size());
-    String each = random.nextInt(3) == 0 ? "" : earlier.get(source);
-    boolean ofItems = source > 0 && !steps.get(source - 1).each().isEmpty();
+        Stream.concat(Stream.of("input"), before.stream().map(Step::name)).toList();
     List<String> files = earlier.stream().filter(_ -> random.nextInt(3) == 0).toList();
-    return new Step("s" + index, each, ofItems, files, salt());
+    int source = random.nextInt(earlier.size());
+    Step from = source == 0 ? null : before.get(source - 1);
+    if (from == null || from.each() == Each.NONE || random.nextInt(4) == 0) {
+      Each other = from == null ? Each.ROWS : Each.NONE;
+      Each each = oneOf(List.of(Each.NONE, Each.FILES, other, other));
+      return new Step("s" + index, each, List.of(earlier.get(source)), index, files, salt());
+    }
+    Each each = oneOf(List.of(Each.ITEMS, Each.JOIN, Each.JOIN, Each.GATHER));
+    Step partner = oneOf(before.stream().filter(step -> step.names() == from.names()).toList());
+    int names = each == Each.GATHER ? index : from.names();
+    return new Step("s" + index, each, List.of(from.name(), partner.name()), names, files, salt());
+  }
+
+  private <T> T oneOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   private String salt() {
     return "x" + random.nextInt(1_000_000);
   }
 
-  /** Changes an input, an argument, the sources of the last step, or nothing. */
+  /** Changes an input, a row, an argument or the sources of the last step; or repeats a step. */
   void edit() {
     int index = random.nextInt(STEPS);
     Step old = steps.get(index);
-    switch (random.nextInt(5)) {
-      case 0, 1 -> inputs.put("in/f" + random.nextInt(4), random.nextInt(3) + "\n");
-      case 2 ->
-          steps.set(index, new Step(old.name(), old.each(), old.ofItems(), old.files(), salt()));
-      case 3 -> steps.set(STEPS - 1, step(STEPS - 1));
-      default -> {}
+    rerun = "";
+    switch (random.nextInt(7)) {
+      case 0 -> inputs.put("in/f" + random.nextInt(4), random.nextInt(3) + "\n");
+      case 1 -> cells.set(random.nextInt(cells.size()), salt());
+      case 2 -> cells.addAll(cells.size() < 3 ? List.of("1.10") : List.of());
+      case 3 ->
+          steps.set(
+              index,
+              new Step(old.name(), old.each(), old.from(), old.names(), old.files(), salt()));
+      case 4 -> steps.set(STEPS - 1, step(STEPS - 1));
+      default -> rerun = old.name();
     }
+    writeSheet();
+  }
+
+  /** The further options of the next run, each after a space. */
+  String options() {
+    return rerun.isEmpty() ? "" : " --rerun " + rerun;
   }
 
   String yaml() {
     StringBuilder text = new StringBuilder("steps:\n");
     for (Step step : steps.reversed()) {
+      String from = step.from().getFirst();
       text.append(
           "  %s: {run: mix/main, with: {salt: %s}, files: [%s]%s}\n"
               .formatted(
                   step.name(),
                   step.salt(),
                   String.join(", ", step.files().stream().map(name -> name + ": " + name).toList()),
-                  step.each().isEmpty()
-                      ? ""
-                      : ", each: " + step.each() + (step.ofItems() ? "/*/" : "")));
+                  switch (step.each()) {
+                    case NONE -> "";
+                    case FILES -> ", each: " + from;
+                    case ROWS -> ", each: {rows: input/in/sheet.csv, name: name, files: file}";
+                    case ITEMS -> ", each: %s/*/".formatted(from);
+                    case JOIN ->
+                        ", each: [%s/*/, joined: %s/*/]".formatted(from, step.from().getLast());
+                    case GATHER -> ", each: {gather: %s}".formatted(from);
+                  }));
     }
     return text
         + "outputs: "
         + steps.stream().map(step -> step.name() + ": " + step.name()).toList();
   }
 
-  /** The outputs of a run; adds its work to {@link #ran}. */
-  Map<String, String> evaluate() {
+  /** The outputs of a run; adds the digest of each task that it starts to {@code ran}. */
+  Map<String, String> evaluate(List<String> ran) {
     Map<String, Map<String, Map<String, String>>> done =
         new HashMap<>(Map.of("input", Map.of("", inputs)));
     Map<String, String> outputs = new TreeMap<>();
@@ -105,32 +168,53 @@ final class RandomPipeline {
       step.files()
           .forEach(name -> shared.putAll(flat(name + "/", done.getOrDefault(name, Map.of()))));
       Map<String, Map<String, String>> results = new TreeMap<>();
-      items(step, done.getOrDefault(step.each(), Map.of()))
+      Set<String> sums = new HashSet<>();
+      items(step, done)
           .forEach(
-              (item, own) -> {
+              (name, item) -> {
                 Map<String, String> all = new TreeMap<>(shared);
-                all.putAll(own);
-                results.put(item, task(step.salt(), all));
+                all.putAll(item.files());
+                String sum = sum(step.salt() + item.arguments(), all);
+                sums.add(sum);
+                results.put(name, outputs(sum));
               });
+      sums.removeIf(sum -> ran.contains(sum) && !step.name().equals(rerun));
+      ran.addAll(sums);
       done.put(step.name(), results);
       outputs.putAll(flat(step.name() + "/", results));
     }
     return outputs;
   }
 
-  private static Map<String, Map<String, String>> items(
-      Step step, Map<String, Map<String, String>> source) {
-    if (step.each().isEmpty()) {
-      return Map.of("", Map.of());
+  private Map<String, Item> items(Step step, Map<String, Map<String, Map<String, String>>> done) {
+    Map<String, Map<String, String>> source = done.getOrDefault(step.from().getFirst(), Map.of());
+    Map<String, Item> items = new TreeMap<>();
+    Function<String, Map<String, String>> filesOf =
+        name -> items.computeIfAbsent(name, _ -> new Item("", new TreeMap<>())).files();
+    switch (step.each()) {
+      case NONE -> items.put("", new Item("", Map.of()));
+      case ROWS -> {
+        for (int n = 0; n < cells.size(); n++) {
+          Map<String, String> file = Map.of("f" + n, inputs.getOrDefault("in/f" + n, ""));
+          items.put("r" + n, new Item("r" + n + cells.get(n), file));
+        }
+      }
+      case FILES ->
+          flat("", source)
+              .forEach(
+                  (name, content) ->
+                      filesOf.apply(name).put(name.substring(name.lastIndexOf('/') + 1), content));
+      case GATHER ->
+          flat("", source)
+              .forEach(
+                  (name, content) ->
+                      filesOf.apply(name.split("/", 2)[0]).put(name.split("/", 2)[1], content));
+      case ITEMS, JOIN -> source.forEach((name, own) -> filesOf.apply(name).putAll(own));
     }
-    if (step.ofItems()) {
-      return source;
+    if (step.each() == Each.JOIN) {
+      done.getOrDefault(step.from().getLast(), Map.of())
+          .forEach((name, own) -> filesOf.apply(name).putAll(flat("joined/", Map.of("", own))));
     }
-    Map<String, Map<String, String>> items = new TreeMap<>();
-    flat("", source)
-        .forEach(
-            (name, content) ->
-                items.put(name, Map.of(name.substring(name.lastIndexOf('/') + 1), content)));
     return items;
   }
 
@@ -144,11 +228,15 @@ final class RandomPipeline {
     return files;
   }
 
-  private Map<String, String> task(String salt, Map<String, String> files) {
-    StringBuilder listing = new StringBuilder(salt + "\n");
-    files.forEach((name, content) -> listing.append("./" + name + ":" + content));
-    String sum = Digest.of(listing.toString().getBytes(UTF_8)).hex();
-    ran.add(sum);
+  private static String sum(String arguments, Map<String, String> files) {
+    StringBuilder listing = new StringBuilder(arguments + "\n");
+    files.forEach(
+        (name, content) ->
+            content.lines().forEach(line -> listing.append("./" + name + ":" + line + "\n")));
+    return Digest.of(listing.toString().getBytes(UTF_8)).hex();
+  }
+
+  private static Map<String, String> outputs(String sum) {
     IntUnaryOperator digit = at -> Character.digit(sum.charAt(at), 16) % 3;
     return IntStream.rangeClosed(0, digit.applyAsInt(0))
         .boxed()

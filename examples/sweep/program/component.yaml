@@ -1,0 +1,14 @@
+component: forecast
+description: Compares the weights of a forecast by exponential smoothing.
+memory: 64 MiB
+operations:
+  fit:
+    command: [python3, fit.py]
+    sources: [fit.py]
+    workdir: scratch
+    outputs: [error.txt]
+  rank:
+    command: [sh, -c, 'grep -H . */error.txt | sed "s|/error.txt:| |" | sort -k2 -n >ranking.txt']
+    sources: []
+    workdir: scratch
+    outputs: [ranking.txt]

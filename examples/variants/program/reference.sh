@@ -1,0 +1,5 @@
+#!/usr/bin/env bash
+# Writes the indexes of the genome beside it.
+set -euo pipefail
+bwa index data/genome.fa
+samtools faidx data/genome.fa
