@@ -21,7 +21,7 @@ final class Header {
   private static final Pattern UNSAFE_NAME =
       Pattern.compile("^[-.#]|[/\\\\:*?\"<>|\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}\\x{fffd}]");
 
-  private static final Pattern UNSAFE_COLUMN = Pattern.compile("[=\\p{Cc}\\p{Cf}]|:$");
+  private static final Pattern UNSAFE_COLUMN = Pattern.compile("[=:\\p{Cc}\\p{Cf}]");
 
   private final Line header;
   private final SortedMap<String, Integer> positions = new TreeMap<>();
@@ -43,7 +43,7 @@ final class Header {
       String column = Sheet.columnName(cell);
       if (UNSAFE_COLUMN.matcher(column).find()) {
         throw header.refusal(
-            "the column %s has '=' or a control character, or ends in ':'; rename it"
+            "the column %s has '=', ':' or a control character; rename it"
                 .formatted(shown(cell)));
       }
       String other = cellsByVariable.put(Sheet.variable(column), cell);

@@ -146,6 +146,7 @@ class SheetTest {
             "sample,fq,a-b,a b\na,x",
             "line 1: the columns 'a-b' and 'a b' would both be $MYCELIUM_INPUT_A_B"),
         Arguments.of("sample,fq,a=b\na,x", "line 1: the column 'a=b'"),
+        Arguments.of("sample,fq,a:b\na,x", "line 1: the column 'a:b'"),
         Arguments.of("sample,fq\na,x,5", "line 2: cell 3, '5', has no column"),
         Arguments.of(",sample,fq\n0,a,x", "line 2: cell 1, '0', has no column"),
         Arguments.of("sample,fq\na,x\nb,\"y\nc,z\n", "line 3: a quote is never closed"),
