@@ -298,6 +298,19 @@ final class ResultsTest {
   }
 
   @Test
+  void eachRow_submitsAJob_andShowsFaultyCellsAsText() throws IOException {
+    job("1.0.1");
+    Map<String, ?> operations = Map.of("main", Map.of("inputs", "name:text n:number"));
+    answers.put("/v1/components/app", resource("app", Map.of("operations", operations)));
+    Path sheet = Files.writeString(temp.resolve("rows.csv"), "name,n\na,1");
+    String run = "run app main --job j --each-row " + sheet;
+
+    assertThat(said(0, run)).contains("1 of 1 succeeded");
+    Files.writeString(sheet, "name,n\na,x\033[2J");
+    assertThat(said(1, run)).contains("rows.csv: line 2", "[2J").doesNotContain("\033");
+  }
+
+  @Test
   void refusedSubmission_doesNotGoOn() {
     answers.put("/v1/tasks", 403);
 

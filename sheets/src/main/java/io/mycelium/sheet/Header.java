@@ -43,8 +43,7 @@ final class Header {
       String column = Sheet.columnName(cell);
       if (UNSAFE_COLUMN.matcher(column).find()) {
         throw header.refusal(
-            "the column %s has '=', ':' or a control character; rename it"
-                .formatted(shown(cell)));
+            "the column %s has '=', ':' or a control character; rename it".formatted(shown(cell)));
       }
       String other = cellsByVariable.put(Sheet.variable(column), cell);
       if (other != null) {

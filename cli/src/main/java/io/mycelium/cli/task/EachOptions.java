@@ -14,10 +14,12 @@ import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.sheet.Sheet;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -34,11 +36,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that turn a task into a job with one task for each file or line. */
+/** The options that turn a task into a job with one task for each file, line or row. */
 final class EachOptions {
   private static final int MAX_ITEMS = JobsApi.MAX_PAGES * JobsApi.MAX_PAGE_ITEMS;
   private static final int MAX_LIST_BYTES = 32 << 20;
-  private static final int MAX_INPUTS_BYTES = 64 << 20;
+  static final int MAX_INPUTS_BYTES = 64 << 20;
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
@@ -71,6 +73,26 @@ final class EachOptions {
   private LineArgument.@Nullable Type lineType;
 
   @Option(
+      names = "--each-row",
+      paramLabel = "SHEET",
+      description =
+          "Makes a job with one task for each row of a CSV or TSV file; every column is an argument.")
+  private @Nullable Path sheet;
+
+  @Option(
+      names = "--name-column",
+      paramLabel = "COLUMN",
+      description = "The column that names each row's item and output folder (default: name).")
+  private @Nullable String nameColumn;
+
+  @Option(
+      names = "--file-column",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "A column with input files, as paths from the sheet's folder; may be repeated.")
+  private List<String> fileColumns = new ArrayList<>();
+
+  @Option(
       names = "--parallel",
       paramLabel = "N",
       description =
@@ -82,7 +104,7 @@ final class EachOptions {
   /**
    * Checked items.
    *
-   * @param files the local files, one for each item, or none
+   * @param files the local files of all items
    * @param stream makes the items from the digests of those files, and shows its progress
    */
   record Items(
@@ -107,12 +129,18 @@ final class EachOptions {
 
   /** Whether there are items; refuses options that do not go together. */
   boolean isJob() {
-    boolean isJob = glob != null || list != null;
-    require(glob == null || list == null, "give either --each or --each-line");
+    long sources = Stream.<@Nullable Object>of(glob, list, sheet).filter(Objects::nonNull).count();
+    boolean isJob = sources > 0;
+    require(sources <= 1, "give only one of --each, --each-line and --each-row");
+    require(nameColumn == null || sheet != null, "--name-column needs --each-row");
+    require(fileColumns.isEmpty() || sheet != null, "--file-column needs --each-row");
+    require(
+        sheet == null || !spec.commandLine().getParseResult().hasMatchedOption("--input-file"),
+        "--input-file is the whole input; leave it out, or --each-row");
     require(key == null || list != null, "--as needs --each-line");
     require(key == null || !key.contains("="), "--as takes only the name of a field, without '='");
     require(lineType == null || list != null, "--line-type needs --each-line");
-    require(parallel == null || isJob, "--parallel needs --each or --each-line");
+    require(parallel == null || isJob, "--parallel needs --each, --each-line or --each-row");
     var _ = parallel();
     return isJob;
   }
@@ -132,6 +160,9 @@ final class EachOptions {
 
   /** Finds and checks all items, before anything is uploaded. */
   Items read(RunInput inputs, List<String> fields) {
+    if (sheet != null) {
+      return readRows(sheet, inputs, fields);
+    }
     if (glob == null) {
       return readLines(Objects.requireNonNull(list), inputs, fields);
     }
@@ -139,6 +170,17 @@ final class EachOptions {
         fields.stream().allMatch(field -> field.contains("=") || !Files.exists(Path.of(field))),
         "the shell has expanded the glob; quote it, like --each 'books/*.txt'");
     return files(FileGlob.of(glob), inputs.read(fields, spec.commandLine().getErr()));
+  }
+
+  private Items readRows(Path file, RunInput inputs, List<String> fields) {
+    Sheet read = RowItems.read(file, Objects.requireNonNullElse(nameColumn, "name"), fileColumns);
+    RowItems rows = new RowItems(file, read, inputs, fields);
+    List<Path> shared = spec.commandLine().getParseResult().matchedOptionValue("--file", List.of());
+    Items items =
+        ProgressLines.during(
+            spec.commandLine().getErr(), "", status -> rows.checked(shared, status));
+    Warnings.print(rows.warnings(), spec.commandLine().getErr());
+    return items;
   }
 
   private Items readLines(Path file, RunInput inputs, List<String> fields) {

@@ -64,7 +64,7 @@ public record LocalInputs(SortedMap<String, Path> files) {
     if (path.toString().isEmpty()) {
       throw new RefusedException("--file is empty; name a file or a folder");
     }
-    Path top = Objects.requireNonNullElse(path.toAbsolutePath().normalize().getFileName(), path);
+    Path top = top(path);
     List<Path> found;
     try (Stream<Path> all =
         Files.find(
@@ -88,6 +88,11 @@ public record LocalInputs(SortedMap<String, Path> files) {
                 .formatted(other, file, name));
       }
     }
+  }
+
+  /** The name of a file or a folder among the inputs. */
+  static Path top(Path path) {
+    return Objects.requireNonNullElse(path.toAbsolutePath().normalize().getFileName(), path);
   }
 
   static RefusedException unreadable(Path path, @Nullable IOException cause) {

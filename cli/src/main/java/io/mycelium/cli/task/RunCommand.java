@@ -93,10 +93,11 @@ public final class RunCommand extends FleetCommand {
       return runJob();
     }
     if (job != null || detach) {
-      throw usage("--job and --detach need --each or --each-line; for one task, use 'task submit'");
+      throw usage(
+          "--job and --detach need --each, --each-line or --each-row; for one task, use 'task submit'");
     }
     if (webhook != null) {
-      throw usage("--notify is for jobs and schedules; add --each or --each-line");
+      throw usage("--notify is for jobs and schedules; add --each, --each-line or --each-row");
     }
     ApiClient client = fleet.client();
     TaskSubmission task = files.upload(client, task(inputs(client).read(fields, err())));

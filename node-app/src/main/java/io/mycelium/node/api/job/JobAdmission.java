@@ -38,7 +38,7 @@ public record JobAdmission(
     FleetFiles files,
     JournalReader journal) {
   public static final String NO_BATCH =
-      "the option batch is only for jobs (--each or --each-line) of programs, without on-cut-off; leave it out";
+      "the option batch is only for jobs (--each, --each-line or --each-row) of programs, without on-cut-off; leave it out";
 
   /**
    * Checks the release, the node and the policy, and renews the files of the wanted items.

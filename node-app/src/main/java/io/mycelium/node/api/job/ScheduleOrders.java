@@ -81,7 +81,7 @@ public record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries 
     }
     if (options.reuse() != null && rule.plan().pages().isEmpty()) {
       throw new IllegalArgumentException(
-          "a schedule takes the option reuse only for a job; add --each or --each-line, or leave it out");
+          "a schedule takes the option reuse only for a job; add --each, --each-line or --each-row, or leave it out");
     }
     return rule;
   }

@@ -1,0 +1,148 @@
+package io.mycelium.cli.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.bundle.OperationArguments;
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+@SuppressWarnings("NullAway.Init")
+final class RowItemsTest {
+  private final StringWriter said = new StringWriter();
+  @TempDir private Path folder;
+  private Optional<String> declared = Optional.empty();
+
+  @CommandLine.Command
+  private static final class Host {
+    @CommandLine.Mixin final EachOptions each = new EachOptions();
+
+    @CommandLine.Parameters List<String> fields = new ArrayList<>();
+  }
+
+  @BeforeEach
+  void writeFiles() throws IOException {
+    Files.createDirectory(folder.resolve("sheets"));
+    Files.writeString(folder.resolve("a.fq"), "a");
+    Files.writeString(folder.resolve("sheets/b.fq"), "bb");
+  }
+
+  private EachOptions.Items read(String sheet, String... words) throws IOException {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.add("--each-row=" + Files.writeString(folder.resolve("sheets/s.csv"), sheet));
+    Host host = new Host();
+    CommandLine line = new CommandLine(host).addMixin("files", new FileOptions());
+    line.getCommandSpec().addOption(OptionSpec.builder("--input-file").type(Path.class).build());
+    line.setErr(new PrintWriter(said)).parseArgs(all.toArray(String[]::new));
+    assertThat(host.each.isJob()).isTrue();
+    return host.each.read(
+        new RunInput(
+            fields -> Refusals.ofIllegal(() -> OperationArguments.input(declared, fields)),
+            declared.isEmpty()),
+        host.fields);
+  }
+
+  private static List<String> shown(EachOptions.Items items) {
+    List<FileTransfers.Stored> stored =
+        items.files().stream()
+            .map(file -> FileTransfers.identify(file, FileTransfers.Listener.NONE))
+            .toList();
+    return items.stream().apply(stored, _ -> {}).map(RowItemsTest::shown).toList();
+  }
+
+  private static String shown(JobItem item) {
+    return "%s %s %s %s"
+        .formatted(
+            item.name(),
+            new String(Objects.requireNonNull(item.input()), UTF_8),
+            item.files().stream().map(NamedFile::name).toList(),
+            item.files().stream().map(NamedFile::sizeBytes).toList());
+  }
+
+  @Test
+  void rows_getTheirCellsAsStrings_andShareUploads() throws IOException {
+    EachOptions.Items items =
+        read(
+            "Title\nID;R1;R2\n7;../a.fq;b.fq\ntrue;b.fq;\n",
+            "k=1",
+            "--name-column=Id",
+            "--file-column=r1,r2");
+
+    assertThat(items.files()).hasSize(2);
+    assertThat(shown(items))
+        .containsExactly(
+            "7 {\"k\":1,\"id\":\"7\",\"r1\":\"a.fq\",\"r2\":\"b.fq\"} [a.fq, b.fq] [1, 2]",
+            "true {\"k\":1,\"id\":\"true\",\"r1\":\"b.fq\",\"r2\":\"\"} [b.fq] [2]");
+    assertThat(said.toString()).contains("warning: ", "s.csv: line 2: this is the header");
+  }
+
+  @Test
+  void declaredInputs_giveTheirTypes_andRefuseOtherColumns() throws IOException {
+    declared = Optional.of("name:text n:number");
+
+    assertThat(shown(read("name,n\n007,5")))
+        .containsExactly("007 {\"n\":5,\"name\":\"007\"} [] []");
+    assertThatThrownBy(() -> read("name,n\na,5\nb,x")).hasMessageContainingAll("line 3", "number");
+    assertThatThrownBy(() -> read("name,n,x\na,5,"))
+        .hasMessageContainingAll("no input 'x'", "remove the column");
+  }
+
+  @Test
+  void faultyFiles_areRefusedWithTheirRow() {
+    assertThatThrownBy(() -> read("name,f\na,b.fq\nb,a.fq", "--file-column=f"))
+        .hasMessageContainingAll("s.csv: line 3", "sheets/a.fq", "does not exist");
+    assertThatThrownBy(() -> read("name,f\na,../sheets", "--file-column=f"))
+        .hasMessageContainingAll("line 2", "not a regular file");
+    assertThatThrownBy(() -> read("name,f\na,b.fq", "--file-column=f", "--file=x", "--file=y/b.fq"))
+        .hasMessageContainingAll("line 2", "would both be the input 'b.fq'");
+  }
+
+  @Test
+  void missingOrClashingColumns_areRefused() {
+    assertThatThrownBy(() -> read("id\na")).hasMessageEndingWith("with --name-column");
+    assertThatThrownBy(() -> read("name\na", "--file-column=f"))
+        .hasMessageEndingWith("with --file-column");
+    assertThatThrownBy(() -> read("name,Read Group\na,1", "read-group:=2"))
+        .hasMessageContainingAll("'read-group' and the column 'read_group'", "remove one");
+  }
+
+  @Test
+  void rowsBeyondTheLimitsOfAJob_areRefused() {
+    String wide = "x".repeat(40_000);
+    String many =
+        IntStream.rangeClosed(0, 100_000)
+            .mapToObj(row -> row + ",b.fq,../a.fq")
+            .collect(Collectors.joining("\n", "name,l,r\n", ""));
+
+    assertThatThrownBy(() -> read("name,l,r\na," + wide + "," + wide))
+        .hasMessageContainingAll("line 2", "the limit is 65536");
+    assertThatThrownBy(() -> read(many, "--file-column=l,r"))
+        .hasMessageContainingAll("line 100002", "more than 200000 files");
+  }
+
+  @Test
+  void otherSourcesOfInput_areRefused() {
+    assertThatThrownBy(() -> read("name\na", "--each-line=x")).hasMessageContaining("only one of");
+    assertThatThrownBy(() -> read("name\na", "--input-file=x"))
+        .hasMessageContaining("the whole input");
+  }
+}
