@@ -8,12 +8,14 @@ import com.sun.net.httpserver.HttpServer;
 import io.mycelium.cli.keys.PrivateKeys;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -64,6 +66,11 @@ final class ScriptedNode implements AutoCloseable {
 
   static Map<String, Object> items(Object... resources) {
     return Map.of("items", List.of(resources));
+  }
+
+  FleetClient client() {
+    return FleetClient.of(
+        List.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort())), "token", "");
   }
 
   Ran run(String command) {

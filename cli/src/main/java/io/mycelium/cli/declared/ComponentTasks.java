@@ -7,8 +7,10 @@ import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.Display;
+import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.LocalInputs;
+import io.mycelium.cli.task.RunReleases;
 import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.cli.task.Unfinished;
 import io.mycelium.cli.task.WarningPrinter;
@@ -90,9 +92,17 @@ record ComponentTasks(
     return new TaskId(name + "-" + UUID.randomUUID());
   }
 
-  /** Submits an operation, and returns at once. */
-  TaskId submit(Step.Run step, Scope scope) {
-    return submit(newId(step), step, scope, Duration.ZERO).id();
+  /** Submits an operation, and returns at once. Says so if the chosen id has this task already. */
+  TaskId submit(Step.Submit step, Scope scope) {
+    String chosen = scope.text(step.id());
+    if (chosen.isEmpty()) {
+      return submit(newId(step.task()), step.task(), scope, Duration.ZERO).id();
+    }
+    TaskId id = Refusals.ofIllegal(() -> new TaskId(chosen));
+    List<String> notices = new RunReleases(new FleetClient(client)).ofEarlier(id);
+    var _ = submit(id, step.task(), scope, Duration.ZERO);
+    notices.forEach(this::progress);
+    return id;
   }
 
   /** The whole id of one of the component's tasks. */

@@ -2,6 +2,7 @@ package io.mycelium.cli.declared;
 
 import io.mycelium.cli.base.FleetCommand;
 import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.task.EmptyFolders;
 import io.mycelium.cli.task.InputFile;
@@ -72,10 +73,11 @@ final class DeclaredCommand extends FleetCommand {
     Class<?> type =
         switch (option.type()) {
           case TEXT, NODE -> String.class;
+          case TEXTS -> String[].class;
           case NUMBER -> Long.class;
           case FLAG -> boolean.class;
           case TEXT_FILE, FILE, NEW_FILE, OUTPUT_FOLDER -> Path.class;
-          case INPUT_FILES -> Path[].class;
+          case INPUT_FILES, COMPONENT_FOLDERS -> Path[].class;
         };
     String help =
         literal(
@@ -120,7 +122,7 @@ final class DeclaredCommand extends FleetCommand {
           Object given = argument.getValue();
           if (given instanceof Path file) {
             files.put(option.field(), file);
-          } else if (given instanceof Path[] paths) {
+          } else if (given instanceof Path[] paths && option.type() == Command.Type.INPUT_FILES) {
             Collections.addAll(inputs, paths);
           }
           value(option, given).ifPresent(value -> scope.with(option.field(), value));
@@ -131,7 +133,7 @@ final class DeclaredCommand extends FleetCommand {
     ComponentTasks tasks =
         new ComponentTasks(extension, fleet, fleet.client(), spec(), limit, inputs);
     String text = new Interpreter(tasks, fleet, output, scope, files).run(command.steps());
-    return print(text);
+    return text.isEmpty() ? ExitCodes.DONE : print(text);
   }
 
   private Optional<Object> value(Command.Option option, @Nullable Object given) {
@@ -146,11 +148,13 @@ final class DeclaredCommand extends FleetCommand {
     return Optional.of(
         switch (option.type()) {
           case TEXT, NUMBER, FLAG -> given;
+          case TEXTS -> List.of((String[]) given);
           case NODE -> fleet.nodeId(given.toString());
           case TEXT_FILE -> text((Path) given);
           case FILE -> given.toString();
           case OUTPUT_FOLDER -> StepReport.created((Path) given);
-          case INPUT_FILES -> Stream.of((Path[]) given).map(Path::toString).toList();
+          case INPUT_FILES, COMPONENT_FOLDERS ->
+              Stream.of((Path[]) given).map(Path::toString).toList();
           case NEW_FILE -> requireNew((Path) given);
         });
   }

@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.task.RunReleases;
+import io.mycelium.cli.task.StepItems;
+import io.mycelium.cli.task.StepOutputs;
 import io.mycelium.cli.task.StepReport;
 import io.mycelium.distribution.extension.Scope;
 import io.mycelium.distribution.extension.Step;
@@ -14,10 +17,12 @@ import io.mycelium.distribution.extension.Table;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +43,10 @@ final class Interpreter {
   private final OutputOptions output;
   private final Scope scope;
   private final Map<String, Path> files;
+
+  /** The releases of the step {@code publish}, as NAME@VERSION. */
+  private final List<String> published = new ArrayList<>();
+
   private @Nullable Current current;
   private @Nullable ImageFile opened;
   private @Nullable Task ended;
@@ -60,7 +69,10 @@ final class Interpreter {
     this.files = files;
   }
 
-  /** Returns the text to print: that of the printing step, or else the last result. */
+  /**
+   * Returns the text to print: that of the printing step, or else the last result; empty if all is
+   * printed.
+   */
   String run(List<Step> steps) throws InterruptedException {
     for (Step step : steps) {
       outputFolder =
@@ -86,13 +98,9 @@ final class Interpreter {
   private Optional<String> act(Step.Action action) throws InterruptedException {
     switch (action) {
       case Step.Run run -> scope.with(run.as(), run.paged() ? pages(run) : tasks.run(run, scope));
-      case Step.Submit(Step.Run task) -> scope.with("task", tasks.submit(task, scope).value());
-      case Step.Progress(String task) -> {
-        TaskId id = tasks.own(scope.text(task));
-        Task last = report().follow(id, tasks.limit(), outputFolder);
-        ended = last;
-        scope.with("task", id.value()).with("result", ComponentTasks.result(last));
-      }
+      case Step.Submit submit -> scope.with("task", tasks.submit(submit, scope).value());
+      case Step.Publish publish -> publish(publish);
+      case Step.Progress(String task) -> follow(tasks.own(scope.text(task)));
       case Step.Fetch(String option) -> {
         if (ended == null) {
           throw faulty("has no step 'progress' before 'fetch'");
@@ -135,6 +143,11 @@ final class Interpreter {
                     .toList(),
                 columns));
       }
+      case Step.PrintStepItems(String task, String step, String state) -> {
+        new StepItems(new FleetClient(tasks.client()), tasks.own(scope.text(task)))
+            .print(scope.text(step), scope.text(state), output, tasks.command().commandLine());
+        return Optional.of("");
+      }
       case Step.PrintTable(String table, String all) -> {
         Rows rows = tasks.rows(table);
         return Optional.of(
@@ -144,6 +157,32 @@ final class Interpreter {
       }
     }
     return Optional.empty();
+  }
+
+  private void publish(Step.Publish step) {
+    if (scope.find(step.option()).orElse(null) instanceof List<?> folders) {
+      for (Object folder : folders) {
+        published.add(
+            FolderPublisher.publish(
+                String.valueOf(folder), files.get(step.key()), tasks.command().commandLine()));
+      }
+      published.forEach(releases()::requireChosen);
+    }
+  }
+
+  private void follow(TaskId id) {
+    Task last = report().follow(id, tasks.limit(), outputFolder);
+    ended = last;
+    releases().requireUsed(id, published);
+    try {
+      scope.with("task", id.value()).with("result", ComponentTasks.result(last));
+    } catch (RefusedException e) {
+      throw new RefusedException(e.getMessage() + StepOutputs.advice(id, fleet), e);
+    }
+  }
+
+  private RunReleases releases() {
+    return new RunReleases(new FleetClient(tasks.client()));
   }
 
   private StepReport report() {

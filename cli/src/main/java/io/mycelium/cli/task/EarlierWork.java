@@ -22,8 +22,12 @@ final class EarlierWork {
 
   /** The notice for a task of this id, if there is one already. */
   static Optional<String> task(FleetClient fleet, TaskId id) {
-    return find(() -> fleet.await(id, Duration.ZERO))
-        .map(task -> notice("Task " + id, task.hasEnded(), "--id"));
+    return find(() -> fleet.await(id, Duration.ZERO)).map(EarlierWork::notice);
+  }
+
+  /** The notice for a task that exists already. */
+  static String notice(Task task) {
+    return notice("Task " + task.id(), task.hasEnded(), "--id");
   }
 
   /** The notice for a job that exists already. */

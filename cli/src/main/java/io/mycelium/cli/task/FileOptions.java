@@ -112,8 +112,7 @@ final class FileOptions {
             ? "Task %s has no output files.".formatted(task.id())
             : Unfinished.fetch(into, "task output " + FleetOptions.word(task.id().value()), fleet)
                 .during(err, () -> download(transfers, outputs, into, err));
-    // The current folder holds the user's own files.
-    if (!into.root().toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath())) {
+    if (!into.isCurrent()) {
       Set<String> names = outputs.stream().map(NamedFile::name).collect(Collectors.toSet());
       OtherFiles.notice(into.root(), names).map(TerminalText::line).ifPresent(err::println);
     }

@@ -9,8 +9,6 @@ import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.api.NamedFile;
-import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Task;
@@ -19,7 +17,6 @@ import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
 import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.runtime.exec.KilledMarker;
-import io.mycelium.runtime.exec.StdoutFile;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -201,7 +198,7 @@ final class JobOutputs {
     }
   }
 
-  private static boolean isFleetAway(RefusedException failure) {
+  static boolean isFleetAway(RefusedException failure) {
     return JobClient.isPassing(failure) && failure.code().isEmpty();
   }
 
@@ -271,24 +268,12 @@ final class JobOutputs {
   }
 
   private Written fetchItem(JobResultsApi.JobResultFacts item, Task task, Consumer<String> status) {
-    Optional<String> gone = EarlierWork.whyGone(task);
-    if (gone.isPresent()) {
-      throw new RefusedException("its task " + gone.get());
-    }
-    OutputFolder own = folder.below(item.item());
-    FileTransfers transfers = client.files().of(task.id());
-    List<NamedFile> outputs = transfers.expand(task.outputs());
-    int fetched = own.fetch(outputs, item.contents(), transfers, status);
-    List<String> names = new ArrayList<>(outputs.stream().map(NamedFile::name).toList());
-    byte[] result = task.result();
-    if (result.length > 0) {
-      names.add(names.contains(StdoutFile.NAME) ? StdoutFile.OTHER_NAME : StdoutFile.NAME);
-      fetched += own.write(names.getLast(), result);
-    }
+    ItemFiles own =
+        ItemFiles.fetch(client, task, folder.below(item.item()), item.contents(), status);
     return new Written(
         item.number() - 1,
         ResultVersions.release(task),
-        names.stream().map(name -> item.item() + "/" + name).toList(),
-        fetched == 0 && !names.isEmpty());
+        own.names().stream().map(name -> item.item() + "/" + name).toList(),
+        own.wasThere());
   }
 }

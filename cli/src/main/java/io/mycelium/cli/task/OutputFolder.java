@@ -46,6 +46,11 @@ record OutputFolder(Path root, boolean overwrite) {
         + (overwrite ? " --overwrite" : "");
   }
 
+  /** Whether this is the current folder, which holds the user's own files. */
+  boolean isCurrent() {
+    return root.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
+  }
+
   /** Whether the folder has nothing, or does not exist. */
   boolean isEmpty() {
     try (Stream<Path> files = Files.list(root)) {

@@ -89,6 +89,31 @@ record ResultVersions(String text, boolean isOutdated) {
             || known.stream().anyMatch(each -> !states.getOrDefault(each, USABLE).equals(USABLE)));
   }
 
+  /** Why a new task without a range would run another release than this one, with the remedy. */
+  static Optional<String> whyNotChosen(String release, FleetClient fleet) {
+    String component = release.split("@", 2)[0];
+    Version version = version(release);
+    Pins pins = pins(fleet, component);
+    Optional<Version> pinned = versionIfSet(pins.pinned());
+    if (pinned.isPresent()) {
+      return pinned
+          .filter(other -> !other.equals(version))
+          .map(
+              other -> "%s is pinned; run 'mycelium release unpin %s'".formatted(other, component));
+    }
+    return versionIfSet(pins.current())
+        .filter(current -> current.compareTo(version) < 0)
+        .map(
+            current ->
+                "its update policy allows only %s; run 'mycelium release pin %s %s'"
+                    .formatted(current, component, version))
+        .or(
+            () ->
+                newer(version, states(fleet, component), "*", pins)
+                    .map(
+                        other -> "%s is newer; give the folder a higher version".formatted(other)));
+  }
+
   /** The release that a new task would run, if it is newer. */
   private static Optional<Version> newer(
       Version than, Map<String, String> states, String range, Pins pins) {

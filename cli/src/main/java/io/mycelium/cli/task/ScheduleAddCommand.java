@@ -5,19 +5,25 @@ import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.ScheduleRule;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.Refusals;
+import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.ScheduleClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +37,7 @@ import picocli.CommandLine.Parameters;
     footer =
         "%nFiles and lines are read now; add the schedule with --replace when they change. --at and --after do not apply.")
 final class ScheduleAddCommand extends FleetCommand {
+  private static final Duration CHECK_LIMIT = Duration.ofMinutes(5);
 
   @Mixin private final TaskOptions scheduling = new TaskOptions();
   @Mixin private final EachOptions each = new EachOptions();
@@ -99,7 +106,8 @@ final class ScheduleAddCommand extends FleetCommand {
   @Option(
       names = "--input-file",
       paramLabel = "FILE",
-      description = "A text file as the input, instead of KEY=VALUE; for example a pipeline.")
+      description =
+          "A text file as the input, instead of KEY=VALUE; for example a pipeline, which is checked first.")
   private @Nullable Path inputFile;
 
   @Option(names = "--replace", description = "Replaces another rule of this name.")
@@ -160,6 +168,11 @@ final class ScheduleAddCommand extends FleetCommand {
           "a schedule takes no --at or --after, because its cron line says when it runs; leave them out");
     }
     LocalInputs files = LocalInputs.of(paths);
+    // The items of --each-line have inputs of their own.
+    if (!line().getParseResult().hasMatchedOption("--each-line")) {
+      BundledExtensions.checkOf(component, operation)
+          .ifPresent(check -> check(client, check, input));
+    }
     List<String> empty = EmptyFolders.in(paths);
     if (!empty.isEmpty()) {
       note(
@@ -169,5 +182,28 @@ final class ScheduleAddCommand extends FleetCommand {
     return TaskTemplate.of(
         task.withFiles(
             withProgress("", status -> files.upload(new FileTransfers(client), status))));
+  }
+
+  /** Refuses an input with which every run would fail. */
+  private void check(ApiClient client, String check, byte[] input) {
+    TaskId id = new TaskId("%s-%s-%s".formatted(component, check, UUID.randomUUID()));
+    Task task =
+        new Task(
+            new TaskWaiting(CHECK_LIMIT, spec())
+                .run(
+                    client,
+                    new TaskSubmission(
+                        id, "run-component", component, versions, check, input, Map.of()),
+                    Unfinished.of(
+                        "The schedule was not added, since its check has not ended",
+                        "To see why: mycelium describe task " + id + fleet.asOptions()),
+                    err()));
+    if (!task.hasSucceeded()) {
+      String message = task.facts(TaskStatusFacts.Failure.class).message();
+      throw new RefusedException(
+          "the schedule was not added: "
+              + (message.isEmpty() ? Display.withoutFrames(task.reason()) : message));
+    }
+    WarningPrinter.print(task, err());
   }
 }

@@ -5,11 +5,9 @@ import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.Deadline;
-import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.StepsApi;
 import io.mycelium.fleet.routes.StepsApi.StepFacts;
 import io.mycelium.fleet.routes.StepsApi.StepItemFacts;
 import io.mycelium.fleet.routes.TasksApi;
@@ -57,8 +55,8 @@ final class StepReruns {
     List<Rerun> done = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (StepFacts step : steps) {
-      List<StepItemFacts> items = items(run, step);
-      items.removeIf(item -> !seen.add(item.task()));
+      List<StepItemFacts> items =
+          new StepItems(client, run).of(step, "").filter(item -> seen.add(item.task())).toList();
       Deque<Started> open = new ArrayDeque<>();
       for (int compared = 0; compared < items.size(); compared++) {
         while (open.size() < Math.min(parallel, items.size() - compared)) {
@@ -70,17 +68,6 @@ final class StepReruns {
       }
     }
     return done;
-  }
-
-  private List<StepItemFacts> items(TaskId run, StepFacts step) {
-    List<StepItemFacts> items = new ArrayList<>();
-    for (String cursor = "0"; !cursor.isEmpty(); ) {
-      ListPage page =
-          client.api().send(StepsApi.LIST_STEP_ITEMS.at(run, step.step()).query("cursor", cursor));
-      page.items().forEach(item -> items.add(item.as(StepItemFacts.class)));
-      cursor = page.next();
-    }
-    return items;
   }
 
   private Started start(StepItemFacts item, int number) {

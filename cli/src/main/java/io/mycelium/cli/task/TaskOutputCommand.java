@@ -13,10 +13,14 @@ import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.StepsApi.StepFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +66,18 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
       description = "With --stdout: of this attempt (default: the last).")
   private @Nullable Long attempt;
 
+  @Option(
+      names = "--all-steps",
+      description =
+          "For the run of a pipeline, also a failed one: fetches each item that has succeeded instead, as STEP/ITEM/FILE.")
+  private boolean allSteps;
+
+  @Option(
+      names = "--step",
+      paramLabel = "STEP",
+      description = "The same for one step; may be repeated.")
+  private List<String> steps = new ArrayList<>();
+
   @Override
   public Integer call() {
     checkOptions();
@@ -78,7 +94,9 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
                           FleetOptions.word(task.id().value()),
                           attempt == null ? "" : " --attempt " + attempt),
                   fleet)
-              : Unfinished.task(task.id(), fleet, result ? null : into);
+              : wantsSteps()
+                  ? Unfinished.task(task.id(), ofSteps(task) + " --wait" + into.asOptions(), fleet)
+                  : Unfinished.task(task.id(), fleet, result ? null : into);
       if (!waiting.isWanted()) {
         throw unfinished.addedTo(
             new RefusedException(
@@ -90,6 +108,9 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     if (EarlierWork.isErased(task)) {
       throw new RefusedException(
           "task %s was erased, and with it its outputs".formatted(task.id()));
+    }
+    if (wantsSteps()) {
+      return fetchSteps(client, task, into);
     }
     long wanted = attempt == null ? lastAttempt(task) : attempt;
     if (stdout && !(task.hasSucceeded() && wanted == lastAttempt(task))) {
@@ -108,12 +129,13 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     done(task.json(), done);
     if (!task.hasSucceeded()) {
       throw new RefusedException(
-          "task %s %s: %s\n%s"
+          "task %s %s: %s\n%s%s"
               .formatted(
                   task.id(),
                   task.state(),
                   Display.withoutFrames(task.reason()),
-                  whereItsOutputIs(task, fleet)));
+                  whereItsOutputIs(task, fleet),
+                  StepOutputs.advice(task.id(), fleet)));
     }
     if (task.outputs().isEmpty() && !output.isForPrograms()) {
       note(TerminalText.line(whereItsOutputIs(task, fleet)));
@@ -121,7 +143,41 @@ final class TaskOutputCommand extends FleetCommand implements Callable<Integer> 
     return ExitCodes.DONE;
   }
 
+  private boolean wantsSteps() {
+    return allSteps || !steps.isEmpty();
+  }
+
+  /** This command for a notice, without its folder. */
+  private String ofSteps(Task task) {
+    return "task output "
+        + FleetOptions.word(task.id().value())
+        + (allSteps ? " --all-steps" : "")
+        + steps.stream()
+            .map(step -> " --step " + FleetOptions.word(step))
+            .collect(Collectors.joining());
+  }
+
+  private int fetchSteps(ApiClient client, Task run, OutputFolder into) {
+    FleetClient tasks = new FleetClient(client);
+    List<StepFacts> chosen = new StepItems(tasks, run.id()).steps(steps);
+    WarningPrinter.print(run, err());
+    into.create();
+    StepOutputs.Fetched fetched =
+        Unfinished.fetch(into, ofSteps(run), fleet)
+            .during(err(), () -> new StepOutputs(tasks, into, err()).fetch(run.id(), chosen));
+    done(run.json(), fetched.sentence());
+    if (!run.hasSucceeded()) {
+      throw new RefusedException(
+          "these are only the items that have succeeded; run %s %s: %s"
+              .formatted(run.id(), run.state(), Display.withoutFrames(run.reason())));
+    }
+    return ExitCodes.of(fetched.refused() == 0);
+  }
+
   private void checkOptions() {
+    if ((allSteps && !steps.isEmpty()) || (wantsSteps() && (result || stdout))) {
+      throw usage("give only one of --all-steps, --step, --result and --stdout");
+    }
     if ((result || stdout)
         && (output.isForPrograms() || overwrite || !folder.equals(Path.of(".")))) {
       throw usage(

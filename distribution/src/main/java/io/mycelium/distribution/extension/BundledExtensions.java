@@ -70,6 +70,12 @@ public final class BundledExtensions {
     return Optional.ofNullable(VERBS.get(verb));
   }
 
+  /** The operation that checks the input of another one without running it, if there is one. */
+  public static Optional<String> checkOf(String component, String operation) {
+    return Optional.of("check")
+        .filter(_ -> PIPELINES.value().equals(component) && operation.equals("run"));
+  }
+
   /** Whether a component reads even JSON as YAML, and so needs tags to keep some numbers. */
   public static boolean readsYaml(String component) {
     return PIPELINES.value().equals(component);
@@ -93,6 +99,11 @@ public final class BundledExtensions {
         component.equals(VOLUMES)
             || extension.tables().stream().noneMatch(is -> is.source() instanceof Table.Volumes),
         "a table has 'store' or 'tasks'; remove the field 'volumes'");
+    // The step signs with the user's keys, for other components.
+    Extension.require(
+        component.equals(PIPELINES)
+            || extension.actions().noneMatch(Step.Publish.class::isInstance),
+        "a command reaches only its own component; remove the step 'publish'");
     for (Resident resident : extension.residents()) {
       Extension.require(
           COMPONENTS.contains(component) || !RESIDENTS.contains(resident.name()),

@@ -27,6 +27,8 @@ public record Command(String name, String description, List<Option> options, Lis
   public enum Type {
     /** Any text. */
     TEXT,
+    /** Any text; may be repeated, and the steps get a list. */
+    TEXTS,
     /** A whole number. */
     NUMBER,
     /** An option without a value. */
@@ -35,14 +37,16 @@ public record Command(String name, String description, List<Option> options, Lis
     NODE,
     /** A file; the steps get its text. */
     TEXT_FILE,
-    /** A file for the step {@code open}. */
+    /** A file for the steps {@code open} and {@code publish}. */
     FILE,
     /** A file that must not exist, for the step {@code download}. */
     NEW_FILE,
     /** Files and folders, for the tasks of steps with {@code files}; may be repeated. */
     INPUT_FILES,
     /** A folder for the step {@code fetch}. */
-    OUTPUT_FOLDER
+    OUTPUT_FOLDER,
+    /** Folders for the step {@code publish}; may be repeated. */
+    COMPONENT_FOLDERS
   }
 
   /**
@@ -129,6 +133,9 @@ public record Command(String name, String description, List<Option> options, Lis
       requireOption(download.option(), Type.NEW_FILE);
     } else if (step.action() instanceof Step.Fetch fetch) {
       requireOption(fetch.option(), Type.OUTPUT_FOLDER);
+    } else if (step.action() instanceof Step.Publish publish) {
+      requireOption(publish.option(), Type.COMPONENT_FOLDERS);
+      requireOption(publish.key(), Type.FILE);
     } else if (step.action() instanceof Step.Node node) {
       requireOption(node.option(), Type.TEXT);
     }

@@ -127,7 +127,7 @@ public record Extension(
         .map(Table.Tasks.class::cast);
   }
 
-  private Stream<Step.Action> actions() {
+  Stream<Step.Action> actions() {
     return Stream.concat(
             commands.stream().flatMap(command -> command.steps().stream()),
             taskSources().flatMap(tasks -> tasks.move().stream()))

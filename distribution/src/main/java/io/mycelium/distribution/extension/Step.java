@@ -49,8 +49,20 @@ public record Step(String when, Action action, String hint) {
     }
   }
 
-  /** Submits an operation of the component as a task, and sets {@code task} to its id. */
-  public record Submit(Run task) implements Action {}
+  /**
+   * Submits an operation of the component as a task, and sets {@code task} to its id.
+   *
+   * @param id the task's id, with which a repeated command finds it; empty for a new one
+   */
+  public record Submit(Run task, String id) implements Action {}
+
+  /**
+   * Publishes the folders that an option names, as {@code mycelium publish} does. A later step
+   * {@code progress} fails if its task has run other releases of these components instead.
+   *
+   * @param key the option with the publisher's key
+   */
+  public record Publish(String option, String key) implements Action {}
 
   /**
    * Shows the progress of one of the component's tasks and of its steps, until it ends or the time
@@ -116,6 +128,14 @@ public record Step(String when, Action action, String hint) {
   public record Print(String sentence, String item, List<String> of, Map<String, String> facts)
       implements Action {}
 
+  /**
+   * Ends the command with a line for each item of the steps of one of the component's tasks.
+   *
+   * @param step only the items of this step; empty for all
+   * @param state only the items in this state; empty for all
+   */
+  public record PrintStepItems(String task, String step, String state) implements Action {}
+
   /** Ends the command with the result's list "items", as a table. */
   public record PrintItems(String item, List<String> columns) implements Action {}
 
@@ -139,7 +159,11 @@ public record Step(String when, Action action, String hint) {
     } else if (in.has("run")) {
       return Run.read(in, in.text("run"), usualInput);
     } else if (in.has("submit")) {
-      return new Submit(Run.read(in, in.text("submit"), usualInput));
+      return new Submit(Run.read(in, in.text("submit"), usualInput), in.text("id", ""));
+    } else if (in.has("publish")) {
+      return new Publish(in.text("publish"), in.text("key"));
+    } else if (in.has("items")) {
+      return new PrintStepItems(in.text("items"), in.text("step", ""), in.text("state", ""));
     } else if (in.has("progress")) {
       return new Progress(in.text("progress"));
     } else if (in.has("fetch")) {
@@ -175,7 +199,7 @@ public record Step(String when, Action action, String hint) {
     Extension.require(
         in.has("table"),
         "a step has one of the fields run, submit, progress, fetch, start, find, await, cancel, node,"
-            + " open, upload, download, fail, print, columns and table");
+            + " open, upload, download, publish, fail, print, items, columns and table");
     return new PrintTable(in.text("table"), Scope.checked(in.text("all", "{all}")));
   }
 

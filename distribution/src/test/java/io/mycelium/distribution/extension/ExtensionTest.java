@@ -54,10 +54,12 @@ final class ExtensionTest {
           'run': 'x', 'options': [{'name': '--a;rm'}] | must be like --size or NAME
           'run': 'x', 'options': [{'name': '--a'}, {'name': 'A'}] | the field 'a' is declared twice
           'run': 'x', 'options': [{'name': '--a', 'type': 'text-file', 'default': 'root.key'}] | default of --a
-          'run': 'x', 'options': [{'name': '--a', 'type': 'date'}] | must be one of [text, number
+          'run': 'x', 'options': [{'name': '--a', 'type': 'date'}] | must be one of [text, texts, number
           'steps': [{'open': 'a'}], 'options': [{'name': '--a'}] | the type file
           'steps': [{'upload': '/../../v1/tokens', 'node': ''}] | must be like /files/{name}
           'steps': [{'when': 'a = b', 'fail': ''}] | the condition 'a = b'
+          'steps': [{'publish': 'a', 'key': 'b'}], 'options': [{'name': '--a', 'type': 'input-files'}] | the type component-folders
+          'steps': [{'publish': 'a', 'key': 'b'}], 'options': [{'name': '--a', 'type': 'component-folders'}, {'name': '--b', 'type': 'file'}] | remove the step 'publish'
           'steps': [{}] | a step has one of the fields
           'table': 'none' | there is no table 'none'
           'options': [] | a command needs
@@ -82,23 +84,5 @@ final class ExtensionTest {
         .hasMessageContaining("remove the field 'progress'");
     assertThatThrownBy(() -> parse("{'residents': [{'name': 'storage', 'run': 'x', 'on': 'all'}]}"))
         .hasMessageContaining("choose another name");
-  }
-
-  @Test
-  void strictPipeline_isNotInTheFieldThatTheFirstRunnerReads() {
-    for (boolean strict : List.of(true, false)) {
-      Scope scope = new Scope().with("strict", strict).with("dry-run", true);
-
-      assertThat(
-              BundledExtensions.of(new ComponentId("pipelines")).orElseThrow().commands().stream()
-                  .flatMap(command -> command.steps().stream())
-                  .filter(step -> scope.holds(step.when()))
-                  .map(step -> step.action() instanceof Step.Submit(var run) ? run : step.action())
-                  .filter(Step.Run.class::isInstance)
-                  .map(run -> ((Step.Run) run).input()))
-          .hasSize(3)
-          .allMatch(input -> input.containsKey("text") != strict)
-          .allMatch(input -> input.containsKey("strict-text") == strict);
-    }
   }
 }

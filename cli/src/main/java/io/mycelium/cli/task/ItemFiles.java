@@ -1,0 +1,42 @@
+package io.mycelium.cli.task;
+
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.runtime.exec.StdoutFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The files in the folder of one item of a job or a step: its task's outputs and result.
+ *
+ * @param wasThere whether the folder had them all before
+ */
+record ItemFiles(List<String> names, boolean wasThere) {
+  /** Fetches the files of a task that has succeeded; contents that have arrived are used. */
+  static ItemFiles fetch(
+      FleetClient client,
+      Task task,
+      OutputFolder into,
+      List<byte[]> arrived,
+      Consumer<String> status) {
+    Optional<String> gone = EarlierWork.whyGone(task);
+    if (gone.isPresent()) {
+      throw new RefusedException("its task " + gone.get());
+    }
+    FileTransfers transfers = client.files().of(task.id());
+    List<NamedFile> outputs = transfers.expand(task.outputs());
+    byte[] result = task.result();
+    int fetched = into.fetch(outputs, arrived, transfers, status);
+    List<String> names = new ArrayList<>(outputs.stream().map(NamedFile::name).toList());
+    if (result.length > 0) {
+      names.add(names.contains(StdoutFile.NAME) ? StdoutFile.OTHER_NAME : StdoutFile.NAME);
+      fetched += into.write(names.getLast(), result);
+    }
+    return new ItemFiles(names, fetched == 0 && !names.isEmpty());
+  }
+}

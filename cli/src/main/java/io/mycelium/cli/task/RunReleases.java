@@ -1,0 +1,61 @@
+package io.mycelium.cli.task;
+
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.StepsApi.StepFacts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the releases of a run's steps with those that its user expects, as NAME@VERSION. */
+public record RunReleases(FleetClient client) {
+  /** Refuses a release that a new step would not get. */
+  public void requireChosen(String release) {
+    Optional<String> why = ResultVersions.whyNotChosen(release, client);
+    if (why.isPresent()) {
+      throw new RefusedException(
+          "nothing was started, since the run would not use %s: %s".formatted(release, why.get()));
+    }
+  }
+
+  /** Refuses a run whose steps have only other releases of one of these components. */
+  public void requireUsed(TaskId run, List<String> published) {
+    List<String> used = published.isEmpty() ? List.of() : releasesOf(run);
+    for (String release : published) {
+      String component = release.substring(0, release.indexOf('@') + 1);
+      List<String> same = used.stream().filter(each -> each.startsWith(component)).toList();
+      if (!same.isEmpty() && !same.contains(release)) {
+        throw new RefusedException(
+            "run %s has used %s instead of %s; check 'versions' of its steps, and give a new run another --id"
+                .formatted(run, String.join(" and ", same), release));
+      }
+    }
+  }
+
+  /** The notices for a run of this id, if there is one. Refuses one whose outputs are gone. */
+  public List<String> ofEarlier(TaskId run) {
+    Task task = EarlierWork.find(() -> client.await(run, Duration.ZERO)).orElse(null);
+    if (task == null) {
+      return List.of();
+    }
+    Optional<String> gone = EarlierWork.whyGone(task);
+    if (gone.isPresent()) {
+      throw new RefusedException(
+          "task %s already exists, and %s; for a new run, give another --id"
+              .formatted(run, gone.get()));
+    }
+    List<String> notices = new ArrayList<>(List.of(EarlierWork.notice(task)));
+    releasesOf(run).stream()
+        .map(release -> ResultVersions.of(List.of(release), client, "*"))
+        .filter(ResultVersions::isOutdated)
+        .forEach(made -> made.sentence().ifPresent(notices::add));
+    return notices;
+  }
+
+  private List<String> releasesOf(TaskId run) {
+    return StepReport.steps(client, run).stream().map(StepFacts::release).distinct().toList();
+  }
+}
