@@ -145,3 +145,46 @@ class PipelineTest(FleetTest):
         run = self.fleet.pipeline(self.write("p.yaml", "steps: {load: {run: probe/fail}}"))
         with self.raises(FailedError, "step-failed", "load (task ", "| no such column"):
             run.result(LIMIT)
+
+    def test_options_choose_the_arguments_and_the_steps_that_run(self):
+        text = "steps: {a: {run: probe/echo, with: {n: 1}}, b: {run: probe/fail, files: a}}"
+        file = self.write("p.yaml", text)
+        options = {"set": {"a.n": "007", "a.sizes": [1, 2.5]}, "until": "a"}
+
+        first = self.fleet.pipeline(file, id="loop-options", **options)
+        [printed] = first.download(self.work / "out", timeout=LIMIT)
+        again = self.fleet.pipeline(file, rerun=["a"], **options)
+        again.result(LIMIT)
+        with self.assertLogs("mycelium"):
+            same = self.fleet.pipeline(file, id="loop-options", **options)
+
+        self.assertEqual(json.loads(printed.read_bytes()), {"n": "007", "sizes": [1, 2.5]})
+        self.assertEqual([item.state for item in again.items("a")], ["ran"])
+        self.assertEqual(list(same.items()), list(first.items()))
+        with self.raises(RefusedError, "invalid", "STEP.KEY"):
+            self.fleet.pipeline(file, set={"n": 1})
+
+    def test_failed_run_lists_its_items_and_gives_those_that_succeeded(self):
+        self.write("in/a", "kept 1")
+        self.write("in/b", "kept 2")
+        text = (
+            "steps:\n  load: {run: probe/fail}\n  twin: {run: probe/copy, each: input/in/*}\n"
+            "  late: {run: probe/echo, files: load}\n"
+        )
+        file = self.write("p.yaml", text)
+
+        run = self.fleet.pipeline(file, files=self.work / "in", keep_going=True)
+        with self.raises(FailedError, "step-failed", "download_steps(folder, partial=True)"):
+            run.download_steps(self.work / "out", timeout=LIMIT)
+        self.assertEqual(self.tree("out"), {})
+        with self.assertLogs("mycelium") as log:
+            run.download_steps(self.work / "out", partial=True)
+
+        self.assertEqual(self.tree("out")["twin/a/a"], b"kept 1")
+        self.assertEqual(self.tree("out")["twin/b/stdout"], b"copied")
+        self.assertIn("incomplete: load, late", log.output[0])
+        self.assertEqual(sorted(item.name for item in run.items("twin")), ["a", "b"])
+        [failed] = run.items(state="failed")
+        self.assertEqual((failed.step, self.fleet.task(failed.task).wait()), ("load", "failed"))
+        with self.raises(RefusedError, "not-found", "twin"):
+            run.items("twins")

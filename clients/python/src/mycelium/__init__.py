@@ -4,6 +4,7 @@ from ._errors import FailedError, MyceliumError, RefusedError, UndecidedError, W
 from ._fleet import Fleet
 from ._job import Job
 from ._progress import Progress
+from ._steps import StepItem
 from ._task import Task
 
 __all__ = [
@@ -13,6 +14,7 @@ __all__ = [
     "MyceliumError",
     "Progress",
     "RefusedError",
+    "StepItem",
     "Task",
     "UndecidedError",
     "WaitTimeoutError",

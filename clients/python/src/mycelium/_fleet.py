@@ -13,6 +13,7 @@ from ._errors import RefusedError, UndecidedError
 from ._inputs import Paths, StrPath, empty_folders, job_inputs, local_path, path_list, task_inputs
 from ._job import Job
 from ._progress import Meter, Progress, is_interactive
+from ._steps import step_arguments, step_names
 from ._task import ENDED, Task
 from ._text import read_text
 from ._uploads import Upload
@@ -168,12 +169,24 @@ class Fleet:
         id: str | None = None,
         dry_run: bool = False,
         strict: bool = False,
+        set: Mapping[str, object] | None = None,
+        until: str | Iterable[str] = (),
+        rerun: str | Iterable[str] = (),
+        keep_going: bool = False,
     ) -> Task:
         """Starts the pipeline in a YAML file, with `files` as its source `input`.
 
         The outputs of the task are those of the pipeline. With `dry_run` no step starts, and the
         task's result says in JSON which would run, and why. A wait logs the run's warnings, as when
         a source leaves out items; with `strict`, they fail the run.
+
+        Args:
+            id: The same call with the same id returns the same run.
+            set: Replaces or adds arguments of steps, as in `{"align.seed": 7}`. The values keep
+                their types.
+            until: Runs only these steps and those that they need. The outputs are then theirs.
+            rerun: Runs all items of these steps again; later runs reuse the new results.
+            keep_going: After a failure, still runs the items that do not depend on it.
         """
         try:
             text = read_text(local_path(file))
@@ -181,10 +194,17 @@ class Fleet:
             raise RefusedError(f"{file} is not valid {e.encoding}; save it as UTF-8") from None
         operation = "plan" if dry_run else "run"
         paths = path_list(files)
-        extras = {"strict": bool(strict), "empty-folders": empty_folders(paths)}
-        args = {"text": text} | {name: value for name, value in extras.items() if value}
-        # An older runner would ignore the field.
-        versions = "[0.2.0,)" if strict else "*"
+        options = {
+            "strict": bool(strict),
+            "set": step_arguments(set or {}),
+            "until": step_names(until),
+            "rerun": step_names(rerun),
+            "keep-going": bool(keep_going),
+        }
+        # The runner 0.1.0 would ignore the options beside "text".
+        field, versions = ("strict-text", "[0.2.0,)") if any(options.values()) else ("text", "*")
+        extras = options | {"empty-folders": empty_folders(paths)}
+        args = {field: text} | {name: value for name, value in extras.items() if value}
         try:
             return self.submit("pipelines", operation, args, files=paths, id=id, versions=versions)
         except RefusedError as e:

@@ -1,7 +1,7 @@
 """A task that the fleet has accepted."""
 
-from collections.abc import Iterator
-from itertools import islice
+from collections.abc import Iterable, Iterator
+from itertools import chain, islice
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +14,7 @@ from ._inputs import StrPath, local_path
 from ._logs import follow_log, log_end, read_log
 from ._outputs import Outputs
 from ._progress import Listener, Meter
+from ._steps import StepItem, step_items, step_names
 from ._text import printable
 
 ENDED = ("succeeded", "failed", "cancelled")
@@ -75,6 +76,7 @@ class Task:
         A file appears only when it is whole and has its digest. Nothing is written if a link is in
         the way, or without `overwrite` a file with other content. Raises FailedError unless the
         task has succeeded; with `partial`, it fetches whatever such a task has left instead.
+        A failed pipeline leaves nothing; see `download_steps`.
         """
         folder = local_path(folder)
         folder.mkdir(parents=True, exist_ok=True)
@@ -94,6 +96,47 @@ class Task:
         """The steps of a pipeline by name, each with "state", "ran", "reused" and "failed"."""
         return self._steps(None)
 
+    def items(
+        self, steps: str | Iterable[str] = (), *, state: str | None = None
+    ) -> Iterator[StepItem]:
+        """The items of a pipeline that have started, with their tasks; by default of all steps."""
+        return chain.from_iterable(
+            step_items(self._api, self.id, step, state) for step in self._chosen(steps)
+        )
+
+    def download_steps(
+        self,
+        folder: StrPath,
+        steps: str | Iterable[str] = (),
+        *,
+        overwrite: bool = False,
+        partial: bool = False,
+        timeout: float | None = None,
+    ) -> list[Path]:
+        """Waits, and fetches the outputs of a pipeline's steps as STEP/ITEM/FILE; by default all.
+
+        Raises FailedError unless the run has succeeded; with `partial`, it fetches the items that
+        have instead. Files are written as by `download`.
+        """
+        folder = local_path(folder)
+        folder.mkdir(parents=True, exist_ok=True)
+        with concerning("task", self.id):
+            self._require_success(timeout, unless=partial)
+            chosen = self._chosen(steps)
+            meter = Meter(self._listener, "download")
+            total = sum(step["ran"] + step["reused"] for step in chosen.values())
+            succeeded = (item for item in self.items(chosen) if item.state in ("ran", "reused"))
+            paths: list[Path] = []
+            for done, item in enumerate(succeeded, 1):
+                name = f"{item.step}/{item.name}" if item.name else item.step
+                facts = self._api.get(route("tasks", item.task))["facts"]
+                outputs = Outputs(self._api, self._listener, item.task, facts)
+                paths += outputs.save(Folder(folder, overwrite, name))
+                meter.report(done, total, name, is_last=done == total)
+            if lacking := [name for name, step in chosen.items() if step["state"] != "succeeded"]:
+                LOG.warning("task %s: these steps are incomplete: %s", self.id, ", ".join(lacking))
+            return paths
+
     def warnings(self) -> list[str]:
         """The warnings so far, such as the items that a source of a pipeline leaves out."""
         return list(self.facts().get("warnings", []))
@@ -111,6 +154,16 @@ class Task:
     def _steps(self, deadline: Deadline | None) -> dict[str, Json]:
         steps = self._api.get(route("tasks", self.id, "steps"), deadline)["items"]
         return {step["name"]: step["facts"] for step in steps}
+
+    def _chosen(self, steps: str | Iterable[str]) -> dict[str, Json]:
+        names, known = step_names(steps), self.steps()
+        for name in names:
+            if name not in known:
+                raise RefusedError(
+                    f"task {self.id} has no step {name!r}; it has: {', '.join(known) or 'none'}",
+                    "not-found",
+                )
+        return {name: step for name, step in known.items() if name in names or not names}
 
     def _ended(self, timeout: float | None) -> Json:
         deadline = Deadline(timeout)
@@ -158,18 +211,25 @@ class Task:
         return sum(ended.values()), sum(step["items"] for step in steps.values()), counts
 
     def _outputs(self, timeout: float | None, *, partial: bool) -> Outputs:
+        facts = self._require_success(timeout, unless=partial)
+        return Outputs(self._api, self._listener, self.id, facts)
+
+    def _require_success(self, timeout: float | None, *, unless: bool) -> Json:
         facts = self._ended(timeout)
-        if facts["state"] != "succeeded" and not partial:
+        if facts["state"] != "succeeded" and not unless:
             why = facts.get("message") or facts.get("reason", "")
             logs = (
                 "".join(islice(self._failed_items(), _MAX_FAILURES)) if _is_pipeline(facts) else ""
             )
+            logs = logs or log_end(self._api, self.id)
+            if _is_pipeline(facts) and any(s["ran"] + s["reused"] for s in self.steps().values()):
+                logs += "\nTo fetch what has succeeded, call download_steps(folder, partial=True)."
             raise FailedError(
-                f"task {self.id} {facts['state']}: {why}{logs or log_end(self._api, self.id)}",
+                f"task {self.id} {facts['state']}: {why}{logs}",
                 facts.get("code") or facts["state"],
                 self.id,
             )
-        return Outputs(self._api, self._listener, self.id, facts)
+        return facts
 
     def _failed_items(self) -> Iterator[str]:
         for name in (name for name, step in self.steps().items() if step["failed"]):
