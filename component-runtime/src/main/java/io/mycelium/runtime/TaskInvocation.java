@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param standing whether a service or resident owns its task, so that nobody waits for a result
  * @param submitter whose turn it takes if it has to wait on the node; empty if that is unknown
  * @param job the job within that submitter's turn; empty for none
+ * @param milliCpus the thousandths of processors that it has reserved
  */
 public record TaskInvocation(
     TaskId task,
@@ -32,7 +33,8 @@ public record TaskInvocation(
     boolean isCheck,
     boolean standing,
     String submitter,
-    String job) {
+    String job,
+    int milliCpus) {
   /** Receives a task's updates, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** The task's progress; throttled. */
@@ -100,7 +102,7 @@ public record TaskInvocation(
       boolean standing) {
     this(
         task, attempt, operation, input, listener, folders, priority, port, isCheck, standing, "",
-        "");
+        "", 0);
   }
 
   /** An attempt without a port. */
@@ -141,7 +143,7 @@ public record TaskInvocation(
   public TaskInvocation on(int chosen) {
     return new TaskInvocation(
         task, attempt, operation, input, listener, folders, priority, chosen, isCheck, standing,
-        submitter, job);
+        submitter, job, milliCpus);
   }
 
   /** A copy for the next item of its batch. */
@@ -158,6 +160,7 @@ public record TaskInvocation(
         isCheck,
         standing,
         submitter,
-        job);
+        job,
+        milliCpus);
   }
 }

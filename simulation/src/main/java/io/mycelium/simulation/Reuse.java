@@ -57,7 +57,10 @@ final class Reuse {
         new Recipe(
             SignedReleases.STEP,
             SignedReleases.VERSIONS.getFirst(),
-            Recipe.contentOf(registry.log().releases(SignedReleases.STEP)),
+            Recipe.contentOf(
+                registry.log().releases(SignedReleases.STEP),
+                SignedReleases.STEP,
+                work.operation()),
             Recipe.digest(Map.of()),
             List.of(),
             false);

@@ -49,6 +49,7 @@ public enum Feature {
   JOURNAL_MOVES("0.3.0", "moving the journal", Scope.MEMBERS),
   WORKER_DEPARTURES("0.3.0", "removing a worker without the root", Scope.MEMBERS),
 
+  OPERATION_SPECS("0.4.0", "an operation with sources, memory, a scratch folder or outputs"),
   ADOPTION("0.4.0", "the adoption of a paused program"),
   HEARTBEATS("0.4.0", "a heartbeat"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),

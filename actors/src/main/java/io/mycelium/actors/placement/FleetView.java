@@ -275,6 +275,7 @@ public record FleetView(
    * @param contentBytes with the unpacked tree of an image
    * @param capabilities those that its node must have
    * @param runsSteps whether it acts with the rights of its submitters, which no worker may do
+   * @param operationBytes the memory of each operation of a program that has its own
    */
   public record ReleaseFacts(
       ComponentId component,
@@ -284,7 +285,8 @@ public record FleetView(
       long memoryBytes,
       boolean keepsData,
       List<String> capabilities,
-      boolean runsSteps) {
+      boolean runsSteps,
+      Map<String, Long> operationBytes) {
     /** The operation by which a component says that it keeps data on nodes. */
     public static final String DRAIN = Traits.DRAIN;
 
@@ -296,7 +298,16 @@ public record FleetView(
         long contentBytes,
         long memoryBytes,
         boolean keepsData) {
-      this(component, version, root, contentBytes, memoryBytes, keepsData, List.of(), false);
+      this(
+          component,
+          version,
+          root,
+          contentBytes,
+          memoryBytes,
+          keepsData,
+          List.of(),
+          false,
+          Map.of());
     }
 
     /** A release that keeps no data on nodes. */

@@ -156,7 +156,9 @@ public sealed interface Placement {
             elsewhere = true;
           }
           case Loads.These loads -> {
-            Optional<String> lack = view.notSetUp(node.node(), loads.releases());
+            Optional<String> lack =
+                view.notSetUp(node.node(), loads.releases())
+                    .or(() -> tooSmall(node.node(), body, loads.releases().getFirst(), view));
             reason =
                 lack.isPresent()
                     ? lack.get()
@@ -284,6 +286,19 @@ public sealed interface Placement {
             .offerOf(node)
             .map(offer -> offer.lack(options.where(), options.milliCpus()))
             .orElse(Optional.of("has not reported its labels and CPUs yet"));
+  }
+
+  /** Why the node could not hold the memory of the task's operation even without other tasks. */
+  private static Optional<String> tooSmall(
+      NodeId node, NetworkTask body, ReleaseFacts release, FleetView view) {
+    long bytes = release.operationBytes().getOrDefault(body.work().operation(), 0L);
+    return view.capabilities()
+        .offerOf(node)
+        .filter(offer -> offer.neverFits(bytes))
+        .map(
+            offer ->
+                "has %d MiB for the programs of tasks, needed are %d: lower the operation's 'memory' in component.yaml, or raise mycelium.programs.total-memory"
+                    .formatted(offer.maxTaskBytes() >> 20, Math.ceilDiv(bytes, 1 << 20)));
   }
 
   /** The processors that the attempt would wait for, because other sclerotia have placed tasks. */

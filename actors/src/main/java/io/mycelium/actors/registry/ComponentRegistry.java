@@ -15,6 +15,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.PersistentMap;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.LogEntry;
@@ -27,6 +28,7 @@ import io.mycelium.distribution.release.TreeHead;
 import io.mycelium.distribution.store.StatementStore;
 import io.mycelium.runtime.exec.HostOffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -293,7 +295,8 @@ public final class ComponentRegistry implements Releases {
         manifest.slotMemoryBytes(),
         manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN),
         HostOffer.neededBy(manifest),
-        manifest.runsSteps());
+        manifest.runsSteps(),
+        manifest.program().map(Program::memoryByOperation).orElse(Map.of()));
   }
 
   @Override

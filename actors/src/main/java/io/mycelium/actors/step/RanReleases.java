@@ -3,6 +3,7 @@ package io.mycelium.actors.step;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -18,9 +19,11 @@ public final class RanReleases {
   private final ReleaseLog log;
 
   /** A release may have thousands of files, and a step thousands of items. */
-  private final Map<Set<Held>, Digest> contents = new ConcurrentHashMap<>();
+  private final Map<Ran, Digest> contents = new ConcurrentHashMap<>();
 
   private record Held(ComponentId component, Version version) {}
+
+  private record Ran(Set<Held> releases, ComponentId component, String operation) {}
 
   /** Has computed nothing yet. */
   public RanReleases(ReleaseLog log) {
@@ -42,12 +45,27 @@ public final class RanReleases {
   }
 
   /** See {@link Recipe#contentOf}. */
-  Digest contentOf(List<Lease> leases) {
-    return contents.computeIfAbsent(
+  Digest contentOf(List<Lease> leases, ComponentId component, String operation) {
+    Set<Held> all =
         leases.stream()
             .map(is -> new Held(is.component(), is.version()))
-            .collect(Collectors.toSet()),
-        all ->
-            Recipe.contentOf(all.stream().flatMap(held -> of(held).stream()).distinct().toList()));
+            .collect(Collectors.toSet());
+    return contents.computeIfAbsent(
+        new Ran(all, component, operation),
+        _ ->
+            Recipe.contentOf(
+                all.stream().flatMap(held -> of(held).stream()).distinct().toList(),
+                component,
+                operation));
+  }
+
+  /** The memory that a program's operation has of its own in the newest release of a range. */
+  long memoryBytes(ComponentId component, VersionRange range, String operation) {
+    return log.newestFirst(component)
+        .filter(release -> range.contains(release.version()))
+        .findFirst()
+        .flatMap(release -> release.verified().manifest().program())
+        .map(program -> program.specOf(operation).memoryBytes())
+        .orElse(0L);
   }
 }

@@ -9,6 +9,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.release.Release;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The part of a key that all tasks of one component share.
+ * The part of a key that all tasks of one operation share.
  *
  * @param version the release that new tasks run; the key has only its content
  * @param content see {@link #contentOf}
@@ -65,13 +66,50 @@ public record Recipe(
         component, VersionRange.exactly(version), work.with(work.options().unbatched()));
   }
 
-  /** A digest of the files and commands of a release and its dependencies, without versions. */
-  public static Digest contentOf(List<Release> releases) {
+  /**
+   * A digest of the files and commands that an operation runs with, without versions. For one with
+   * sources, it has nothing else of the operation's own release.
+   *
+   * @param releases that of the component, and those of its dependencies
+   */
+  public static Digest contentOf(List<Release> releases, ComponentId component, String operation) {
     return digest(
         releases.stream()
             .flatMap(Release::bundles)
-            .map(bundle -> contentOf(bundle.verified().manifest()))
+            .map(bundle -> bundle.verified().manifest())
+            .map(is -> is.component().equals(component) ? contentOf(is, operation) : contentOf(is))
             .sorted());
+  }
+
+  private static Digest contentOf(Manifest manifest, String name) {
+    Program program = manifest.program().orElse(null);
+    Program.Operation operation = program == null ? null : program.operations().get(name);
+    if (program == null || operation == null) {
+      return contentOf(manifest);
+    }
+    OperationSpec spec = operation.spec();
+    Digest folder = digest(Stream.concat(Stream.of(spec.scratch()), spec.outputs().stream()));
+    if (spec.sources() == null) {
+      // INVARIANT: without these fields the digest is that of version 0.3.0.
+      return spec.scratch() || !spec.outputs().isEmpty()
+          ? digest(Stream.of(contentOf(manifest), folder))
+          : contentOf(manifest);
+    }
+    return digest(
+        Stream.of(
+            "sources",
+            manifest.component(),
+            manifest.platform(),
+            spec.sources().digest(),
+            folder,
+            digest(operation.command().stream()),
+            operation.health() != null,
+            digest(program.env()),
+            program.network(),
+            program.sandbox().user(),
+            program.sandbox().workdirs().getOrDefault(name, ""),
+            program.sandbox().folders(),
+            program.sandbox().devices()));
   }
 
   private static Digest contentOf(Manifest manifest) {

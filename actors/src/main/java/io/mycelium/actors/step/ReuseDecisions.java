@@ -4,7 +4,9 @@ import io.mycelium.actors.event.TaskOrigin;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.actors.task.body.Work;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.runtime.exec.KilledMarker;
@@ -40,7 +42,7 @@ public final class ReuseDecisions {
       return ran.log()
               .newestFirst(need.component())
               .anyMatch(is -> is.isUsable() && need.range().contains(is.version()))
-          ? Optional.empty()
+          ? otherMemory(task, recipe, ran).filter(_ -> !own)
           : Optional.of("the release of the earlier task is withdrawn");
     }
     return switch (end.outcome()) {
@@ -54,11 +56,27 @@ public final class ReuseDecisions {
   /** Whether a task has yet to start, and may wait for other reasons than this work would. */
   public static boolean waitsOtherwise(StoredTask task, Work work) {
     Work its = task.first().body().work();
-    return task.state() instanceof TaskState.Open
-        && !(task.state() instanceof TaskState.Running || task.state() instanceof TaskState.Paused)
+    return waits(task)
         && !(its.requirements().equals(work.requirements())
             && its.options().where().equals(work.options().where())
             && its.options().milliCpus() == work.options().milliCpus());
+  }
+
+  private static boolean waits(StoredTask task) {
+    return task.state() instanceof TaskState.Open
+        && !(task.state() instanceof TaskState.Running || task.state() instanceof TaskState.Paused);
+  }
+
+  /** The key leaves memory out, and a task that asks for more than this work may never start. */
+  private static Optional<String> otherMemory(StoredTask task, Recipe recipe, RanReleases ran) {
+    NetworkTask body = task.first().body();
+    ComponentId component = recipe.component();
+    String operation = body.work().operation();
+    return waits(task)
+            && ran.memoryBytes(component, body.loads().getFirst().range(), operation)
+                > ran.memoryBytes(component, VersionRange.exactly(recipe.version()), operation)
+        ? Optional.of("the earlier task waits for more memory")
+        : Optional.empty();
   }
 
   private static Optional<String> distrust(StoredTask task, RanReleases ran) {
@@ -82,7 +100,8 @@ public final class ReuseDecisions {
       return Optional.of(
           "processes of the earlier task were killed; its program must wait for them");
     }
-    if (!ran.contentOf(task.leases()).equals(recipe.content())) {
+    if (!ran.contentOf(task.leases(), recipe.component(), task.first().body().work().operation())
+        .equals(recipe.content())) {
       return Optional.of("the earlier task ran with other dependencies");
     }
     long fromMs = Objects.requireNonNull(settings.floorKey(task.startedMs() - SETTLE.toMillis()));

@@ -147,7 +147,8 @@ final class NodeChoiceTest {
             0,
             false,
             List.of("sandbox"),
-            false);
+            false,
+            Map.of());
     FleetView view =
         Tasks.fleet(
             List.of(Tasks.facts(node(1)), Tasks.facts(node(2))),

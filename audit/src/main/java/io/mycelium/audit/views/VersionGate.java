@@ -214,6 +214,7 @@ public final class VersionGate {
         List.of(
             form,
             manifest.needsSandbox() ? Feature.SANDBOXED_PROGRAMS : Feature.BASICS,
+            manifest.hasOperationSpecs() ? Feature.OPERATION_SPECS : Feature.BASICS,
             manifest.runsSteps() ? Feature.STEPS : Feature.BASICS,
             featureOf(manifest.api())),
         OLDEST_FIRST);

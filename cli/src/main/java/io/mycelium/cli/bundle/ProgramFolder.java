@@ -13,6 +13,7 @@ import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.BundleLimits;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.MemorySize;
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.PackWriter;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -81,7 +82,7 @@ public record ProgramFolder(
           "devices",
           "operations");
   private static final List<String> OPERATION_FIELDS =
-      List.of("command", "description", "health", "workdir");
+      List.of("command", "description", "health", "sources", "memory", "workdir", "outputs");
   private static final List<String> HEALTH_FIELDS =
       List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
 
@@ -120,12 +121,31 @@ public record ProgramFolder(
           "%s must be a file of at most %d bytes".formatted(file, BundleLimits.MAX_MANIFEST_BYTES));
     }
     YamlField root = YamlField.parse(file, TextFile.read(file));
+    Path packs = Files.createTempDirectory("mycelium-packs");
+    packs.toFile().deleteOnExit();
+    try {
+      return read(root, folder, platform, access, packs);
+    } catch (IOException | RuntimeException e) {
+      FileTree.delete(packs);
+      throw e;
+    }
+  }
+
+  private static ProgramFolder read(
+      YamlField root,
+      Path folder,
+      @Nullable String platform,
+      @Nullable ImageAccess access,
+      Path packs)
+      throws IOException {
     Map<String, YamlField> fields = root.fields(FIELDS);
     ComponentId component = root.required("component").as(ComponentId::new);
     String written = read(fields, "platform", Platform::require, Declaration.ANY_PLATFORM);
     SandboxFields sandbox =
         new SandboxFields(fields, folder, platform == null ? written : platform, access);
     ProgramFiles content = ProgramFiles.read(folder, sandbox.leftOut());
+    List<String> notes = new ArrayList<>(FolderNotes.of(content));
+    ProgramTree tree = withCompletedSbom(content.tree(), packs, notes::add);
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
     Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
@@ -138,7 +158,14 @@ public record ProgramFolder(
       Optional<List<String>> inImage = sandbox.commandInImage(each.getKey(), field);
       List<String> command =
           inImage.isPresent() ? inImage.get() : command(field.required("command"), folder, content);
-      operations.put(each.getKey(), operation(field, command, env, folder, content));
+      OperationFields own = new OperationFields(field, tree);
+      OperationSpec spec = own.spec();
+      if (inImage.isEmpty() && spec.sources() != null) {
+        own.checkCommand(command, spec.sources(), notes::add);
+      }
+      operations.put(
+          each.getKey(),
+          new Program.Operation(command, health(field, command, env, folder, content), spec));
     }
     if (operations.isEmpty()) {
       throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");
@@ -159,7 +186,16 @@ public record ProgramFolder(
             "retention",
             text -> declaration.withRetention(Retention.parse(text)),
             declaration);
-    return bundled(kept, new VariableUse(program), content, fields.containsKey("version"), sandbox);
+    VariableUse variables = new VariableUse(program);
+    notes.addAll(variables.notes());
+    notes.addAll(sandbox.notes());
+    return new ProgramFolder(
+        bundled(kept, variables, tree, packs),
+        fields.containsKey("version"),
+        tree.files().size(),
+        notes.stream().map(TerminalText::line).toList(),
+        packs,
+        sandbox.sources());
   }
 
   private static Program program(
@@ -183,35 +219,14 @@ public record ProgramFolder(
         sandbox.spec());
   }
 
-  private static ProgramFolder bundled(
-      Declaration declared,
-      VariableUse variables,
-      ProgramFiles content,
-      boolean hasVersion,
-      SandboxFields sandbox)
+  private static PreparedBundle bundled(
+      Declaration declared, VariableUse variables, ProgramTree tree, Path packs)
       throws IOException {
-    List<String> notes = new ArrayList<>(FolderNotes.of(content));
-    notes.addAll(variables.notes());
-    notes.addAll(sandbox.notes());
-    Path packs = Files.createTempDirectory("mycelium-packs");
-    packs.toFile().deleteOnExit();
-    try {
-      ProgramTree tree = withCompletedSbom(content.tree(), packs, notes::add);
-      Optional<PreparedBundle> plain =
-          variables.needsPacks() ? Optional.empty() : PreparedBundle.ofPlainFiles(declared, tree);
-      return new ProgramFolder(
-          plain.isPresent()
-              ? plain.get()
-              : PackWriter.pack(declared, tree, BundleAttestations.FILES, packs),
-          hasVersion,
-          tree.files().size(),
-          notes.stream().map(TerminalText::line).toList(),
-          packs,
-          sandbox.sources());
-    } catch (IOException | RuntimeException e) {
-      FileTree.delete(packs);
-      throw e;
-    }
+    Optional<PreparedBundle> plain =
+        variables.needsPacks() ? Optional.empty() : PreparedBundle.ofPlainFiles(declared, tree);
+    return plain.isPresent()
+        ? plain.get()
+        : PackWriter.pack(declared, tree, BundleAttestations.FILES, packs);
   }
 
   private static ProgramTree withCompletedSbom(ProgramTree tree, Path work, Consumer<String> notes)
@@ -230,7 +245,7 @@ public record ProgramFolder(
     FileTree.delete(packs);
   }
 
-  private static Program.Operation operation(
+  private static @Nullable HealthCheck health(
       YamlField field,
       List<String> command,
       Map<String, String> env,
@@ -238,7 +253,7 @@ public record ProgramFolder(
       ProgramFiles content)
       throws IOException {
     if (field.fields().containsKey("health")) {
-      return new Program.Operation(command, health(field.required("health"), folder, content));
+      return health(field.required("health"), folder, content);
     }
     // A word with spaces is a script, in which PORT may be a variable of its own.
     boolean listens =
@@ -246,8 +261,7 @@ public record ProgramFolder(
             && command.stream()
                 .filter(word -> word.matches("\\S+"))
                 .anyMatch(Program.PORT.asPredicate());
-    return new Program.Operation(
-        command, listens ? HealthCheck.of(HealthCheck.Kind.TCP, List.of()) : null);
+    return listens ? HealthCheck.of(HealthCheck.Kind.TCP, List.of()) : null;
   }
 
   private static HealthCheck health(YamlField health, Path folder, ProgramFiles content)

@@ -123,12 +123,15 @@ final class SandboxFields {
     return paths;
   }
 
-  /**
-   * The command of an operation that does not run in the component's folder; notes where it runs.
-   */
+  /** The command of an operation that starts a program of the image; notes where it runs. */
   Optional<List<String>> commandInImage(String name, YamlField operation) {
     YamlField command = operation.fields().get("command");
-    YamlField workdir = needingImage(operation.fields().get("workdir"));
+    boolean scratch = OperationFields.isScratch(operation);
+    YamlField workdir = scratch ? null : operation.fields().get("workdir");
+    if (workdir != null && image == null) {
+      throw workdir.refusal(
+          "a path applies only in an image: add 'image', write 'workdir: scratch', or remove this line");
+    }
     if (image == null || (command != null && workdir == null)) {
       return Optional.empty();
     }
@@ -136,7 +139,9 @@ final class SandboxFields {
       throw operation.refusal(
           "the image has no entry point, so add a command, like 'command: [sh, main.sh]'");
     }
-    workdirs.put(name, workdir == null ? image.workdir() : workdir.as(SandboxSpec::checkWorkdir));
+    if (!scratch) {
+      workdirs.put(name, workdir == null ? image.workdir() : workdir.as(SandboxSpec::checkWorkdir));
+    }
     List<String> words = command == null ? image.command() : command.list("[sh, count.sh]");
     return Optional.of(operation.checked(() -> new Program.Operation(words)).command());
   }

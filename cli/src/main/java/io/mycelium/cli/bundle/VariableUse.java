@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 final class VariableUse {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{?([A-Za-z_][A-Za-z0-9_]*)");
   private static final Set<String> USUAL = Set.of("HOME", "PATH", "TMPDIR");
+  private static final Set<String> SHARE = Set.of("MYCELIUM_CPUS", "MYCELIUM_MEMORY_BYTES");
   private static final String OURS = "MYCELIUM_";
   private static final String INPUT = "MYCELIUM_INPUT_";
   private static final String PORT = "PORT";
@@ -100,6 +101,9 @@ final class VariableUse {
     if (name.startsWith(INPUT)) {
       return "an input is replaced only as a whole word of a command, without braces; pass it so, or read it from the environment";
     }
+    if (SHARE.contains(name)) {
+      return "it is replaced only as a whole word of a command, without braces; pass it so, or read it from the environment";
+    }
     if (!isKnown(name)) {
       return name.startsWith(OURS)
           ? "it is none of Mycelium's variables; correct the name"
@@ -114,6 +118,6 @@ final class VariableUse {
   }
 
   private static boolean isKnown(String name) {
-    return ProgramVariables.INSIDE.matcher("$" + name).matches();
+    return SHARE.contains(name) || ProgramVariables.INSIDE.matcher("$" + name).matches();
   }
 }

@@ -18,7 +18,8 @@ final class AttemptCommand {
   private AttemptCommand() {}
 
   /** The variables that the node sets, for the folders as the program sees them. */
-  static Map<String, String> variables(TaskInvocation attempt, NodeId node, ProgramFolders seen) {
+  static Map<String, String> variables(
+      TaskInvocation attempt, NodeId node, ProgramFolders seen, long memoryBytes) {
     Map<String, String> variables = new TreeMap<>();
     variables.put("MYCELIUM_INPUTS", seen.inputs().toString());
     variables.put("MYCELIUM_OUTPUTS", seen.outputs().toString());
@@ -29,6 +30,9 @@ final class AttemptCommand {
     variables.put("MYCELIUM_TASK", attempt.task().toString());
     variables.put("MYCELIUM_ATTEMPT", Long.toString(attempt.attempt()));
     variables.put("MYCELIUM_NODE", node.value());
+    // Programs take it as their number of threads.
+    variables.put("MYCELIUM_CPUS", Integer.toString(Math.max(1, attempt.milliCpus() / 1_000)));
+    variables.put("MYCELIUM_MEMORY_BYTES", Long.toString(memoryBytes));
     return variables;
   }
 

@@ -117,9 +117,13 @@ final class AttemptLimits {
             .formatted(what, slot.node().processes().pids()));
   }
 
+  static long usedBytes(List<Path> paths) {
+    return paths.stream().mapToLong(each -> new SlotDirectory(each, 0).usedBytes()).sum();
+  }
+
   private void checkDisk(long freeBytes) throws AttemptException {
     long maxBytes = slot.node().programs().maxDiskBytes();
-    long bytes = written.stream().mapToLong(each -> new SlotDirectory(each, 0).usedBytes()).sum();
+    long bytes = usedBytes(written);
     if (bytes > maxBytes) {
       throw new AttemptException(
           DISK,

@@ -144,7 +144,7 @@ final class AttemptProcess {
     long number = NUMBERS.incrementAndGet();
     // The mark ends with a non-digit, so that no mark is a prefix of another.
     String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
-    ProcessBuilder builder = new ProcessBuilder().directory(slot.files().toFile());
+    ProcessBuilder builder = new ProcessBuilder().directory(folders.component().toFile());
     Sandbox.Command command = command(slot, attempt, folders, line, builder.environment());
     builder.environment().put(ProcessTree.VARIABLE, mark);
     if (supervision != null) {
@@ -194,8 +194,9 @@ final class AttemptProcess {
                   attempt.operation(), String.join(", ", slot.program().operations().keySet())));
     }
     Sandbox.Working sandbox = slot.sandbox();
-    ProgramFolders seen = sandbox == null ? folders : ProgramFolders.SANDBOXED;
-    Map<String, String> variables = AttemptCommand.variables(attempt, slot.request().node(), seen);
+    ProgramFolders seen = slot.seen(folders);
+    Map<String, String> variables =
+        AttemptCommand.variables(attempt, slot.request().node(), seen, slot.memoryBytes());
     FieldVariables input = FieldVariables.ofInput(attempt.input());
     FieldVariables settings =
         FieldVariables.ofSettings(AttemptSettings.values(slot.request().facilities()));
@@ -252,6 +253,7 @@ final class AttemptProcess {
         new Sandbox.Options(
             slot.names(),
             network,
+            slot.spec().scratch(),
             linger(slot, attempt),
             SandboxMounts.of(slot, attempt, folders)));
   }
@@ -299,9 +301,8 @@ final class AttemptProcess {
     return init.filter(Sandbox::awaitsOthers).isPresent();
   }
 
-  /** Reads the current state of the leftover processes. */
-  List<Leftover> leftovers(Path outputs) {
-    Path seen = slot.sandbox() == null ? outputs : ProgramFolders.SANDBOXED.outputs();
+  /** Reads the current state of the leftover processes, which see these folders of outputs. */
+  List<Leftover> leftovers(List<Path> seen) {
     // Bubblewrap and a supervisor have the attempt's mark too.
     Set<ProcessHandle> inside =
         init.stream().flatMap(ProcessHandle::descendants).collect(Collectors.toSet());

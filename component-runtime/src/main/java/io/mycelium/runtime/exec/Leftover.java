@@ -45,9 +45,9 @@ record Leftover(
    * Reads {@code /proc}; empty if the process has ended.
    *
    * @param stdout the {@link #target} of the program's standard output
-   * @param outputs the folder of the output files, as the process sees it
+   * @param outputs the folders of the output files, as the process sees them
    */
-  static Optional<Leftover> read(long pid, String stdout, Path outputs) {
+  static Optional<Leftover> read(long pid, String stdout, List<Path> outputs) {
     Path process = PROC.resolve(Long.toString(pid));
     String stat = ProcFile.read(process.resolve("stat"));
     if (stat.isEmpty()) {
@@ -59,10 +59,12 @@ record Leftover(
     for (String number : Objects.requireNonNullElse(descriptors, new String[0])) {
       String target = target(pid, number);
       open.add(target);
-      if (target.startsWith(outputs + "/") && writes(process.resolve("fdinfo", number))) {
-        written.put(
-            target.substring(outputs.toString().length() + 1),
-            process.resolve("fd", number).toFile().length());
+      for (Path folder : outputs) {
+        if (target.startsWith(folder + "/") && writes(process.resolve("fdinfo", number))) {
+          written.put(
+              target.substring(folder.toString().length() + 1),
+              process.resolve("fd", number).toFile().length());
+        }
       }
     }
     // After the name come the state and the parent; the fields 11 to 14 are processor times.

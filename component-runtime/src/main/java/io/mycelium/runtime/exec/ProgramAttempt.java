@@ -8,18 +8,19 @@ import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
-import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a program, from its place in the queue to its outcome. */
@@ -127,7 +128,10 @@ final class ProgramAttempt implements RunningTask, Runnable {
       throw new AttemptException(AttemptLimits.DISK, overQuota);
     }
     ProgramFolders folders =
-        ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
+        ProgramFolders.create(
+            WorkingFolder.of(slot, invocation.folders()),
+            slot.request().storage().data(),
+            invocation.folders());
     try (AttemptSettings _ = new AttemptSettings(slot.request().facilities(), folders.secrets())) {
       if (resumes) {
         return supervise(
@@ -137,7 +141,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
       if (!invocation.isCheck()) {
         writeSecrets(folders.secrets());
       }
+      new WorkingFolder(slot, folders).prepare();
       return invocation.listener().isBatched()
+              && !slot.spec().scratch()
               && slot.root().isEmpty()
               && slot.sandbox() != null
               && invocation.port() == 0
@@ -148,6 +154,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
       // The output of a stopped program is incomplete, and may be the reason why the disk is full.
       FileTree.delete(folders.outputs());
       Files.createDirectory(folders.outputs());
+      if (slot.spec().scratch()) {
+        FileTree.delete(folders.component());
+      }
       throw e;
     } finally {
       FileTree.delete(folders.secrets());
@@ -189,32 +198,44 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
   }
 
+  /** The folders in which the program may write outputs. */
+  private List<Path> resultFolders(ProgramFolders folders) {
+    return slot.spec().scratch()
+        ? List.of(folders.outputs(), folders.component())
+        : List.of(folders.outputs());
+  }
+
   private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
       throws AttemptException, IOException, InterruptedException {
     StdoutFile stdout = new StdoutFile(invocation.folders().root());
     AttemptLimits measured =
         new AttemptLimits(
             slot,
-            List.of(
-                folders.outputs(),
-                folders.temporary(),
-                folders.sharedMemory(),
-                stdout.path(),
-                folders.overlay()),
+            Stream.concat(
+                    resultFolders(folders).stream(),
+                    Stream.of(
+                        folders.temporary(),
+                        folders.sharedMemory(),
+                        stdout.path(),
+                        folders.overlay()))
+                .toList(),
             invocation.listener()::outOfRoom);
     AttemptOutput output = new AttemptOutput(invocation, slot.node().programs().maxDiskBytes());
     boolean drained;
     boolean onlyHelpers;
     boolean mayBeIncomplete;
     try {
-      Path outputs = folders.outputs().toRealPath();
+      List<Path> seen = new ArrayList<>();
+      for (Path each : resultFolders(slot.seen(folders))) {
+        seen.add(slot.sandbox() == null ? each.toRealPath() : each);
+      }
       child.process().begin(output);
       LeftoverWatch leftovers =
           new LeftoverWatch(
               () ->
                   Leftovers.of(
-                      child.leftovers(outputs),
-                      stdout.sizeBytes() + new SlotDirectory(outputs, 0).usedBytes()),
+                      child.leftovers(seen),
+                      stdout.sizeBytes() + AttemptLimits.usedBytes(resultFolders(folders))),
               slot.node().programs().stopGrace(),
               invocation.listener());
       onlyHelpers = awaitExit(child, output, measured, leftovers);
@@ -235,14 +256,16 @@ final class ProgramAttempt implements RunningTask, Runnable {
     if (onlyHelpers) {
       invocation.listener().log(AttemptProcess.KILLED);
     }
-    if (mayBeIncomplete) {
-      KilledMarker.addTo(folders.outputs());
-    }
     // A sandbox that was killed with its helpers does not have the program's status.
     int status = onlyHelpers ? 0 : child.process().status();
     exitStatus = status;
+    Optional<TaskOutcome> invalid =
+        killAtNanos == null ? new DeclaredOutputs(slot, folders).apply() : Optional.empty();
+    if (mayBeIncomplete) {
+      KilledMarker.addTo(folders.outputs());
+    }
     if (status == 0) {
-      return new TaskOutcome.Succeeded(output.result());
+      return invalid.isPresent() ? invalid.get() : new TaskOutcome.Succeeded(output.result());
     }
     if (resumes && slot.root().isEmpty() && supervised().orElseThrow().hasLostJava()) {
       throw supervision
@@ -301,6 +324,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       text.append(" (signal %d)".formatted(status - SIGNALS));
     }
     text.append(measured.hint(status, lastLine));
+    text.append(WorkingFolder.hint(slot.spec(), lastLine));
     slot.root().ifPresent(root -> text.append(SandboxMounts.hint(root, lastLine)));
     // The reason is stored in an event, and the line might show a secret.
     if (!lastLine.isEmpty() && !hasSecrets) {

@@ -48,13 +48,20 @@ final class ProgramQueue {
     line.add(attempt, priority, lane, 0);
     startWhatFits();
     if (waiting.containsKey(attempt)) {
-      waits.accept(
-          running >= maxRunning
-              ? "not started: the node runs %d programs (mycelium.programs.max-running)"
-                  .formatted(running)
-              : "not started: other programs have %s of %s (mycelium.programs.total-memory)"
-                  .formatted(mebibytes(reservedBytes), mebibytes(settings.totalMemoryBytes())));
+      waits.accept("not started: " + obstacle(memoryBytes));
     }
+  }
+
+  private String obstacle(long memoryBytes) {
+    String total = mebibytes(settings.totalMemoryBytes());
+    if (memoryBytes > settings.totalMemoryBytes()) {
+      return "its operation asks for %s, and the programs of this node have %s: lower 'memory' in component.yaml, or raise mycelium.programs.total-memory"
+          .formatted(mebibytes(memoryBytes), total);
+    }
+    return running >= maxRunning
+        ? "the node runs %d programs (mycelium.programs.max-running)".formatted(running)
+        : "other programs have %s of %s (mycelium.programs.total-memory)"
+            .formatted(mebibytes(reservedBytes), total);
   }
 
   /** The memory with which one more attempt would start at once, and pass none that waits. */

@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -34,6 +35,7 @@ final class ProgramSlot implements LoadedSlot {
    *
    * @param files the folder of the component's files
    * @param memoryBytes the limit of each attempt
+   * @param spec that of one attempt
    * @param sandbox null if attempts run without one
    * @param state watches the quota of the component's state folder
    * @param images those of one attempt
@@ -43,7 +45,9 @@ final class ProgramSlot implements LoadedSlot {
       LoadRequest request,
       Program program,
       Path files,
+      OperationTrees trees,
       long memoryBytes,
+      OperationSpec spec,
       Sandbox.@Nullable Working sandbox,
       SandboxNames names,
       QuotaWatch state,
@@ -60,9 +64,28 @@ final class ProgramSlot implements LoadedSlot {
       return root().filter(image -> !image.hasShell()).isPresent();
     }
 
-    Parts with(List<ImageTree> trees) {
+    /** The folders of an attempt as its program sees them. */
+    ProgramFolders seen(ProgramFolders folders) {
+      return sandbox == null ? folders : ProgramFolders.SANDBOXED;
+    }
+
+    /** The parts of one attempt. A health check runs in all files of the component. */
+    Parts of(TaskInvocation attempt, List<ImageTree> its) {
+      OperationSpec own = program.specOf(attempt.operation());
       return new Parts(
-          node, request, program, files, memoryBytes, sandbox, names, state, queue, threads, trees);
+          node,
+          request,
+          program,
+          files,
+          trees,
+          own.memoryBytes() > 0 ? own.memoryBytes() : memoryBytes,
+          attempt.isCheck() ? OperationSpec.NONE : own,
+          sandbox,
+          names,
+          state,
+          queue,
+          threads,
+          its);
     }
 
     /** A copy with the node's sandbox, which may have begun to work since the load. */
@@ -72,7 +95,9 @@ final class ProgramSlot implements LoadedSlot {
           request,
           program,
           files,
+          trees,
           memoryBytes,
+          spec,
           node.sandbox().working(),
           names,
           state,
@@ -182,7 +207,9 @@ final class ProgramSlot implements LoadedSlot {
     List<ProgramSlot> images = request().dependencies().stream().map(others).toList();
     ProgramAttempt attempt =
         new ProgramAttempt(
-            parts.with(images.stream().map(image -> image.treeFor(request().component())).toList()),
+            parts.of(
+                invocation,
+                images.stream().map(image -> image.treeFor(request().component())).toList()),
             invocation);
     images.forEach(image -> image.addUser(attempt));
     attempts.add(attempt);

@@ -5,6 +5,7 @@ import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.runtime.LoadException;
@@ -118,7 +119,9 @@ public final class ProgramTier implements Tier {
                 request,
                 program,
                 files,
+                new OperationTrees(files),
                 memoryBytes,
+                OperationSpec.NONE,
                 remedy.isEmpty() ? settings.sandbox().working() : null,
                 new SandboxNames(Path.of("/"), storage.scratch()),
                 state,
@@ -133,7 +136,7 @@ public final class ProgramTier implements Tier {
     return slot;
   }
 
-  private static void makeReadOnly(Path files) throws IOException {
+  static void makeReadOnly(Path files) throws IOException {
     try (Stream<Path> all = Files.walk(files)) {
       all.filter(file -> !Files.isSymbolicLink(file))
           .forEach(file -> file.toFile().setWritable(false, false));

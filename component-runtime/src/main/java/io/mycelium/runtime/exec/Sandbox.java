@@ -91,10 +91,15 @@ public final class Sandbox {
   /**
    * The differences between the sandboxes of attempts, besides their folders.
    *
+   * @param scratch whether the working directory is the attempt's own, and writable
    * @param linger how long other processes may outlast the command
    */
   record Options(
-      SandboxNames names, boolean network, AttemptProcess.Linger linger, SandboxMounts mounts) {}
+      SandboxNames names,
+      boolean network,
+      boolean scratch,
+      AttemptProcess.Linger linger,
+      SandboxMounts mounts) {}
 
   /** The command line that all attempts share, and the paths that it shows. */
   record Working(Command start, List<Path> visible, Path hidden) {
@@ -141,7 +146,8 @@ public final class Sandbox {
                 "passwd", options.names().passwd(variables.getOrDefault("HOME", "/")), opened));
       }
       words.addAll(mounts.last());
-      words.addAll(mount("--ro-bind", node.component(), inside.component()));
+      words.addAll(
+          mount(options.scratch() ? "--bind" : "--ro-bind", node.component(), inside.component()));
       words.addAll(mount("--ro-bind", node.inputs(), inside.inputs()));
       words.addAll(mount("--ro-bind", node.secrets(), inside.secrets()));
       words.addAll(mount("--bind", node.outputs(), inside.outputs()));

@@ -167,7 +167,7 @@ stays_paused() {
 
 fits_disk() {
   set -- $(du -ck -s "$folder/outputs" "$folder/tmp" "$folder/shm" "$folder/overlay" \
-    "$folder/stdout" "$folder/log" | tail -n 1)
+    "$folder/work" "$folder/stdout" "$folder/log" | tail -n 1)
   used=$1
   set -- $(df -Pk "$folder" | tail -n 1)
   [ "$used" -le "$DISK_KIB" ] && [ "$4" -ge $((used < RESERVE_KIB ? used : RESERVE_KIB)) ] &&

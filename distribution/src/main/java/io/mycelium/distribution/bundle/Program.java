@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How the files of a component are run as a child process. The memory of each attempt is the
- * declaration's {@link Declaration#memoryBytes}.
+ * declaration's {@link Declaration#memoryBytes}, unless its operation has its own.
  *
  * @param operations the command of each operation of the declaration
  * @param env variables for every operation
@@ -54,7 +54,7 @@ public record Program(
    * @param command the program and its arguments, never given to a shell
    * @param health null for none; with one, an attempt gets a port and the network
    */
-  public record Operation(List<String> command, @Nullable HealthCheck health) {
+  public record Operation(List<String> command, @Nullable HealthCheck health, OperationSpec spec) {
     /** Refuses a command that no process can be started with. */
     public Operation {
       if (command.isEmpty() || command.getFirst().isBlank()) {
@@ -63,6 +63,11 @@ public record Program(
       Names.checkCount("words in a command", command.size(), MAX_WORDS);
       command.forEach(Program::checkWord);
       command = List.copyOf(command);
+    }
+
+    /** An operation with the files and the memory of its component. */
+    public Operation(List<String> command, @Nullable HealthCheck health) {
+      this(command, health, OperationSpec.NONE);
     }
 
     /** An operation without a health check. */
@@ -105,6 +110,20 @@ public record Program(
       Set<String> executables,
       Map<String, String> links) {
     this(operations, env, network, executables, links, false);
+  }
+
+  /** The spec of an operation; {@link OperationSpec#NONE} for an unknown name. */
+  public OperationSpec specOf(String operation) {
+    Operation known = operations.get(operation);
+    return known == null ? OperationSpec.NONE : known.spec();
+  }
+
+  /** The memory of the operations that have their own. */
+  public Map<String, Long> memoryByOperation() {
+    Map<String, Long> bytes = new TreeMap<>();
+    operations.forEach((name, operation) -> bytes.put(name, operation.spec().memoryBytes()));
+    bytes.values().removeIf(each -> each == 0);
+    return bytes;
   }
 
   /** The port that {@code env} sets for all attempts; 0 if the node chooses it. */
@@ -152,11 +171,7 @@ public record Program(
     for (String path : executables) {
       makeExecutable(folder.resolve(path));
     }
-    for (Map.Entry<String, String> link : links.entrySet()) {
-      Path file = folder.resolve(link.getKey());
-      Files.createDirectories(file.resolveSibling(""));
-      link(file, folder.resolve(link.getValue()).normalize());
-    }
+    new ProgramTree(Map.of(), executables, links).linkIn(folder);
   }
 
   static void makeExecutable(Path file) throws IOException {

@@ -20,6 +20,9 @@ final class ProgramCodec {
   private static final int PARTS = 5;
   private static final int COMMAND_KEY = 0;
   private static final int HEALTH_KEY = 1;
+  private static final int SPEC_KEY = 2;
+  private static final int SPEC_PARTS = 4;
+  private static final int SOURCES_PARTS = 2;
   private static final int HEALTH_PARTS = 5;
   private static final int SANDBOX_PARTS = 5;
   private static final int IMAGE_PARTS = 3;
@@ -98,16 +101,57 @@ final class ProgramCodec {
   }
 
   private static Program.Operation readOperation(CborReader in) {
-    int fields = in.map(2);
+    int fields = in.map(SPEC_KEY + 1);
     if (fields == 0) {
       throw Extras.malformed("an operation has no command");
     }
     in.literal(COMMAND_KEY);
-    return new Program.Operation(readList(in), fields == 1 ? null : readHealth(in));
+    List<String> command = readList(in);
+    if (fields == 1) {
+      return new Program.Operation(command);
+    }
+    if (in.integer(HEALTH_KEY, fields == 2 ? SPEC_KEY : HEALTH_KEY) == SPEC_KEY) {
+      return new Program.Operation(command, null, readSpec(in));
+    }
+    HealthCheck health = readHealth(in);
+    if (fields == 2) {
+      return new Program.Operation(command, health);
+    }
+    in.literal(SPEC_KEY);
+    return new Program.Operation(command, health, readSpec(in));
+  }
+
+  private static OperationSpec readSpec(CborReader in) {
+    ManifestCodec.exactly(in.array(SPEC_PARTS), SPEC_PARTS, "parts of an operation's spec");
+    OperationSpec spec =
+        new OperationSpec(
+            readSources(in), in.integer(0, Long.MAX_VALUE), in.integer(0, 1) == 1, readList(in));
+    if (spec.equals(OperationSpec.NONE)) {
+      throw Extras.malformed("an operation's empty spec is written by leaving it out");
+    }
+    return spec;
+  }
+
+  private static OperationSpec.@Nullable Sources readSources(CborReader in) {
+    int parts = in.array(SOURCES_PARTS);
+    if (parts == 0) {
+      return null;
+    }
+    ManifestCodec.exactly(parts, SOURCES_PARTS, "parts of an operation's sources");
+    return new OperationSpec.Sources(readList(in), Digest.ofRaw(in.bytes(Digest.BYTES)));
+  }
+
+  private static void writeSpec(CborWriter out, OperationSpec spec) {
+    OperationSpec.Sources sources = spec.sources();
+    out.array(SPEC_PARTS).array(sources == null ? 0 : SOURCES_PARTS);
+    if (sources != null) {
+      writeList(out, sources.paths());
+      out.bytes(sources.digest().bytes());
+    }
+    writeList(out.integer(spec.memoryBytes()).integer(spec.scratch() ? 1 : 0), spec.outputs());
   }
 
   private static HealthCheck readHealth(CborReader in) {
-    in.literal(HEALTH_KEY);
     ManifestCodec.exactly(in.array(HEALTH_PARTS), HEALTH_PARTS, "parts of a health check");
     try {
       return HealthCheck.of(HealthCheck.Kind.valueOf(in.text(MAX_TEXT_BYTES)), readList(in))
@@ -119,13 +163,18 @@ final class ProgramCodec {
 
   private static void writeOperation(CborWriter out, Program.Operation operation) {
     HealthCheck health = operation.health();
-    writeList(out.map(health == null ? 1 : 2).integer(COMMAND_KEY), operation.command());
+    boolean hasSpec = !operation.spec().equals(OperationSpec.NONE);
+    out.map(1 + (health == null ? 0 : 1) + (hasSpec ? 1 : 0));
+    writeList(out.integer(COMMAND_KEY), operation.command());
     if (health != null) {
       writeList(
           out.integer(HEALTH_KEY).array(HEALTH_PARTS).text(health.kind().name()), health.target());
       out.integer(health.interval().toMillis());
       out.integer(health.timeout().toMillis());
       out.integer(health.startTimeout().toMillis());
+    }
+    if (hasSpec) {
+      writeSpec(out.integer(SPEC_KEY), operation.spec());
     }
   }
 

@@ -163,6 +163,7 @@ final class BatchAttempt implements SlotTasks.Running, SlotTasks.Listener {
                 false,
                 call.lane(),
                 false,
+                call.milliCpus(),
                 null),
             this);
     if (isCancelled) {

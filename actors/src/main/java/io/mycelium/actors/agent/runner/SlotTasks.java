@@ -58,6 +58,7 @@ public interface SlotTasks {
    * @param standing whether a service or resident owns its task
    * @param lane whose turn it takes if it has to wait on the node
    * @param batch whether its input is a batch of a job's items
+   * @param milliCpus the thousandths of processors that it has reserved
    * @param adoption null if it ends with this incarnation
    */
   record Call(
@@ -71,6 +72,7 @@ public interface SlotTasks {
       boolean standing,
       Lane lane,
       boolean batch,
+      int milliCpus,
       @Nullable Adoption adoption) {
 
     /** An attempt of an unknown submitter. */
@@ -85,7 +87,7 @@ public interface SlotTasks {
         boolean standing) {
       this(
           holder, operation, input, files, folder, priority, erasable, standing, Lane.NONE, false,
-          null);
+          0, null);
     }
 
     /** An attempt without files. */
@@ -97,7 +99,7 @@ public interface SlotTasks {
     public Call in(Path root) {
       return new Call(
           holder, operation, input, files, root, priority, erasable, standing, lane, batch,
-          adoption);
+          milliCpus, adoption);
     }
 
     /** Whether it resumes a {@linkplain SlotTasks#found found} attempt, and must start nothing. */
@@ -118,6 +120,7 @@ public interface SlotTasks {
           start.standing(),
           start.lane(),
           start.batch(),
+          start.milliCpus(),
           terms == null
               ? null
               : new Adoption(terms, start.milliCpus(), Duration.ofMillis(start.continueMs())));

@@ -398,7 +398,8 @@ public final class RuntimeSlots implements Slots {
                 false,
                 call.standing(),
                 call.lane().submitter(),
-                call.lane().job());
+                call.lane().job(),
+                call.milliCpus());
         HealthCheck check = checks.get(call.operation());
         RunningTask running =
             check == null

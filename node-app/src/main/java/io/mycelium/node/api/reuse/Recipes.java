@@ -74,7 +74,7 @@ public record Recipes(
     return new Recipe(
         component,
         manifest.version(),
-        Recipe.contentOf(releases),
+        Recipe.contentOf(releases, component, operation),
         digest(component, settings),
         leftOut(manifest, operation),
         !offers(manifest).isEmpty()

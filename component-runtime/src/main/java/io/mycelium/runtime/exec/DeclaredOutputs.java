@@ -1,0 +1,151 @@
+package io.mycelium.runtime.exec;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
+import io.mycelium.distribution.bundle.OperationSpec;
+import io.mycelium.distribution.bundle.ProgramTree;
+import io.mycelium.runtime.TaskOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Applies the {@code outputs} of an operation after all processes of its program have ended. Each
+ * step can be repeated, since the node may restart before it has stored the outcome.
+ */
+record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
+  private static final String INVALID = "invalid-result";
+  private static final int MAX_LINKS = 40;
+
+  /** Completes the output folder; returns the failure if the outputs are not as declared. */
+  Optional<TaskOutcome> apply() {
+    if (slot.spec().outputs().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      if (slot.spec().scratch()) {
+        collect();
+      }
+      requireMatches();
+      return Optional.empty();
+    } catch (AttemptException e) {
+      return Optional.of(e.outcome());
+    } catch (IOException | UncheckedIOException e) {
+      return Optional.of(
+          new AttemptException("outputs-not-stored", "the outputs can't be collected: " + e)
+              .outcome());
+    }
+  }
+
+  private void requireMatches() throws AttemptException, IOException {
+    OperationSpec spec = slot.spec();
+    List<Path> names = WorkingFolder.filesIn(folders.outputs());
+    for (String pattern : spec.outputs()) {
+      if (names.stream().noneMatch(OperationSpec.matcher(pattern))) {
+        throw new AttemptException(
+            INVALID,
+            "the output '%s' matches no file that the program wrote to %s: write one, or correct 'outputs' in component.yaml"
+                .formatted(pattern, spec.scratch() ? "its working folder" : "$MYCELIUM_OUTPUTS"));
+      }
+    }
+  }
+
+  /** Adds the matching files of a scratch folder to the outputs, except unchanged ones. */
+  private void collect() throws AttemptException, IOException {
+    OperationSpec spec = slot.spec();
+    Predicate<Path> wanted =
+        spec.outputs().stream().map(OperationSpec::matcher).reduce(_ -> false, Predicate::or);
+    ProgramTree sources = slot.trees().of(spec);
+    for (Path name : WorkingFolder.filesIn(folders.component())) {
+      if (wanted.test(name) && !isUnchangedInput(name) && !isUnchangedSource(name, sources)) {
+        add(name, content(name));
+      }
+    }
+  }
+
+  private boolean isUnchangedInput(Path name) throws IOException {
+    Path file = folders.component().resolve(name);
+    Path input = folders.inputs().resolve(name);
+    return Files.isSymbolicLink(file)
+        && Files.readSymbolicLink(file).equals(slot.seen(folders).inputs().resolve(name))
+        && (slot.sandbox() != null || isUnwritten(input));
+  }
+
+  private boolean isUnchangedSource(Path name, ProgramTree sources) throws IOException {
+    Path file = folders.component().resolve(name);
+    if (Files.isSymbolicLink(file)) {
+      return sources.links().containsKey(name.toString())
+          && Files.readSymbolicLink(file)
+              .equals(Files.readSymbolicLink(slot.files().resolve(name)));
+    }
+    Path source = sources.files().get(name.toString());
+    return source != null && isUnwritten(file) && Files.mismatch(file, source) < 0;
+  }
+
+  private static boolean isUnwritten(Path file) throws IOException {
+    return Files.isRegularFile(file, NOFOLLOW_LINKS)
+        && Files.getLastModifiedTime(file).equals(WorkingFolder.UNCHANGED);
+  }
+
+  /**
+   * The regular file behind a name. Links are read as the program saw them, not as the node does.
+   */
+  private Path content(Path name) throws AttemptException, IOException {
+    ProgramFolders seen = slot.seen(folders);
+    Path at = seen.component().resolve(name);
+    for (int links = 0; links < MAX_LINKS; links++) {
+      boolean isInput = at.startsWith(seen.inputs());
+      Path top = isInput ? seen.inputs() : seen.component();
+      Path file =
+          (isInput ? folders.inputs() : folders.component())
+              .toRealPath()
+              .resolve(top.relativize(at));
+      Path folder = file.resolveSibling("");
+      if (!at.startsWith(top)
+          || !Files.isDirectory(folder)
+          || !folder.toRealPath().equals(folder)) {
+        break;
+      }
+      if (Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+        return isInput ? copied(file, name) : file;
+      }
+      if (!Files.isSymbolicLink(file)) {
+        break;
+      }
+      at = at.resolveSibling(Files.readSymbolicLink(file)).normalize();
+    }
+    throw new AttemptException(
+        INVALID,
+        "the output '%s' is neither a regular file nor a link to one in the working folder: write a copy"
+            .formatted(name));
+  }
+
+  /** Replaces a link to an input by a copy, since the input may be the store's own file. */
+  private Path copied(Path input, Path name) throws IOException {
+    Path draft = Files.copy(input, folders.component().resolveSibling("copy"), REPLACE_EXISTING);
+    Path file = folders.component().resolve(name);
+    var _ = file.resolveSibling("").toFile().setWritable(true);
+    return Files.move(draft, file, ATOMIC_MOVE);
+  }
+
+  private void add(Path name, Path file) throws AttemptException, IOException {
+    Path output = folders.outputs().resolve(name);
+    boolean hasFolder = WorkingFolder.makeFolders(folders.outputs(), name);
+    if (hasFolder && !Files.exists(output, NOFOLLOW_LINKS)) {
+      WorkingFolder.linkOrCopy(file, output);
+    } else if (!hasFolder
+        || !Files.isRegularFile(output, NOFOLLOW_LINKS)
+        || Files.mismatch(output, file) >= 0) {
+      throw new AttemptException(
+          INVALID,
+          "the output '%s' differs between the working folder and $MYCELIUM_OUTPUTS: write it to one of them"
+              .formatted(name));
+    }
+  }
+}
