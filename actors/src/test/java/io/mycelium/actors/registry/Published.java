@@ -139,7 +139,8 @@ public final class Published {
     earlier.subList(statements, earlier.size()).clear();
   }
 
-  void yank(String version) {
+  /** Withdraws a version. */
+  public void yank(String version) {
     append(new ReleaseStatement.Yank(HELLO, Version.parse(version), "broken"), publisher);
   }
 

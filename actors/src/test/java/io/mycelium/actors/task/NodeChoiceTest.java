@@ -137,6 +137,34 @@ final class NodeChoiceTest {
   }
 
   @Test
+  void operation_withItsOwnMemory_skipsNodesThatCouldNeverHoldIt() {
+    FleetView.ReleaseFacts program =
+        new FleetView.ReleaseFacts(
+            SEARCH,
+            Tasks.ONE,
+            Tasks.rootOf(SEARCH),
+            1,
+            0,
+            false,
+            List.of(),
+            false,
+            Map.of("large", 4 * GIB, "huge", 9 * GIB));
+    FleetView view =
+        Tasks.fleetWith(List.of(Tasks.facts(node(1)), Tasks.facts(node(2))), Map.of(), program);
+    view.capabilities().putOffer(node(1), new NodeOffer(List.of(), 1_000, 0).leavingForTasks(GIB));
+    view.capabilities()
+        .putOffer(node(2), new NodeOffer(List.of(), 1_000, 0).leavingForTasks(8 * GIB));
+    NetworkTask body = new NetworkTask.RunComponent(SEARCH, VersionRange.ANY, Tasks.work("small"));
+
+    assertThat(chosen(body, view)).containsExactlyInAnyOrder(node(1), node(2));
+    assertThat(chosen(body.with(Tasks.work("large")), view)).containsExactly(node(2));
+    assertThat(Placement.of(Tasks.TASK, body.with(Tasks.work("huge")), view, Set.of()))
+        .isInstanceOf(Placement.Nowhere.class)
+        .asString()
+        .contains("has 8192 MiB", "needed are 9216", "total-memory");
+  }
+
+  @Test
   void image_skipsNodesWithoutASandboxOrRoomInTheirCache() {
     FleetView.ReleaseFacts image =
         new FleetView.ReleaseFacts(

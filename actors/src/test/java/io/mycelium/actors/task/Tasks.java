@@ -27,7 +27,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -108,7 +107,17 @@ public final class Tasks {
   /** The same, where some components need others. */
   public static FleetView fleet(
       List<NodeFacts> nodes, Map<ComponentId, Besides> besides, ComponentId... released) {
-    Set<ComponentId> known = Set.of(released);
+    return fleetWith(
+        nodes,
+        besides,
+        Stream.of(released)
+            .map(is -> new ReleaseFacts(is, ONE, rootOf(is), 1_000, GIB / 4, is.equals(KEEPER)))
+            .toArray(ReleaseFacts[]::new));
+  }
+
+  /** The same with the facts of each release. */
+  static FleetView fleetWith(
+      List<NodeFacts> nodes, Map<ComponentId, Besides> besides, ReleaseFacts... released) {
     return new FleetView(
         nodes,
         new ReleaseView() {
@@ -119,16 +128,9 @@ public final class Tasks {
 
           @Override
           public Optional<ReleaseFacts> resolve(ComponentId component, VersionRange range) {
-            return known.contains(component) && range.contains(ONE)
-                ? Optional.of(
-                    new ReleaseFacts(
-                        component,
-                        ONE,
-                        rootOf(component),
-                        1_000,
-                        GIB / 4,
-                        component.equals(KEEPER)))
-                : Optional.empty();
+            return Stream.of(released)
+                .filter(is -> is.component().equals(component) && range.contains(is.version()))
+                .findFirst();
           }
 
           @Override

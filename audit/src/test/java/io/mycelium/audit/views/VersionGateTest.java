@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Feature;
 import io.mycelium.api.Component;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.SigningKey;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +120,15 @@ final class VersionGateTest {
   }
 
   @Test
+  void refusal_ofAProgram_comesOnlyIfAnOperationHasASpec(@TempDir Path temp) throws IOException {
+    has("b", "up", Map.of("version", "0.3.0"));
+
+    assertThat(gate.refusal(publication(temp, 0))).isEmpty();
+    assertThat(gate.refusal(publication(temp, 1 << 20)).orElseThrow().message())
+        .contains("needs version 0.4.0", "node-2");
+  }
+
+  @Test
   void startName_recordsTheVersion_andThatOfAnOlderNodeNone() {
     UUID process = new UUID(1, 2);
 
@@ -128,6 +142,22 @@ final class VersionGateTest {
     assertThat(VersionGate.APIS)
         .as("add the API's version with the program's to VersionGate.APIS")
         .containsKey(Component.API_VERSION);
+  }
+
+  private static byte[] publication(Path temp, long operationBytes) throws IOException {
+    var spec = new OperationSpec(null, operationBytes, false, List.of());
+    var operations = Map.of("main", new Program.Operation(List.of("sh"), null, spec));
+    Declaration declaration =
+        Declaration.ofProgram(
+            new ComponentId("a"),
+            Version.parse("1.0.0"),
+            "any",
+            0,
+            Map.of("main", ""),
+            new Program(operations, Map.of(), false, Set.of(), Map.of()));
+    return publication(
+        temp,
+        new PreparedBundle(declaration, Map.of("a", Files.writeString(temp.resolve("a"), "a"))));
   }
 
   private static byte[] publication(Path temp, String api) throws IOException {

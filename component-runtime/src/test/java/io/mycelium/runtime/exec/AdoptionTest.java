@@ -56,6 +56,20 @@ final class AdoptionTest extends SupervisedPrograms {
   }
 
   @Test
+  void programInScratch_resumesThere_andItsOutputsAreCollected() throws IOException {
+    node.spec = SCRATCH;
+    SupervisedFolder found =
+        orphan("rm run; echo before >x;" + UNTIL_STOP + "cat a* >>x", Duration.ZERO, LONG);
+    assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();
+    stop();
+
+    ProgramFixture.Attempt adopted = adopt(found);
+    assertThat(adopted.text()).isEmpty();
+    assertThat(adopted.folders().outputFiles()).containsOnlyKeys("x");
+    assertThat(found.path().resolve("outputs/x")).hasContent("before\nread");
+  }
+
+  @Test
   void programThatContinues_leavesItsResult_andNoSecret() throws IOException {
     SupervisedFolder found = orphan(UNTIL_STOP + "seq 20000 >&2; echo done", LONG, LONG);
     assertThat(SupervisedFolder.pauseAll(List.of(found))).isEmpty();

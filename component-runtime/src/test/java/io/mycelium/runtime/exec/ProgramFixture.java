@@ -11,7 +11,9 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Image;
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.Adoptable;
@@ -66,6 +68,10 @@ final class ProgramFixture implements AutoCloseable {
   SandboxSpec sandbox = SandboxSpec.NONE;
   @Nullable HealthCheck health;
   long memoryBytes = MEMORY_BYTES;
+  int milliCpus;
+  String inputName = "a book";
+  OperationSpec spec = OperationSpec.NONE;
+  @Nullable List<String> sources;
   volatile LongSupplier nanos = System::nanoTime;
 
   /** Null for attempts that end with this JVM. */
@@ -136,9 +142,19 @@ final class ProgramFixture implements AutoCloseable {
     Path files = Files.createDirectories(root.resolve("fleet/unpacked-" + generation));
     Files.writeString(files.resolve("run"), file);
     Files.writeString(files.resolve("plain"), "echo plain");
+    ProgramTree tree =
+        new ProgramTree(ProgramTree.unpackedIn(files).files(), Set.of("run"), Map.of());
+    OperationSpec own =
+        new OperationSpec(
+            sources == null
+                ? null
+                : new OperationSpec.Sources(sources, tree.only(sources).digest()),
+            spec.memoryBytes(),
+            spec.scratch(),
+            spec.outputs());
     Program program =
         new Program(
-            Map.of("run", new Program.Operation(List.of(command), health)),
+            Map.of("run", new Program.Operation(List.of(command), health, own)),
             env,
             network,
             Set.of("run"),
@@ -211,7 +227,7 @@ final class ProgramFixture implements AutoCloseable {
   Attempt start(LoadedSlot slot, String input) throws IOException {
     AttemptFolders folders =
         new AttemptFolders(root.resolve("fleet/attempt-" + numbers.incrementAndGet()));
-    Files.writeString(folders.inputs().resolve("a book"), "read");
+    Files.writeString(folders.input(inputName), "read");
     return start(slot, input, folders, null);
   }
 
@@ -284,7 +300,19 @@ final class ProgramFixture implements AutoCloseable {
     return new Attempt(
         slot.run(
             new TaskInvocation(
-                new TaskId(task), 3, "run", bytes, listener, folders, 0, 0, isCheck, standing)),
+                new TaskId(task),
+                3,
+                "run",
+                bytes,
+                listener,
+                folders,
+                0,
+                0,
+                isCheck,
+                standing,
+                "",
+                "",
+                milliCpus)),
         folders,
         log,
         progress);

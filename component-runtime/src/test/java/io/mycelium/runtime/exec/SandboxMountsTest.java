@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.LoadException;
@@ -87,6 +88,19 @@ final class SandboxMountsTest {
         .isEqualTo(
             "volatile\nCapEff:\t0000000000000000\n/bin /dev /etc /mycelium /new /opt /proc /tmp\n");
     assertThat(tree.resolve("new")).doesNotExist();
+  }
+
+  @Test
+  void scratch_inAnImage_isWritableForItsUser_andHasOnlySourcesAndInputs() throws IOException {
+    open(PATH);
+    var _ = node.image(tree);
+    node.sandbox = new SandboxSpec("1000:1000", Map.of(), List.of(), List.of(), null);
+    node.sources = List.of("run");
+    node.spec = new OperationSpec(null, 0, true, List.of("*"));
+
+    ProgramFixture.Attempt attempt = node.run("echo *; grep read a* >x");
+    assertThat(attempt.text()).isEqualTo("a book run\n");
+    assertThat(attempt.folders().outputFiles()).containsOnlyKeys("x");
   }
 
   @Test

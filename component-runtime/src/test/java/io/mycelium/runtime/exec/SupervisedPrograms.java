@@ -3,6 +3,7 @@ package io.mycelium.runtime.exec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import io.mycelium.runtime.supervisor.WatcherReport.Phase;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 
@@ -18,6 +20,8 @@ abstract class SupervisedPrograms {
   static final Duration LONG = Duration.ofMinutes(5);
   static final String UNTIL_STOP =
       "echo up >&2; until [ -e $MYCELIUM_STATE/stop ]; do sleep 0.02; done;";
+
+  static final OperationSpec SCRATCH = new OperationSpec(null, 0, true, List.of("*"));
 
   final Path root;
   final ProgramFixture node;
@@ -33,6 +37,7 @@ abstract class SupervisedPrograms {
       Path root = Path.of(arguments[0]);
       try (ProgramFixture first = new ProgramFixture(root, ProgramSettings.Mode.REQUIRED);
           PrintStream log = new PrintStream(root.resolve("log").toFile(), UTF_8)) {
+        first.spec = Boolean.parseBoolean(arguments[4]) ? SCRATCH : OperationSpec.NONE;
         first.secrets.put("key", "s3cret");
         first.alsoLog = line -> log.writeBytes((line + "\n").getBytes(UTF_8));
         first.supervise(Duration.parse(arguments[2]), Duration.parse(arguments[3]));
@@ -68,7 +73,8 @@ abstract class SupervisedPrograms {
                 root.toString(),
                 script,
                 continuation.toString(),
-                pause.toString())
+                pause.toString(),
+                Boolean.toString(node.spec.equals(SCRATCH)))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try {
