@@ -1,9 +1,9 @@
 package io.mycelium.runtime.exec;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.bundle.OperationSpec;
 import io.mycelium.distribution.bundle.ProgramTree;
 import io.mycelium.runtime.TaskOutcome;
@@ -131,7 +131,8 @@ record DeclaredOutputs(ProgramSlot.Parts slot, ProgramFolders folders) {
     Path draft = Files.copy(input, folders.component().resolveSibling("copy"), REPLACE_EXISTING);
     Path file = folders.component().resolve(name);
     var _ = file.resolveSibling("").toFile().setWritable(true);
-    return Files.move(draft, file, ATOMIC_MOVE);
+    AtomicFile.rename(draft, file);
+    return file;
   }
 
   private void add(Path name, Path file) throws AttemptException, IOException {

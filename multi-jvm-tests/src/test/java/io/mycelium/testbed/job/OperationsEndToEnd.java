@@ -20,12 +20,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class OperationsEndToEnd {
   private static final String FILE =
       """
-      component: %s
       operations:
         upper:
           command: [sh, upper.sh]
           sources: [upper.sh]
-          memory: %d MiB
+          memory: SIZE
           workdir: scratch
           outputs: ['*.txt']
         share:
@@ -76,7 +75,9 @@ final class OperationsEndToEnd {
   }
 
   private void publish(String component, int mebibytes, String comment) throws IOException {
-    write(component + "/component.yaml", FILE.formatted(component, mebibytes));
+    write(
+        component + "/component.yaml",
+        FILE.replace("SIZE", mebibytes + " MiB") + "component: " + component);
     write(component + "/upper.sh", "tr a-z A-Z <in.txt >>out.txt");
     write(
         component + "/share.sh",
