@@ -33,6 +33,15 @@ class FileTest(FleetTest):
         self.copied(files).download(self.work / "out")
         self.assertEqual(self.tree("out"), files)
 
+    def test_file_beyond_the_quota_is_refused_before_it_is_read(self):
+        huge = self.write("huge", b"")
+        os.truncate(huge, 1 << 40)
+        with self.assertRaisesRegex(RefusedError, "config set files.max-bytes"):
+            self.fleet.submit("probe", "copy", files=huge)
+        os.truncate(huge, (1 << 40) + 1)
+        with self.assertRaisesRegex(RefusedError, "the limit is 1 TiB"):
+            self.fleet.submit("probe", "copy", files=huge)
+
     def test_large_standard_output_is_the_result(self):
         task = self.fleet.submit("probe", "print", files=self.write("large", LARGE))
         self.assertEqual(task.result(LIMIT), LARGE)

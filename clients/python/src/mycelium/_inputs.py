@@ -14,7 +14,7 @@ from ._files import MAX_FILES, check_names
 StrPath = str | os.PathLike[str]
 Paths = StrPath | Iterable[StrPath]
 
-_MAX_FILE_BYTES = 10 << 30
+_MAX_FILE_BYTES = 1 << 40
 # The names travel in a task's input, which has a size limit.
 _MAX_EMPTY_FOLDERS = 50
 
@@ -133,7 +133,7 @@ def _checked(files: dict[str, Path]) -> dict[str, Path]:
             raise RefusedError(f"{file} is not a regular file; write its content to one")
         if found.st_size > _MAX_FILE_BYTES:
             raise RefusedError(
-                f"{file} has {found.st_size} bytes; the limit is 10 GiB, so split or compress it"
+                f"{file} has {found.st_size} bytes; the limit is 1 TiB, so split or compress it"
             )
         file.open("rb").close()
     return files

@@ -19,7 +19,7 @@ _MAX_FETCHED_FILES = 50
 _MAX_RESULT_BYTES = 64 << 10
 _MAX_LIST_BYTES = 335_000
 _LIST = re.compile(r"(.+/)?\./list-[1-9][0-9]{0,2}")
-_LISTED_FILE = re.compile(r"([0-9a-f]{64}) ([0-9]{1,12}) (.+)")
+_LISTED_FILE = re.compile(r"([0-9a-f]{64}) ([0-9]{1,13}) (.+)")
 # The second name is for a program that has written a file with the first.
 _STDOUT, _OTHER_STDOUT = "stdout", "stdout.mycelium"
 

@@ -24,7 +24,7 @@ public final class FileLists {
   private static final int MAX_LIST_BYTES = FileNames.MAX_FILES * (FileNames.MAX_NAME_BYTES + 80);
   private static final String MARK = "./list-";
   private static final Pattern LIST = Pattern.compile("((?s:.+)/)?\\./list-[1-9][0-9]{0,2}");
-  private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) ([0-9]{1,12}) ((?s:.+))");
+  private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) ([0-9]{1,13}) ((?s:.+))");
 
   /**
    * A file in the fleet's store, or a list; {@code digest} is its SHA-256 in hexadecimal digits.

@@ -33,6 +33,13 @@ final class FileListsTest {
   }
 
   @Test
+  void list_holdsAFileOfOneTebibyte() {
+    List<Entry> files = List.of(new Entry("a", 1L << 40, DIGEST));
+
+    assertThat(FileLists.decode(FileLists.encode(files))).isEqualTo(files);
+  }
+
+  @Test
   void files_beyondTheRoom_becomeLists_thatGiveThemBack() {
     assertThat(FileLists.pack(files(1_000), 1_000, this::store)).isEqualTo(files(1_000));
 

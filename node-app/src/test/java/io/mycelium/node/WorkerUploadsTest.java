@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileUploads;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,7 +116,7 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     for (int size : sizes.toArray()) {
       outputs.add(Files.write(temp.resolve("out" + size), new byte[size]));
     }
-    List<StoredFile> files = worker.addAll(outputs);
+    List<StoredFile> files = worker.addAll(outputs, Progress.NONE);
     worker.keep(files);
     assertThat(files).allMatch(file -> disk.verify(file.digest()));
   }
@@ -137,7 +140,34 @@ final class WorkerUploadsTest implements WorkerFiles.Members {
     chunks.set(0);
     keep(IntStream.range(0, 20));
     assertThat(chunks).hasValue(1);
-    keep(IntStream.of(InlineFiles.MAX_BYTES + 1, InlineFiles.MAX_BYTES));
+    keep(IntStream.of(InlineFiles.MAX_BYTES + 1, InlineFiles.MAX_BYTES, (2 << 20) + 1));
+  }
+
+  @Test
+  void keep_ofAHugeFile_waitsWhileTheMemberSaysThatItWorks() throws IOException {
+    StoredFile file = new StoredFile(Digest.of(new byte[1]), 11L << 30);
+    disk.quota().admitHugeBy(this::refuseAfterAnAnswer);
+
+    assertThatThrownBy(() -> worker.keep(List.of(file))).hasMessage("too old");
+    assertThat(answers).hasValueGreaterThan(1);
+  }
+
+  private void refuseAfterAnAnswer() {
+    Awaitility.await().atMost(Upload.LIMIT).until(() -> answers.get() > 0);
+    throw new FileStoreException(FileStoreException.Reason.INVALID, "too old");
+  }
+
+  @Test
+  void keep_ofADamagedCopy_sendsNoWrongChunk() throws IOException {
+    StoredFile file = worker.add(Files.write(temp.resolve("out"), new byte[3 << 20]));
+    Path copy = cache.open(file.digest()).orElseThrow();
+    byte[] damaged = new byte[3 << 20];
+    damaged[2 << 20] = 1;
+    Files.delete(copy);
+    Files.write(copy, damaged);
+
+    assertThatThrownBy(() -> worker.keep(List.of(file))).hasMessageContaining("run the task again");
+    assertThat(cache.has(file)).isFalse();
   }
 
   @Test

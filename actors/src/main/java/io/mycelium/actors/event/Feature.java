@@ -51,6 +51,7 @@ public enum Feature {
 
   ADOPTION("0.4.0", "the adoption of a paused program"),
   HEARTBEATS("0.4.0", "a heartbeat"),
+  HUGE_FILES("0.4.0", "a file of more than 10 GiB"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ;
 

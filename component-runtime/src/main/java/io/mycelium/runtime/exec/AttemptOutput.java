@@ -1,5 +1,6 @@
 package io.mycelium.runtime.exec;
 
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.supervisor.LineSplitter;
 import io.mycelium.runtime.supervisor.LogSpool;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttemptOutput {
 
-  /** The size of the largest file that the fleet stores. */
-  private static final long MAX_STDOUT_BYTES = 10L << 30;
-
   private final StdoutFile stdout;
   private final boolean logsStdout;
   private final long maxBytes;
@@ -40,7 +38,7 @@ final class AttemptOutput {
     this.stdout = new StdoutFile(attempt.folders().root());
     // A logged line may become the reason of a failure, and a check's may show a secret.
     this.logsStdout = attempt.standing() && !attempt.isCheck();
-    this.maxBytes = Math.min(maxBytes, MAX_STDOUT_BYTES);
+    this.maxBytes = Math.min(maxBytes, StoredFile.MAX_BYTES);
     this.log = attempt.listener()::log;
   }
 
@@ -92,7 +90,7 @@ final class AttemptOutput {
   private AttemptException tooLarge() {
     return new AttemptException(
         AttemptLimits.DISK,
-        "the standard output exceeds %s: write less, or use files in $MYCELIUM_OUTPUTS"
+        "the standard output exceeds %s: write less, or raise mycelium.programs.max-disk"
             .formatted(ProgramSettings.mebibytes(maxBytes)));
   }
 

@@ -6,6 +6,7 @@ import io.mycelium.distribution.MerkleTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -41,8 +42,14 @@ public record ContentLayout(
 
   /** Refuses gaps, overlaps and sizes beyond the limits. */
   public ContentLayout {
-    spans = List.copyOf(spans);
     files = List.copyOf(files);
+    if (!(spans instanceof EvenSpans)) {
+      spans = List.copyOf(spans);
+      check(spans, files, contentBytes);
+    }
+  }
+
+  private static void check(List<Span> spans, List<Long> files, long contentBytes) {
     if (spans.size() > BundleLimits.MAX_CHUNKS) {
       throw new IllegalArgumentException(
           "a bundle of %d chunks, the limit is %d"
@@ -92,6 +99,13 @@ public record ContentLayout(
       offset += piece.lengthBytes();
     }
     return new ContentLayout(root, name, spans, files, offset);
+  }
+
+  /** A single file in any number of chunks of one length; {@code digests} must never change. */
+  public static ContentLayout even(
+      Digest root, String name, long sizeBytes, int chunkBytes, IntFunction<Digest> digests) {
+    return new ContentLayout(
+        root, name, new EvenSpans(sizeBytes, chunkBytes, digests), List.of(sizeBytes), sizeBytes);
   }
 
   /** Whether another release has the same content in the same files. */
@@ -172,7 +186,11 @@ public record ContentLayout(
 
   /** The length of the longest chunk, at least 1. */
   public int longestChunkBytes() {
-    return spans.stream().mapToInt(Span::lengthBytes).max().orElse(1);
+    return spans.stream()
+        .limit(spans instanceof EvenSpans ? 1 : spans.size())
+        .mapToInt(Span::lengthBytes)
+        .max()
+        .orElse(1);
   }
 
   /** The total length of the given chunks. */

@@ -3,14 +3,16 @@ package io.mycelium.distribution.file;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleLimits;
 import io.mycelium.distribution.bundle.ContentLayout;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /** How a file is cut into chunks for the data plane. */
 public final class FileChunks {
   private static final int USUAL_BYTES = 1 << 20;
+  private static final long HUGE_ABOVE_BYTES = 10L << 30;
+  private static final int PAGE_BYTES = BundleLimits.MAX_CHUNKS * Digest.BYTES;
+  private static final Digest NO_DIGEST = Digest.ofRaw(new byte[Digest.BYTES]);
 
   private FileChunks() {}
 
@@ -26,6 +28,11 @@ public final class FileChunks {
     return file.sizeBytes() <= USUAL_BYTES;
   }
 
+  /** Whether a file of this size has more than 10 GiB, which nodes before 0.4.0 refuse. */
+  public static boolean isHuge(long sizeBytes) {
+    return sizeBytes > HUGE_ABOVE_BYTES;
+  }
+
   /**
    * The name of a file on the data plane, and the reverse: its digest with every bit inverted.
    * Anybody can write a file whose plain digest is the root of a bundle.
@@ -38,28 +45,39 @@ public final class FileChunks {
     return Digest.ofRaw(bytes);
   }
 
+  /** The length of the digests of a file's chunks. */
+  public static int digestsBytes(StoredFile file) {
+    return (int) Math.ceilDiv(file.sizeBytes(), chunkBytes(file.sizeBytes())) * Digest.BYTES;
+  }
+
+  /** As many of the digests from this position on as one message holds: all, up to 10 GiB. */
+  public static byte[] page(byte[] digests, int position) {
+    int from = Math.clamp(position, 0, digests.length);
+    return Arrays.copyOfRange(digests, from, Math.min(digests.length, from + PAGE_BYTES));
+  }
+
   /** The layout for the digests of the chunks, one after the other; empty for a wrong count. */
   public static Optional<ContentLayout> layout(StoredFile file, byte[] digests) {
-    int chunkBytes = chunkBytes(file.sizeBytes());
-    if (digests.length != Math.ceilDiv(file.sizeBytes(), chunkBytes) * Digest.BYTES) {
-      return Optional.empty();
-    }
-    List<ContentLayout.Piece> pieces = new ArrayList<>();
-    long left = file.sizeBytes();
-    for (int at = 0; at < digests.length; at += Digest.BYTES) {
-      pieces.add(
-          new ContentLayout.Piece(
-              Digest.ofRaw(Arrays.copyOfRange(digests, at, at + Digest.BYTES)),
-              (int) Math.min(left, chunkBytes)));
-      left -= chunkBytes;
-    }
-    return Optional.of(
-        ContentLayout.of(root(file.digest()), "file-" + file.digest().shortForm(), pieces));
+    IntFunction<Digest> digestOf =
+        chunk ->
+            Digest.ofRaw(
+                Arrays.copyOfRange(digests, chunk * Digest.BYTES, (chunk + 1) * Digest.BYTES));
+    return digests.length == digestsBytes(file)
+        ? Optional.of(layout(file, digestOf))
+        : Optional.empty();
+  }
+
+  private static ContentLayout layout(StoredFile file, IntFunction<Digest> digests) {
+    return ContentLayout.even(
+        root(file.digest()),
+        "file-" + file.digest().shortForm(),
+        file.sizeBytes(),
+        chunkBytes(file.sizeBytes()),
+        digests);
   }
 
   /** The layout of a file whose chunks are not verified one by one. */
   static ContentLayout withoutDigests(StoredFile file) {
-    long chunks = Math.ceilDiv(file.sizeBytes(), chunkBytes(file.sizeBytes()));
-    return layout(file, new byte[(int) chunks * Digest.BYTES]).orElseThrow();
+    return layout(file, _ -> NO_DIGEST);
   }
 }

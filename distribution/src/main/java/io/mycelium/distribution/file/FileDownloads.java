@@ -48,10 +48,10 @@ public final class FileDownloads implements AutoCloseable {
     this.folder = folder;
     this.random = random;
     this.nanos = nanos;
-    this.early = new FileUploads(folder, folder.newDraft());
+    this.early = new FileUploads(folder, folder.newDraft(), _ -> {});
   }
 
-  /** The second copies of files that are still being uploaded to other nodes. */
+  /** The copies that arrive in order: of huge files, and of uploads to other nodes. */
   public FileUploads early() {
     return early;
   }
@@ -144,7 +144,7 @@ public final class FileDownloads implements AutoCloseable {
 
   private void commit(FileCopy copy, ContentLayout layout, Path content) throws IOException {
     FileHash hash = new FileHash(layout.contentBytes(), false);
-    FileHash.read(content, hash::update);
+    FileHash.read(content, hash::update, Progress.NONE);
     if (!hash.finish().equals(copy.file())) {
       throw new FileStoreException(
           Reason.UNAVAILABLE,
@@ -182,8 +182,14 @@ public final class FileDownloads implements AutoCloseable {
    * peers.
    */
   public Optional<SharedContent> share(Digest root) {
+    Digest digest = FileChunks.root(root);
+    // The peer verifies the chunks, so no connection holds the long list of a huge file.
     return folder
-        .share(FileChunks.root(root))
+        .find(digest)
+        .map(FileCopy::file)
+        .filter(file -> FileChunks.isHuge(file.sizeBytes()))
+        .map(file -> SharedContent.ofRange(folder.path(digest), 0, FileChunks.withoutDigests(file)))
+        .or(() -> folder.share(digest))
         .or(() -> cache().flatMap(cache -> cache.share(root)))
         .or(() -> Optional.ofNullable(beginnings.get(root)).map(Supplier::get));
   }

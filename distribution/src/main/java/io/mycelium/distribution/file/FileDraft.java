@@ -1,6 +1,7 @@
 package io.mycelium.distribution.file;
 
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,17 +13,22 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A file that is written in order and hashed meanwhile. For one thread at a time. */
 final class FileDraft implements AutoCloseable {
   private static final long FORCE_EVERY_BYTES = 32 << 20;
 
+  /** The most bytes of a resumed draft that one request hashes, so that it ends in time. */
+  private static final long CATCH_UP_BYTES = 256 << 20;
+
   private final FileFolder folder;
   private final Path path;
   private final long sizeBytes;
   private final FileHash hash;
   private final FileQuota.Room room;
+  private final long resumedBytes;
   private CompletableFuture<Void> forcing = CompletableFuture.completedFuture(null);
   private long forcedBytes;
 
@@ -33,11 +39,10 @@ final class FileDraft implements AutoCloseable {
     this.sizeBytes = sizeBytes;
     this.hash = new FileHash(sizeBytes, true);
     boolean resumed = Files.exists(path);
-    this.room = folder.reserve(1, sizeBytes, resumed ? Files.size(path) : 0);
+    this.resumedBytes = resumed ? Files.size(path) : 0;
+    this.room = folder.reserve(1, sizeBytes, resumedBytes);
     try {
-      if (resumed) {
-        FileHash.read(path, hash::update);
-      } else {
+      if (!resumed) {
         Files.createFile(path);
       }
     } catch (IOException e) {
@@ -53,7 +58,7 @@ final class FileDraft implements AutoCloseable {
       throw new FileStoreException(
           Reason.INVALID,
           found.isRegularFile()
-              ? "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
+              ? "%s has %d bytes; the limit is %d (1 TiB), so split or compress it"
                   .formatted(file.getFileName(), found.size(), StoredFile.MAX_BYTES)
               : "%s is not a regular file; write a copy instead of a link"
                   .formatted(file.getFileName()));
@@ -62,13 +67,25 @@ final class FileDraft implements AutoCloseable {
   }
 
   /** Stores a copy of a file of this size. */
-  static StoredFile copy(FileFolder folder, Path file, long sizeBytes) throws IOException {
+  static StoredFile copy(FileFolder folder, Path file, long sizeBytes, Progress progress)
+      throws IOException {
+    folder.quota().admit(sizeBytes);
     try (FileDraft draft = new FileDraft(folder, folder.newDraft(), sizeBytes)) {
-      FileHash.read(file, draft::append);
-      return draft.commit(null);
+      FileHash.read(file, draft::append, progress);
+      return draft.commit(null, folder::newCopy);
     }
   }
 
+  /** Hashes more of what a resumed draft held; true if nothing is left, so that it can grow. */
+  boolean catchUp() throws IOException {
+    if (writtenBytes() < resumedBytes) {
+      FileHash.read(
+          path, writtenBytes(), writtenBytes() + CATCH_UP_BYTES, hash::update, Progress.NONE);
+    }
+    return writtenBytes() >= resumedBytes;
+  }
+
+  /** The bytes that are written and hashed. */
   long writtenBytes() {
     return hash.hashedBytes();
   }
@@ -113,7 +130,8 @@ final class FileDraft implements AutoCloseable {
   }
 
   /** Moves the file into the folder, unless it differs from the one that is expected. */
-  StoredFile commit(@Nullable StoredFile expected) throws IOException {
+  StoredFile commit(@Nullable StoredFile expected, Function<StoredFile, FileCopy> times)
+      throws IOException {
     StoredFile file = hash.finish();
     if (file.sizeBytes() != sizeBytes || (expected != null && !expected.equals(file))) {
       throw new FileStoreException(
@@ -126,7 +144,7 @@ final class FileDraft implements AutoCloseable {
                   file.digest()));
     }
     awaitForce();
-    folder.commit(new FileFolder.Verified(path, folder.newCopy(file), hash.chunks()));
+    folder.commit(new FileFolder.Verified(path, times.apply(file), hash.chunks()));
     return file;
   }
 

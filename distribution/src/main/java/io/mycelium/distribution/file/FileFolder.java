@@ -8,6 +8,7 @@ import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.cache.FreshlyVerified;
 import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -123,10 +123,6 @@ public final class FileFolder {
         : root.resolve(digest.hex().substring(0, 2)).resolve(digest.hex());
   }
 
-  private Path chunksPath(Digest digest) {
-    return Path.of(path(digest) + ".chunks");
-  }
-
   private Path storedPath(Digest digest) {
     return path(digest).resolveSibling(digest.hex() + ".stored");
   }
@@ -136,7 +132,13 @@ public final class FileFolder {
     return FileDecisions.stored(file, nowMs(), deletions.erasedUntilMs(file.digest()));
   }
 
-  FileQuota.Room reserve(int files, long sizeBytes, long writtenBytes) {
+  /** The room of this folder. */
+  public FileQuota quota() {
+    return quota;
+  }
+
+  /** Reserves room, for which it deletes unneeded files if it must. */
+  public FileQuota.Room reserve(int files, long sizeBytes, long writtenBytes) {
     try {
       return quota.reserve(files, sizeBytes, writtenBytes);
     } catch (FileStoreException _) {
@@ -147,11 +149,11 @@ public final class FileFolder {
 
   /** See {@link FileStore#add}. */
   public StoredFile add(Path file) {
-    return addAll(List.of(file), _ -> {}).getFirst();
+    return addAll(List.of(file), _ -> {}, Progress.NONE).getFirst();
   }
 
   /** See {@link FileStore#addAll}. {@code added} gets each file before the next one needs room. */
-  public List<StoredFile> addAll(List<Path> files, Consumer<StoredFile> added) {
+  public List<StoredFile> addAll(List<Path> files, Consumer<StoredFile> added, Progress progress) {
     List<StoredFile> stored = new ArrayList<>();
     Map<StoredFile, byte[]> small = new HashMap<>();
     long heldBytes = 0;
@@ -164,7 +166,7 @@ public final class FileFolder {
           small.put(stored.getLast(), content.get());
           heldBytes += FileQuota.blocks(sizeBytes);
         } else {
-          stored.add(FileDraft.copy(this, file, sizeBytes));
+          stored.add(FileDraft.copy(this, file, sizeBytes, progress));
         }
         added.accept(stored.getLast());
         if (heldBytes >= MAX_HELD_BYTES || stored.size() == files.size()) {
@@ -254,12 +256,7 @@ public final class FileFolder {
 
   private void noteVerified(StoredFile file, byte[] chunks) throws IOException {
     if (!FileChunks.isSmall(file)) {
-      Path list = chunksPath(file.digest());
-      if (Files.notExists(list) || !Arrays.equals(Files.readAllBytes(list), chunks)) {
-        Path draft = newDraft();
-        DurableFile.write(draft, chunks);
-        AtomicFile.rename(draft, list);
-      }
+      ChunkList.of(path(file.digest())).write(chunks, this::newDraft);
       fresh.note(file.digest(), List.of(path(file.digest())));
     }
   }
@@ -350,9 +347,15 @@ public final class FileFolder {
 
   /** The path of a file that is hashed now, or was just now. A damaged copy is deleted. */
   public Optional<Path> open(Digest digest) {
+    return open(digest, Progress.NONE);
+  }
+
+  /** The same with the progress of the hashing. */
+  public Optional<Path> open(Digest digest, Progress progress) {
     try {
       Path path = path(digest);
-      return renew(digest, 0).isPresent() && (fresh.holds(digest, List.of(path)) || verify(digest))
+      return renew(digest, 0).isPresent()
+              && (fresh.holds(digest, List.of(path)) || verify(digest, progress))
           ? Optional.of(path)
           : Optional.empty();
     } catch (IOException e) {
@@ -362,13 +365,18 @@ public final class FileFolder {
 
   /** Hashes a file; false if it is missing, or damaged and therefore deleted. */
   public boolean verify(Digest digest) {
+    return verify(digest, Progress.NONE);
+  }
+
+  /** The same with its progress. */
+  public boolean verify(Digest digest, Progress progress) {
     Optional<BasicFileAttributes> before = attributes(path(digest));
     if (before.isEmpty()) {
       return false;
     }
     try {
       FileHash hash = new FileHash(before.get().size(), true);
-      FileHash.read(path(digest), hash::update);
+      FileHash.read(path(digest), hash::update, progress);
       return verified(digest, before.get(), hash);
     } catch (NoSuchFileException e) {
       return false;
@@ -407,19 +415,16 @@ public final class FileFolder {
     return deletions;
   }
 
-  /** The digests of a file's chunks, one after the other; none if the node lacks the file. */
+  /** The digests of a file's chunks; none without the file, or if a huge one needs verifying. */
   public byte[] chunks(StoredFile file) {
     if (FileChunks.isSmall(file)) {
       return file.digest().bytes();
     }
-    try {
-      Path list = chunksPath(file.digest());
-      return Files.exists(list) || (verify(file.digest()) && Files.exists(list))
-          ? Files.readAllBytes(list)
-          : new byte[0];
-    } catch (IOException e) {
-      throw FileStoreException.io("read the chunks of file " + file.digest(), e);
+    ChunkList list = ChunkList.of(path(file.digest()));
+    if (!list.exists() && !FileChunks.isHuge(file.sizeBytes())) {
+      var _ = verify(file.digest());
     }
+    return list.read();
   }
 
   /** Opens a file for reading by chunks, unverified. */
@@ -485,14 +490,9 @@ public final class FileFolder {
   }
 
   private void delete(Digest digest, long sizeBytes) throws IOException {
-    Files.deleteIfExists(chunksPath(digest));
+    Files.deleteIfExists(ChunkList.of(path(digest)).path());
     Files.delete(path(digest));
     quota.removed(sizeBytes);
     Files.deleteIfExists(storedPath(digest));
-  }
-
-  /** Changes the quota for further files. */
-  public void limit(FileLimits limits) {
-    quota.limit(limits);
   }
 }

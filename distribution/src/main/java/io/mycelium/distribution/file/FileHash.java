@@ -1,6 +1,7 @@
 package io.mycelium.distribution.file;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,13 +39,23 @@ final class FileHash {
   }
 
   /** Reads a file in constant memory, and follows no symbolic link. */
+  static void read(Path file, Sink sink, Progress progress) throws IOException {
+    read(file, 0, Long.MAX_VALUE, sink, progress);
+  }
+
+  /** The same from a position, until the file ends or at least {@code end} is reached. */
   @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
-  static void read(Path file, Sink sink) throws IOException {
-    byte[] buffer = new byte[Math.clamp(Files.size(file), 1, BUFFER_BYTES)];
-    try (InputStream in =
-        Channels.newInputStream(FileChannel.open(file, LinkOption.NOFOLLOW_LINKS))) {
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+  static void read(Path file, long start, long end, Sink sink, Progress progress)
+      throws IOException {
+    long sizeBytes = Files.size(file);
+    byte[] buffer = new byte[Math.clamp(sizeBytes, 1, BUFFER_BYTES)];
+    try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
+      InputStream in = Channels.newInputStream(channel.position(start));
+      long position = start;
+      for (int read = in.read(buffer); read >= 0 && position < end; read = in.read(buffer)) {
         sink.accept(buffer, read);
+        position += read;
+        progress.verified(position, sizeBytes);
         if (read == BUFFER_BYTES) {
           Thread.yield();
         }

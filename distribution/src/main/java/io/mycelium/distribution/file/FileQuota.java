@@ -4,12 +4,14 @@ import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Counts the room that the files of a node take, and refuses what does not fit. Thread-safe. */
-final class FileQuota {
+public final class FileQuota {
   /** A file counts in whole blocks, so the quota also bounds the number of files. */
   private static final int BLOCK_BYTES = 4096;
 
@@ -17,6 +19,8 @@ final class FileQuota {
   private FileLimits limits;
   private final FreeSpace freeSpace;
   private final Set<Room> reserved = new HashSet<>();
+  private final List<Long> hugeSizes = new ArrayList<>();
+  private volatile Runnable hugeGate = () -> {};
   private long storedBytes;
 
   FileQuota(Path folder, FileLimits limits, FreeSpace freeSpace) {
@@ -26,7 +30,7 @@ final class FileQuota {
   }
 
   /** The room for a file that is arriving. */
-  final class Room implements AutoCloseable {
+  public final class Room implements AutoCloseable {
     private final long bytes;
     private volatile long writtenBytes;
 
@@ -51,16 +55,39 @@ final class FileQuota {
     return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
   }
 
-  synchronized void limit(FileLimits next) {
+  /** Sets the check for new files above 10 GiB. It may block, and throws its refusal. */
+  public void admitHugeBy(Runnable gate) {
+    hugeGate = gate;
+  }
+
+  /** Refuses a file that is new to the fleet, if some node could not handle its size. */
+  public void admit(long sizeBytes) {
+    if (FileChunks.isHuge(sizeBytes)) {
+      hugeGate.run();
+    }
+  }
+
+  /** Whether a file of this size, above 10 GiB, is stored or arriving. */
+  public synchronized boolean holdsHuge(long sizeBytes) {
+    return hugeSizes.contains(sizeBytes)
+        || reserved.stream().anyMatch(room -> room.bytes == sizeBytes);
+  }
+
+  /** Changes the quota for further files. */
+  public synchronized void limit(FileLimits next) {
     limits = next;
   }
 
   synchronized void added(long sizeBytes) {
     storedBytes += blocks(sizeBytes);
+    if (FileChunks.isHuge(sizeBytes)) {
+      hugeSizes.add(sizeBytes);
+    }
   }
 
   synchronized void removed(long sizeBytes) {
     storedBytes -= blocks(sizeBytes);
+    hugeSizes.remove(Long.valueOf(sizeBytes));
   }
 
   /** Why files of this total size do not fit, of which so much is written; empty if they do. */
@@ -69,8 +96,13 @@ final class FileQuota {
     long used = storedBytes + reserved.stream().mapToLong(room -> blocks(room.bytes)).sum();
     if (used + blocks(sizeBytes) > limits.maxBytes()) {
       return Optional.of(
-          "no room for %s of %d bytes: the node's files take %d of %d bytes; raise mycelium.files.max-bytes or shorten mycelium.files.retention"
-              .formatted(what, sizeBytes, used, limits.maxBytes()));
+          "no room for %s of %d bytes: the node's files take %d of %d bytes; raise mycelium.files.max-bytes, as with 'mycelium config set files.max-bytes %dGiB', or shorten mycelium.files.retention"
+              .formatted(
+                  what,
+                  sizeBytes,
+                  used,
+                  limits.maxBytes(),
+                  Math.ceilDiv(used + 2 * sizeBytes, 1L << 30)));
     }
     long free =
         usableBytes() - reserved.stream().mapToLong(room -> room.bytes - room.writtenBytes).sum();

@@ -21,7 +21,7 @@ public interface FileStore {
   StoredFile add(Path file);
 
   /** Like {@link #add} for each file, in the same order; small files are forced together. */
-  default List<StoredFile> addAll(List<Path> files) {
+  default List<StoredFile> addAll(List<Path> files, Progress ofEach) {
     return files.stream().map(this::add).toList();
   }
 

@@ -1,5 +1,7 @@
 package io.mycelium.distribution.file;
 
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +30,17 @@ public final class FileUploads {
 
   private final FileFolder folder;
   private final Path uploads;
+  private final LongConsumer admit;
   private final Map<Path, Upload> open = new ConcurrentHashMap<>();
   private volatile Consumer<StoredFile> partArrived = _ -> {};
 
   /** The uploads into this folder. */
   public FileUploads(FileFolder folder) {
-    this(folder, folder.root().resolve("uploads"));
+    this(folder, folder.root().resolve("uploads"), folder.quota()::admit);
   }
 
-  FileUploads(FileFolder folder, Path uploads) {
+  FileUploads(FileFolder folder, Path uploads, LongConsumer admit) {
+    this.admit = admit;
     this.folder = folder;
     this.uploads = uploads;
   }
@@ -52,11 +58,17 @@ public final class FileUploads {
 
   /**
    * Appends a part that begins where the upload ends, and ignores any other. The last part moves
-   * the file into the folder. An empty part only reserves the room.
+   * the file into the folder. An empty part only reserves the room. After a restart, each call
+   * hashes more of the bytes that had arrived, and takes no part until all are hashed.
    *
    * @return where the next part must begin; the file's size once it is verified and on disk
    */
   public long write(StoredFile file, long offset, byte[] part) {
+    return write(file, offset, part, folder::newCopy);
+  }
+
+  private long write(
+      StoredFile file, long offset, byte[] part, Function<StoredFile, FileCopy> times) {
     if (offset + part.length > file.sizeBytes()) {
       throw new FileStoreException(
           Reason.INVALID,
@@ -69,9 +81,9 @@ public final class FileUploads {
     try {
       if (!upload.equals(open.get(path))) {
         // The upload has ended while this part waited.
-        return write(file, offset, part);
+        return write(file, offset, part, times);
       }
-      return write(upload, path, file, offset, part);
+      return write(upload, file, offset, part, times);
     } catch (IOException e) {
       throw FileStoreException.io("store the upload of file " + file.digest(), e);
     } finally {
@@ -116,40 +128,59 @@ public final class FileUploads {
     return open.containsKey(path(file));
   }
 
+  /** Whether an upload of a file of this size has begun, also before a restart. */
+  public boolean hasBegun(long sizeBytes) {
+    String[] names = uploads.toFile().list((_, name) -> name.endsWith("-" + sizeBytes));
+    return names != null && names.length > 0;
+  }
+
   /** A reader that continues an upload with {@code source}, which is the file or its beginning. */
   public FileReader continuing(StoredFile file, StoredFile source) {
     long start = write(file, 0, new byte[0]);
     return FileReader.unverified(
-        source,
-        start,
-        new OutputStream() {
-          private long offset = start;
+        source, start, appending(file, start, folder::newCopy, Progress.NONE));
+  }
 
-          @Override
-          public void write(int value) {
-            write(new byte[] {(byte) value}, 0, 1);
-          }
+  /** A reader that completes an upload with verified chunks, and gives it the times of a copy. */
+  public FileReader completing(FileCopy copy, ContentLayout layout, Progress progress) {
+    StoredFile file = copy.file();
+    long start = write(file, 0, new byte[0]);
+    return new FileReader(
+        layout, start, file.sizeBytes(), appending(file, start, _ -> copy, progress));
+  }
 
-          @Override
-          public void write(byte[] bytes, int from, int length) {
-            var _ =
-                FileUploads.this.write(
-                    file,
-                    offset,
-                    length == bytes.length
-                        ? bytes
-                        : Arrays.copyOfRange(bytes, from, from + length));
-            offset += length;
-          }
-        });
+  private OutputStream appending(
+      StoredFile file, long start, Function<StoredFile, FileCopy> times, Progress progress) {
+    return new OutputStream() {
+      private long offset = start;
+
+      @Override
+      public void write(int value) {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) {
+        byte[] part =
+            length == bytes.length ? bytes : Arrays.copyOfRange(bytes, from, from + length);
+        progress.verified(FileUploads.this.write(file, offset, part, times), file.sizeBytes());
+        offset += length;
+      }
+    };
   }
 
   Path path(StoredFile file) {
     return uploads.resolve(file.digest() + "-" + file.sizeBytes());
   }
 
-  private long write(Upload upload, Path path, StoredFile file, long offset, byte[] part)
+  private long write(
+      Upload upload,
+      StoredFile file,
+      long offset,
+      byte[] part,
+      Function<StoredFile, FileCopy> times)
       throws IOException {
+    Path path = path(file);
     boolean goesOn = false;
     try {
       if (folder.has(file)) {
@@ -157,15 +188,18 @@ public final class FileUploads {
       }
       FileDraft draft = upload.draft;
       if (draft == null) {
+        if (Files.notExists(path)) {
+          admit.accept(file.sizeBytes());
+        }
         Files.createDirectories(uploads);
         draft = new FileDraft(folder, path, file.sizeBytes());
         upload.draft = draft;
       }
-      if (offset == draft.writtenBytes()) {
+      if (draft.catchUp() && offset == draft.writtenBytes()) {
         draft.append(part, part.length);
       }
       if (draft.writtenBytes() >= file.sizeBytes()) {
-        return draft.commit(file).sizeBytes();
+        return draft.commit(file, times).sizeBytes();
       }
       Files.setLastModifiedTime(path, FileTime.fromMillis(folder.nowMs()));
       goesOn = true;

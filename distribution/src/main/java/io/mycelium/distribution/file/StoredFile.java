@@ -9,14 +9,14 @@ import io.mycelium.distribution.Digest;
  * @param sizeBytes its length, from 0 to {@link #MAX_BYTES}
  */
 public record StoredFile(Digest digest, long sizeBytes) {
-  /** The largest file, 10 GiB. */
-  public static final long MAX_BYTES = 10L << 30;
+  /** The largest file, 1 TiB. */
+  public static final long MAX_BYTES = 1L << 40;
 
   /** Refuses a size outside the limits. */
   public StoredFile {
     if (sizeBytes < 0 || sizeBytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "a file of %d bytes; the limit is %d (10 GiB), so split or compress it"
+          "a file of %d bytes; the limit is %d (1 TiB), so split or compress it"
               .formatted(sizeBytes, MAX_BYTES));
     }
   }

@@ -6,6 +6,10 @@
  * {@code FileUploads} or from {@code FileDownloads}, or in a group of {@code InlineFiles}, and
  * enter the {@code FileFolder} by a rename once they are verified and on disk. {@code FileChunks}
  * presents a file to the swarm and the data plane as content in chunks, like a bundle.
+ *
+ * <p>A <em>huge</em> file has more than 10 GiB. Nodes before 0.4.0 refuse its size, so {@code
+ * FileQuota.admit} asks the version gate. It may have more chunks than the swarm handles, so it is
+ * downloaded in order into {@code FileUploads}, and the digests of its chunks travel in pages.
  */
 @NullMarked
 package io.mycelium.distribution.file;

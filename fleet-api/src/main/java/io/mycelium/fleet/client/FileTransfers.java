@@ -36,8 +36,11 @@ import org.jspecify.annotations.Nullable;
  * RefusedException}s.
  */
 public final class FileTransfers {
-  /** The largest file, 10 GiB. */
-  public static final long MAX_BYTES = 10L << 30;
+  /** The largest file, 1 TiB. */
+  public static final long MAX_BYTES = 1L << 40;
+
+  /** The largest file of a fleet before 0.4.0. A larger one is hashed only if it may fit. */
+  private static final long UNCHECKED_BYTES = 10L << 30;
 
   /** How often a transfer is tried in a row without getting further. */
   private static final int MAX_TRIES = 4;
@@ -103,7 +106,7 @@ public final class FileTransfers {
       }
       if (found.size() > MAX_BYTES) {
         throw new RefusedException(
-            "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
+            "%s has %d bytes; the limit is %d (1 TiB), so split or compress it"
                 .formatted(file, found.size(), MAX_BYTES));
       }
       Files.newInputStream(file).close();
@@ -140,6 +143,8 @@ public final class FileTransfers {
 
   /** Returns when the file is on two nodes, if the fleet has two. Sends only the missing bytes. */
   public Stored upload(Path file, Listener listener) {
+    check(file);
+    requireRoom(file);
     Stored stored = identify(file, listener);
     AtomicLong reached = new AtomicLong();
     try (FileChannel in = FileChannel.open(file)) {
@@ -147,6 +152,24 @@ public final class FileTransfers {
       return stored;
     } catch (IOException e) {
       throw unusable(file, "read", e);
+    }
+  }
+
+  private void requireRoom(Path file) {
+    long size = file.toFile().length();
+    if (size <= UNCHECKED_BYTES) {
+      return;
+    }
+    try {
+      var _ = fleet.send(FilesApi.CHECK_FILE_ROOM.at(size));
+    } catch (RefusedException e) {
+      if (ApiError.NOT_FOUND.caused(e) || ApiError.METHOD_NOT_ALLOWED.caused(e)) {
+        throw new RefusedException(
+            "%s has %d bytes; a file of more than 10 GiB needs version 0.4.0 on every node, so upgrade the fleet or split the file"
+                .formatted(file, size),
+            e);
+      }
+      throw e;
     }
   }
 

@@ -59,7 +59,9 @@ final class PartUpload {
       } else {
         long begun = System.nanoTime();
         state = fleet.send(part(offset)).as(FileUploadFacts.class);
-        isFast = System.nanoTime() - begun < FAST_PART.toNanos();
+        isFast =
+            System.nanoTime() - begun < FAST_PART.toNanos()
+                && state.receivedBytes() == offset + Protocol.MAX_PART_BYTES;
       }
     }
   }

@@ -31,7 +31,7 @@ public final class FilesApi {
           String.class,
           "A task that lists the file; a token that is limited to components needs it");
   private static final Detail SIZE =
-      Detail.path("size", long.class, "The length of the whole file in bytes, at most 10 GiB");
+      Detail.path("size", long.class, "The length of the whole file in bytes, at most 1 TiB");
 
   public static final Operation<Void, Resource> GET_FILE =
       API.get(
@@ -56,6 +56,14 @@ public final class FilesApi {
                   "header", "Range", String.class, "One range of bytes, such as bytes=100-"),
               new Detail.Status(206, "the range"))
           .fails(ApiError.INVALID, ApiError.NOT_FOUND, ApiError.UNAVAILABLE);
+
+  public static final Operation<Void, Resource> CHECK_FILE_ROOM =
+      API.order(
+              "/v1/file-room/{size}",
+              "checkFileRoom",
+              FileRoomFacts.class,
+              "Refuses a file above 10 GiB that the fleet could not take, before its digest is known; reserves nothing")
+          .with(SIZE, Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> STORE_FILE =
       API.order(
@@ -143,6 +151,9 @@ public final class FilesApi {
   /** A file, the ids of the nodes that have it, and the end of its retention. */
   public record FileFacts(long sizeBytes, List<String> nodes, Instant keptUntil)
       implements ApiRecord {}
+
+  /** A size that the fleet has not refused. */
+  public record FileRoomFacts(long sizeBytes) implements ApiRecord {}
 
   /** The offset of the next part, and whether the file is safely stored. */
   public record FileUploadFacts(long receivedBytes, boolean done) implements ApiRecord {}

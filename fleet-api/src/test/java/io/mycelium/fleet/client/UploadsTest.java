@@ -1,6 +1,9 @@
 package io.mycelium.fleet.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,6 +14,7 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.FilesApi;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -70,6 +74,20 @@ final class UploadsTest {
     assertThat(stored).hasSize(3);
   }
 
+  @Test
+  void fileAbove10GiB_isRefusedForAReleasedNode_beforeItIsRead() throws IOException {
+    hasGroups = false;
+    Path file = temp.resolve("huge");
+    try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength(FileTransfers.MAX_BYTES);
+    }
+    URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    FileTransfers transfers = new FileTransfers(new ApiClient(node, "token"));
+
+    assertThatThrownBy(() -> transfers.upload(file, (step, _, _) -> fail("began " + step)))
+        .hasMessageContaining("needs version 0.4.0 on every node");
+  }
+
   private void upload(int... sizes) throws IOException {
     List<Path> files = new ArrayList<>();
     for (int size : sizes) {
@@ -98,7 +116,10 @@ final class UploadsTest {
     boolean isSingle = path[2].equals("files");
     try (exchange) {
       if (body.length > Protocol.MAX_PART_BYTES || !(isSingle || hasGroups)) {
-        exchange.sendResponseHeaders(405, -1);
+        byte[] error =
+            "{\"error\":{\"code\":\"not-found\",\"message\":\"no such route\"}}".getBytes(UTF_8);
+        exchange.sendResponseHeaders(404, error.length);
+        exchange.getResponseBody().write(error);
         return;
       }
       byte[] answer =

@@ -224,6 +224,7 @@ final class OpenApiEndToEnd {
     byte[] content = TestJson.write("bytes").getBytes(UTF_8);
     String digest = Digest.of(content).hex();
     String size = Integer.toString(content.length);
+    call("checkFileRoom", size);
     call("storeFile", digest, size);
     send("uploadFilePart", "bytes", digest, size, "0");
     call("getFile", digest);

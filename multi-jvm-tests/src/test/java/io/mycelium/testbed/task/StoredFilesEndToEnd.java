@@ -1,6 +1,8 @@
 package io.mycelium.testbed.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.Digest;
@@ -12,6 +14,7 @@ import io.mycelium.testbed.FleetNode;
 import io.mycelium.testbed.FleetPlan;
 import io.mycelium.testbed.Internals;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,6 +85,20 @@ final class StoredFilesEndToEnd {
                           others.stream().map(FleetNode::id).toList()));
     }
     first.release().awaitReady();
+  }
+
+  @Test
+  void upload_beyondTheQuota_isRefusedBeforeTheFileIsRead() throws IOException {
+    Path file = fleet.work().resolve("huge");
+    FileTransfers transfers = transfers(fleet.nodes().getFirst());
+    try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength(FileTransfers.MAX_BYTES);
+
+      assertThatThrownBy(() -> transfers.upload(file, (step, _, _) -> fail("began " + step)))
+          .hasMessageContainingAll("1099511627776 bytes", "mycelium config set files.max-bytes");
+    } finally {
+      Files.delete(file);
+    }
   }
 
   private FileTransfers transfers(FleetNode node) {

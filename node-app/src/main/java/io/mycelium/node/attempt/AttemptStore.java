@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ public final class AttemptStore {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptStore.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
   private static final int ADDED_AT_ONCE = 128;
+  private static final long REPORT_EVERY_BYTES = 128 << 20;
 
   /** Receives the progress of a step, from 0 to 1. */
   @FunctionalInterface
@@ -239,10 +241,16 @@ public final class AttemptStore {
     List<TaskFile> outputs = new ArrayList<>();
     for (List<String> names :
         found.keySet().stream().gather(Gatherers.windowFixed(ADDED_AT_ONCE)).toList()) {
-      steps.progress(1, "storing output %d of %d".formatted(outputs.size() + 1, found.size()));
-      Iterator<StoredFile> added =
-          addOutputs(task, names.stream().map(found::get).toList()).iterator();
-      names.forEach(name -> outputs.add(TaskFile.of(name, added.next())));
+      String step = "storing output %d of %d".formatted(outputs.size() + 1, found.size());
+      steps.progress(1, step);
+      List<Path> paths = names.stream().map(found::get).toList();
+      Progress bytes = inSteps(message -> steps.progress(1, step + message));
+      // A huge file passes the version gate, which may have to be waited for.
+      run.accept(
+          () -> {
+            Iterator<StoredFile> added = addOutputs(task, paths, bytes).iterator();
+            names.forEach(name -> outputs.add(TaskFile.of(name, added.next())));
+          });
     }
     steps.progress(1, "copying the outputs to a second node");
     List<TaskFile> packed = outputs.size() > FileNames.MAX_FILES ? packed(task, outputs) : outputs;
@@ -251,6 +259,17 @@ public final class AttemptStore {
             files.keep(
                 TaskFile.contents(Stream.concat(outputs.stream(), packed.stream()).toList())));
     return packed;
+  }
+
+  /** Reports a file's bytes now and then, since each report is a message. */
+  private static Progress inSteps(Consumer<String> report) {
+    AtomicLong last = new AtomicLong();
+    return (done, all) -> {
+      long step = done / REPORT_EVERY_BYTES;
+      if (last.getAndSet(step) < step) {
+        report.accept(": %d of %d MiB".formatted(done >> 20, all >> 20));
+      }
+    };
   }
 
   /** The node's own outputs stay outside of the lists, where readers look for them. */
@@ -267,7 +286,7 @@ public final class AttemptStore {
     try {
       Path file = Files.createTempFile(root, "list", null);
       try {
-        var _ = addOutputs(task, List.of(Files.write(file, list)));
+        var _ = addOutputs(task, List.of(Files.write(file, list)), Progress.NONE);
       } finally {
         Files.delete(file);
       }
@@ -289,9 +308,9 @@ public final class AttemptStore {
     }
   }
 
-  private List<StoredFile> addOutputs(TaskId task, List<Path> outputs) {
+  private List<StoredFile> addOutputs(TaskId task, List<Path> outputs, Progress bytes) {
     try {
-      List<StoredFile> added = files.addAll(outputs);
+      List<StoredFile> added = files.addAll(outputs, bytes);
       files.claims().addOutputs(task.value(), added);
       return added;
     } catch (FileStoreException e) {

@@ -72,7 +72,8 @@ public final class FileWiring {
             files, uploads, limits, references::ofOpenWork, context.folders().settledClock());
     local.folder().whenFull(keeper::makeRoom);
 
-    this.attempts = local.attempts(files, this::requireVersion);
+    this.attempts = local.attempts(files, () -> require(Feature.STORED_OUTPUTS));
+    local.folder().quota().admitHugeBy(() -> require(Feature.HUGE_FILES));
   }
 
   private ReferenceReader referencesWith(Function<StoredFile, byte[]> lists) {
@@ -179,8 +180,8 @@ public final class FileWiring {
     gate.complete(fleet);
   }
 
-  private void requireVersion() {
-    Outcome.Refused refusal = gate.join().refusalUnlessOpen(Feature.STORED_OUTPUTS).orElse(null);
+  private void require(Feature feature) {
+    Outcome.Refused refusal = gate.join().refusalUnlessOpen(feature).orElse(null);
     if (refusal != null) {
       throw new FileStoreException(
           refusal.reason() == Outcome.Reason.UNAVAILABLE

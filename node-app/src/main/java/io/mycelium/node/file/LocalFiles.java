@@ -48,7 +48,7 @@ public record LocalFiles(
     FileFolder folder =
         new FileFolder(
             context.folders().files(), limits, FreeSpace.ofFileSystem(), InstantSource.system());
-    context.live().follow(config -> folder.limit(FileSettings.from(config)));
+    context.live().follow(config -> folder.quota().limit(FileSettings.from(config)));
     FilePeers peers =
         new FilePeers(
             folder,

@@ -301,8 +301,10 @@ public final class WorkerRequests implements AutoCloseable {
               case FileEndpoint.Command.AskCopies ask ->
                   new FileEndpoint.Command.AskCopies(ask.digests(), false, ask.inline(), to);
               case FileEndpoint.Command.AskChunks ask ->
-                  new FileEndpoint.Command.AskChunks(ask.file(), to);
-              case FileEndpoint.Command.Take _, FileEndpoint.Command.AskLast _ ->
+                  new FileEndpoint.Command.AskChunks(ask.file(), ask.from(), to);
+              case FileEndpoint.Command.Take _,
+                  FileEndpoint.Command.AskLast _,
+                  FileEndpoint.Command.AskRoom _ ->
                   throw forbidden(command);
             });
   }

@@ -1,5 +1,7 @@
 package io.mycelium.node.gateway;
 
+import io.mycelium.actors.agent.file.FileJobs;
+import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
@@ -12,12 +14,17 @@ import io.mycelium.node.link.LinkCodec;
 import io.mycelium.node.link.Upload;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Takes the outputs and logs of workers into the fleet's files. */
 public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore files) {
+  private static final Duration WORKING_EVERY = Upload.LIMIT.dividedBy(10);
+
   /** Serves a link until it fails or stays idle. Blocks. */
   public void serve(Link link) throws IOException {
     try (link) {
@@ -41,7 +48,7 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
   }
 
   private void take(StoredFile file, Link link) throws IOException {
-    long stored = uploads.write(file, 0, new byte[0]);
+    long stored = patiently(file, link, () -> resume(file));
     answer(link, new Upload(stored, null, "", null));
     // Another upload of the same file may be ahead, and then these parts are ignored.
     for (long offset = stored; offset < file.sizeBytes(); ) {
@@ -54,8 +61,39 @@ public record WorkerUploads(FileFolder folder, FileUploads uploads, FileStore fi
           FileStoreException.Reason.UNAVAILABLE,
           "another upload of file %s has interfered".formatted(file.digest()));
     }
-    files.keep(List.of(file));
-    answer(link, new Upload(stored, null, "", null));
+    long kept =
+        patiently(
+            file,
+            link,
+            () -> {
+              files.keep(List.of(file));
+              return file.sizeBytes();
+            });
+    answer(link, new Upload(kept, null, "", null));
+  }
+
+  /** The offset after all bytes that are here, which a restart has this member hash again. */
+  private long resume(StoredFile file) {
+    long before = 0;
+    long offset = uploads.write(file, 0, new byte[0]);
+    while (offset > before && offset < file.sizeBytes()) {
+      before = offset;
+      offset = uploads.write(file, 0, new byte[0]);
+    }
+    return offset;
+  }
+
+  /** Runs a step that may take longer for a huge file than the worker waits for an answer. */
+  private static long patiently(StoredFile file, Link link, Supplier<Long> step)
+      throws IOException {
+    if (!FileChunks.isHuge(file.sizeBytes())) {
+      return step.get();
+    }
+    CompletableFuture<Long> job = CompletableFuture.supplyAsync(step, Thread::startVirtualThread);
+    while (!FileJobs.await(job, WORKING_EVERY)) {
+      answer(link, Upload.WORKING);
+    }
+    return job.join();
   }
 
   private void take(List<StoredFile> group, Link link) throws IOException {

@@ -24,6 +24,9 @@ public record Upload(
   /** How long either end waits for the other's next chunk. */
   public static final Duration LIMIT = Duration.ofSeconds(30);
 
+  /** Precedes a late answer about a file above 10 GiB, so that the worker goes on waiting. */
+  public static final Upload WORKING = new Upload(-1, null, "", null);
+
   /**
    * A file to upload.
    *

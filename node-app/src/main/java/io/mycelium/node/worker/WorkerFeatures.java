@@ -89,6 +89,10 @@ final class WorkerFeatures implements AutoCloseable {
         "deleting old files",
         EXPIRE_EVERY,
         () -> files.expire(context.folders().settledClock().ago(local.limits().retention())));
+    context.repeatBlocking(
+        "deleting abandoned downloads",
+        EXPIRE_EVERY,
+        () -> local.fleet().fetcher().early().dropIdle(EXPIRE_EVERY));
     RelayedLogs logs = new RelayedLogs(agent.logs(), files, RelayedLogs.Relay.NONE, clock);
     NodeAuthority authority = NodeAuthority.ofWorker(context, link.members()::roster);
     this.requests = new RelayedRequests(context, agent, logs, offline.orders(), authority, stop);

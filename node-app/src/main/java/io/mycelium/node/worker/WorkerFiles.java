@@ -1,11 +1,15 @@
 package io.mycelium.node.worker;
 
+import io.mycelium.actors.event.Feature;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileClaims;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileReader;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
@@ -18,12 +22,12 @@ import io.mycelium.runtime.port.StreamPort;
 import io.mycelium.runtime.stream.TimedLink;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -90,12 +94,12 @@ public final class WorkerFiles implements FileStore {
 
   @Override
   public StoredFile add(Path file) {
-    return addAll(List.of(file)).getFirst();
+    return addAll(List.of(file), Progress.NONE).getFirst();
   }
 
   @Override
-  public List<StoredFile> addAll(List<Path> files) {
-    return folder.addAll(files, file -> unsent.add(file.digest()));
+  public List<StoredFile> addAll(List<Path> files, Progress ofEach) {
+    return folder.addAll(files, file -> unsent.add(file.digest()), ofEach);
   }
 
   @Override
@@ -179,8 +183,14 @@ public final class WorkerFiles implements FileStore {
       return Optional.of(
           new FileStoreException(
               Reason.UNAVAILABLE,
-              "the upload of file %s to a member failed: %s"
-                  .formatted(group.getFirst().digest(), OperatorWords.reason(e)),
+              "the upload of file %s to a member failed: %s%s"
+                  .formatted(
+                      group.getFirst().digest(),
+                      OperatorWords.reason(e),
+                      FileChunks.isHuge(group.getFirst().sizeBytes())
+                          ? "; a file of more than 10 GiB needs version %s on every node"
+                              .formatted(Feature.HUGE_FILES.since())
+                          : ""),
               e));
     } catch (FileStoreException e) {
       return Optional.of(e);
@@ -216,21 +226,44 @@ public final class WorkerFiles implements FileStore {
         "file %s is gone from the worker's disk; run the task again".formatted(file.digest()));
   }
 
+  /** Verifies chunk by chunk, since the member does not wait until a whole file is hashed. */
   private void send(StoredFile file, long offset, TimedLink link) throws IOException {
-    Path path = folder.open(file.digest()).orElseThrow(() -> gone(file));
-    try (InputStream in = Files.newInputStream(path)) {
-      in.skipNBytes(offset);
-      for (byte[] part = in.readNBytes(StreamPort.MAX_CHUNK_BYTES);
-          part.length > 0;
-          part = in.readNBytes(StreamPort.MAX_CHUNK_BYTES)) {
-        link.write(part, Upload.LIMIT);
+    try (SharedContent content =
+        folder
+            .renew(file.digest(), 0)
+            .flatMap(_ -> folder.share(file.digest()))
+            .orElseThrow(() -> gone(file))) {
+      FileReader reader = new FileReader(content.layout(), offset, file.sizeBytes(), parts(link));
+      reader.from(content);
+      if (!reader.isDone()) {
+        var _ = folder.verify(file.digest());
+        throw gone(file);
       }
     }
   }
 
+  private static OutputStream parts(TimedLink link) {
+    return new OutputStream() {
+      @Override
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) throws IOException {
+        for (int at = from; at < from + length; at += StreamPort.MAX_CHUNK_BYTES) {
+          int end = Math.min(from + length, at + StreamPort.MAX_CHUNK_BYTES);
+          link.write(Arrays.copyOfRange(bytes, at, end), Upload.LIMIT);
+        }
+      }
+    };
+  }
+
   private static Upload answer(TimedLink link) throws IOException {
-    Upload answer =
-        LinkCodec.read(link.read(Upload.LIMIT).orElseThrow(EOFException::new), Upload.class);
+    Upload answer;
+    do {
+      answer = LinkCodec.read(link.read(Upload.LIMIT).orElseThrow(EOFException::new), Upload.class);
+    } while (answer.offset() == Upload.WORKING.offset());
     if (answer.failure() != null) {
       throw new FileStoreException(answer.failure(), answer.reason());
     }

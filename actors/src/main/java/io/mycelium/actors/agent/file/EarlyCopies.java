@@ -1,6 +1,8 @@
 package io.mycelium.actors.agent.file;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileReader;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the second copy of a large file during its upload. The node that will be ordered to take
  * the file downloads its beginning step by step, and at that order only the rest. After any failure
- * here, the order has the whole file downloaded. Thread-safe.
+ * here, the order has the whole file downloaded. A huge file always arrives this way. Thread-safe.
  */
 public final class EarlyCopies {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyCopies.class);
@@ -120,19 +122,49 @@ public final class EarlyCopies {
     }
   }
 
+  /**
+   * Downloads a file in order, after any beginning that is here. What has arrived outlasts a
+   * failure until it is dropped as idle.
+   */
+  void complete(FileCopy copy, List<NodeId> holders, Progress progress) {
+    StoredFile file = copy.file();
+    Runnable rest =
+        () -> {
+          ContentLayout layout = fetcher.peers().layout(file, holders);
+          read(downloads.early().completing(copy, layout, progress), file, holders);
+        };
+    try {
+      // A step that still runs is joined first.
+      while (!fetcher.folder().has(file)) {
+        var _ = FileJobs.await(taking.start(file, rest), STEP_EVERY);
+      }
+    } catch (FileStoreException e) {
+      // The wrong bytes are deleted, so the next try begins anew.
+      throw e.reason() == FileStoreException.Reason.INVALID
+          ? new FileStoreException(
+              FileStoreException.Reason.UNAVAILABLE,
+              "a node sent other bytes than those of file %s; try again".formatted(file.digest()),
+              e)
+          : e;
+    }
+  }
+
   private void read(StoredFile file, StoredFile source, List<NodeId> holders) {
-    FileReader reader = downloads.early().continuing(file, source);
+    read(downloads.early().continuing(file, source), source, holders);
+  }
+
+  private void read(FileReader reader, StoredFile source, List<NodeId> holders) {
     try {
       if (!reader.isDone()) {
         fetcher.readFrom(holders, source, reader);
       }
     } catch (IOException e) {
-      throw FileStoreException.io("download file " + file.digest(), e);
+      throw FileStoreException.io("download file " + source.digest(), e);
     }
   }
 
   /** Deletes the beginnings that have not grown for this time. */
-  void dropIdle(Duration idle) {
+  public void dropIdle(Duration idle) {
     downloads.early().dropIdle(idle);
   }
 }

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
@@ -44,8 +45,12 @@ public final class FileEndpoint {
         ActorRef<Reply> replyTo)
         implements Command {}
 
-    /** Asks for the digests of a large file's chunks. */
-    record AskChunks(StoredFile file, ActorRef<Reply> replyTo) implements Command {}
+    /** Asks for a page of the digests of a large file's chunks, {@code from} this byte on. */
+    record AskChunks(StoredFile file, @Added @Nullable Integer from, ActorRef<Reply> replyTo)
+        implements Command {}
+
+    /** Asks whether a file of this size, above 10 GiB, fits. */
+    record AskRoom(long sizeBytes, ActorRef<Reply> replyTo) implements Command {}
 
     /**
      * Orders the node to download a file from its holders, and to keep it as they do. Given the
@@ -77,8 +82,17 @@ public final class FileEndpoint {
     /** The number of last copies. */
     record Last(long files) implements Reply {}
 
+    /** The file fits, or the node {@code holds} one of this size. */
+    record Room(boolean holds) implements Reply {}
+
     /** The request has failed; {@code full} says that it was for lack of room. */
-    record Failed(boolean full, String reason) implements Reply {}
+    record Failed(boolean full, String reason) implements Reply {
+      static Failed of(FileStoreException failure) {
+        return new Failed(
+            failure.reason() == FileStoreException.Reason.NO_ROOM,
+            String.valueOf(failure.getMessage()));
+      }
+    }
   }
 
   private FileEndpoint() {}
@@ -119,6 +133,17 @@ public final class FileEndpoint {
             .toList());
   }
 
+  private static Reply chunks(Command.AskChunks ask, FileFetcher fetcher) {
+    StoredFile file = ask.file();
+    byte[] digests = fetcher.folder().chunks(file);
+    if (FileChunks.isHuge(file.sizeBytes())
+        && digests.length != FileChunks.digestsBytes(file)
+        && fetcher.folder().has(file)) {
+      throw fetcher.huge().rebuildChunks(file);
+    }
+    return new Reply.Chunks(FileChunks.page(digests, Objects.requireNonNullElse(ask.from(), 0)));
+  }
+
   private static List<FileCopy> taken(Command.Take take, FileFetcher fetcher) {
     StoredFile whole = take.beginningOf();
     if (whole != null) {
@@ -144,14 +169,14 @@ public final class FileEndpoint {
     try {
       return switch (command) {
         case Command.AskCopies ask -> copies(ask, folder);
-        case Command.AskChunks ask -> new Reply.Chunks(folder.chunks(ask.file()));
+        case Command.AskChunks ask -> chunks(ask, fetcher);
+        case Command.AskRoom ask -> fetcher.huge().room(ask.sizeBytes());
         case Command.Take take -> new Reply.Copies(taken(take, fetcher), null);
         case Command.AskLast _ -> new Reply.Last(keeper.lastCopies());
       };
     } catch (FileStoreException e) {
       LOG.debug("{} failed", command, e);
-      return new Reply.Failed(
-          e.reason() == FileStoreException.Reason.NO_ROOM, String.valueOf(e.getMessage()));
+      return Reply.Failed.of(e);
     }
   }
 }

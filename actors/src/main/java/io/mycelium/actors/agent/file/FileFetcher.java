@@ -43,12 +43,14 @@ public final class FileFetcher {
   private final FileDownloads downloads;
   private final Function<List<NodeId>, Peers> sources;
   private final EarlyCopies early;
+  private final HugeFiles huge;
   private final FileJobs jobs = new FileJobs();
   private final Map<StoredFile, Long> verifiedBytes = new ConcurrentHashMap<>();
 
   // Together they stay below a peer's connection limit; small files never wait for large ones.
   private final Semaphore small = new Semaphore(8, true);
   private final Semaphore large = new Semaphore(4, true);
+  private final Semaphore inOrder = new Semaphore(2, true);
 
   /** A fetcher into the folder of {@code peers}; {@code sources} connects to given holders. */
   public FileFetcher(
@@ -57,6 +59,12 @@ public final class FileFetcher {
     this.downloads = downloads;
     this.sources = sources;
     this.early = new EarlyCopies(this, downloads);
+    this.huge = new HugeFiles(peers);
+  }
+
+  /** The checks for files above 10 GiB. */
+  public HugeFiles huge() {
+    return huge;
   }
 
   /** The second copies that are made during uploads. */
@@ -75,6 +83,9 @@ public final class FileFetcher {
   /** See {@link FileStore#fetch}. */
   Path fetch(StoredFile file, Progress progress) {
     for (int tries = 0; tries < MAX_TRIES; tries++) {
+      if (FileChunks.isHuge(file.sizeBytes())) {
+        huge.awaitVerified(file, progress);
+      }
       Optional<Path> path = folder().open(file.digest()).filter(_ -> folder().has(file));
       if (path.isPresent()) {
         return path.get();
@@ -104,13 +115,16 @@ public final class FileFetcher {
 
   private Future<Void> start(FileCopy copy, List<NodeId> holders) {
     StoredFile file = copy.file();
-    Semaphore places = FileChunks.isSmall(file) ? small : large;
+    boolean isHuge = FileChunks.isHuge(file.sizeBytes());
+    Semaphore places = FileChunks.isSmall(file) ? small : isHuge ? inOrder : large;
     return jobs.start(
         file,
         () -> {
           places.acquireUninterruptibly();
           try {
-            if (!early.finish(file, holders) && !folder().has(file)) {
+            if (isHuge) {
+              early.complete(copy, holders, (verified, _) -> verifiedBytes.put(file, verified));
+            } else if (!early.finish(file, holders) && !folder().has(file)) {
               download(copy, holders);
             }
           } finally {
@@ -168,7 +182,10 @@ public final class FileFetcher {
     }
     if (position < end) {
       // This deletes a damaged copy, or mends its list of chunks.
-      var _ = folder().verify(file.digest());
+      var _ =
+          FileChunks.isHuge(file.sizeBytes())
+              ? FileJobs.await(huge.verifySoon(file), TAKE_WAIT)
+              : folder().verify(file.digest());
       FilePeers.Survey survey = peers.survey(file.digest());
       List<NodeId> holders = List.copyOf(survey.holders(file));
       if (holders.isEmpty()) {

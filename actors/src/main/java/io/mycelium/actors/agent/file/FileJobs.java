@@ -37,7 +37,7 @@ public final class FileJobs {
   }
 
   /** Whether a job has ended within the time; throws its failure. */
-  public static boolean await(Future<Void> job, Duration limit) {
+  public static boolean await(Future<?> job, Duration limit) {
     try {
       job.get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return true;

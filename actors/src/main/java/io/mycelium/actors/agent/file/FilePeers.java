@@ -13,11 +13,13 @@ import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.distribution.source.ByteBudget;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +32,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -188,29 +189,40 @@ public record FilePeers(
 
   /** The layout of a file, by this node's copy or by the first holder that knows it. */
   ContentLayout layout(StoredFile file, Collection<NodeId> holders) {
-    return FileChunks.layout(file, folder.chunks(file))
-        .or(
-            () ->
-                holders.stream()
-                    .map(
-                        node ->
-                            await(
-                                line.ask(
-                                    node,
-                                    replyTo -> new Command.AskChunks(file, replyTo),
-                                    ANSWER_LIMIT)))
-                    .flatMap(
-                        reply ->
-                            reply instanceof Reply.Chunks chunks
-                                ? FileChunks.layout(file, chunks.digests()).stream()
-                                : Stream.empty())
-                    .findFirst())
-        .orElseThrow(
-            () ->
-                new FileStoreException(
-                    Reason.UNAVAILABLE,
-                    "the nodes that have file %s do not answer; try again"
-                        .formatted(file.digest())));
+    Optional<ContentLayout> layout = FileChunks.layout(file, folder.chunks(file));
+    String reason = "it does not answer";
+    for (Iterator<NodeId> nodes = holders.iterator(); layout.isEmpty() && nodes.hasNext(); ) {
+      Reply reply = chunks(nodes.next(), file);
+      if (reply instanceof Reply.Chunks chunks) {
+        layout = FileChunks.layout(file, chunks.digests());
+      } else if (reply instanceof Reply.Failed failed) {
+        reason = failed.reason();
+      }
+    }
+    if (layout.isEmpty()) {
+      throw new FileStoreException(
+          Reason.UNAVAILABLE,
+          "no node that has file %s can send it now (%s); try again"
+              .formatted(file.digest(), reason));
+    }
+    return layout.get();
+  }
+
+  /** All pages of the digests that a node has, or its failure. */
+  private Reply chunks(NodeId node, StoredFile file) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    while (true) {
+      Integer from = all.size() == 0 ? null : all.size();
+      Reply reply =
+          await(line.ask(node, to -> new Command.AskChunks(file, from, to), ANSWER_LIMIT));
+      if (!(reply instanceof Reply.Chunks page) || page.digests().length == 0) {
+        return reply;
+      }
+      all.writeBytes(page.digests());
+      if (!FileChunks.isHuge(file.sizeBytes()) || all.size() >= FileChunks.digestsBytes(file)) {
+        return new Reply.Chunks(all.toByteArray());
+      }
+    }
   }
 
   /** Waits until a node has the file on its disk; returns the failure if it does not get it. */

@@ -45,8 +45,8 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   @Override
-  public List<StoredFile> addAll(List<Path> files) {
-    return peers.folder().addAll(files, _ -> {});
+  public List<StoredFile> addAll(List<Path> files, Progress ofEach) {
+    return peers.folder().addAll(files, _ -> {}, ofEach);
   }
 
   @Override

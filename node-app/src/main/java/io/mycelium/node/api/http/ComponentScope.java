@@ -53,6 +53,7 @@ public final class ComponentScope {
           ReleasesApi.APPEND_STATEMENT,
           ReleasesApi.UPLOAD_PART,
           ReleasesApi.DISCARD_UPLOAD,
+          FilesApi.CHECK_FILE_ROOM,
           FilesApi.STORE_FILE,
           FilesApi.FIND_MISSING_FILES,
           FilesApi.UPLOAD_FILE_GROUP,

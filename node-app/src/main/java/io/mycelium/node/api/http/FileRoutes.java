@@ -6,6 +6,7 @@ import io.mycelium.actors.agent.file.FilePeers;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.distribution.file.FileCopy;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileStoreException;
@@ -47,6 +48,7 @@ public final class FileRoutes {
             Route.of(FilesApi.GET_FILE, routes::describe),
             Route.responding(FilesApi.GET_FILE_CONTENT, routes::content),
             Route.of(FilesApi.GET_FILE_GROUP, routes::contents),
+            Route.of(FilesApi.CHECK_FILE_ROOM, routes::room),
             Route.of(FilesApi.STORE_FILE, routes::store),
             Route.of(FilesApi.FIND_MISSING_FILES, (_, list) -> routes.missing(list.files())),
             Route.of(FilesApi.UPLOAD_FILE_GROUP, (_, group) -> routes.storeGroup(group.contents())),
@@ -138,9 +140,25 @@ public final class FileRoutes {
     return Resource.of("files", new FilesApi.FileContentsFacts(List.copyOf(found.values())));
   }
 
+  private Resource room(ApiRequest request) {
+    long size = RemoteRoutes.number("size", request.path("size"));
+    requireRoom(new StoredFile(FileFolder.EMPTY.digest(), size).sizeBytes());
+    return Resource.of("files", new FilesApi.FileRoomFacts(size));
+  }
+
+  private void requireRoom(long sizeBytes) {
+    if (FileChunks.isHuge(sizeBytes) && !uploads.hasBegun(sizeBytes)) {
+      files.peers().folder().quota().admit(sizeBytes);
+      files.fetcher().huge().requireRoom(sizeBytes);
+    }
+  }
+
   private Resource store(ApiRequest request) {
     StoredFile file = file(request);
     boolean held = !files.peers().survey(file.digest()).holders(file).isEmpty();
+    if (!held) {
+      requireRoom(file.sizeBytes());
+    }
     return state(file, held ? file.sizeBytes() : uploads.write(file, 0, new byte[0]));
   }
 
