@@ -17,6 +17,7 @@ import io.mycelium.audit.proof.SealLog;
 import io.mycelium.audit.retention.Retained;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileChunks;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.routes.JobsApi;
@@ -58,6 +59,12 @@ public record JobPlans(
     ItemPage plain =
         new ItemPage(items.stream().map(item -> naming(item.name(), () -> item(item))).toList());
     requireVersion();
+    // The files of a page need not be uploaded yet.
+    if (items.stream()
+        .flatMap(item -> item.files().stream())
+        .anyMatch(file -> FileChunks.isHuge(file.sizeBytes()))) {
+      gate.require(Feature.HUGE_FILES);
+    }
     return write(stored(plain), false, by);
   }
 
