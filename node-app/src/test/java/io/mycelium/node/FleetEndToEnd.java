@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The packaged program as its users run it: one warden, three real nodes, the command line. */
 @Tag("fleet")
 final class FleetEndToEnd {
-  private static final long MAX_INSTALLATION_BYTES = 70_000_000;
+  /** With the Java runtime, so many bytes of jars make an archive just below its 100 MB. */
+  private static final long MAX_INSTALLATION_BYTES = 74_000_000;
 
   @TempDir private Path temp;
 
