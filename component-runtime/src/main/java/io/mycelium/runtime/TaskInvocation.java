@@ -44,6 +44,9 @@ public record TaskInvocation(
     /** A line for the task's log. */
     void log(String line);
 
+    /** The resources that the attempt's program has used; its outcome follows. */
+    default void used(AttemptUsage usage) {}
+
     /** The node's disk has no room for what the attempt writes; its failure follows. */
     default void outOfRoom() {}
 

@@ -50,6 +50,7 @@ public enum Feature {
   WORKER_DEPARTURES("0.3.0", "removing a worker without the root", Scope.MEMBERS),
 
   ADOPTION("0.4.0", "the adoption of a paused program"),
+  USAGE("0.4.0", "the usage of an attempt"),
   HEARTBEATS("0.4.0", "a heartbeat"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ;

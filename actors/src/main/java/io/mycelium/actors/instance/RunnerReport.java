@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.util.List;
@@ -19,6 +20,11 @@ public sealed interface RunnerReport extends WireMessage {
 
   /** The files that an ended attempt has left; null for none. */
   default @Nullable AttemptFiles files() {
+    return null;
+  }
+
+  /** The resources that an ended attempt has used; null if they were not measured. */
+  default @Nullable AttemptUsage usage() {
     return null;
   }
 
@@ -88,8 +94,18 @@ public sealed interface RunnerReport extends WireMessage {
    *
    * @param result at most 64 KiB; not copied, so nobody writes to it
    */
-  record Succeeded(TaskId task, long attempt, byte[] result, @Nullable AttemptFiles files)
+  record Succeeded(
+      TaskId task,
+      long attempt,
+      byte[] result,
+      @Nullable AttemptFiles files,
+      @Added @Nullable AttemptUsage usage)
       implements RunnerReport {
+    /** A success without usage. */
+    public Succeeded(TaskId task, long attempt, byte[] result, @Nullable AttemptFiles files) {
+      this(task, attempt, result, files, null);
+    }
+
     /** A success without files. */
     public Succeeded(TaskId task, long attempt, byte[] result) {
       this(task, attempt, result, null);
@@ -109,11 +125,23 @@ public sealed interface RunnerReport extends WireMessage {
       String reason,
       @Nullable AttemptFiles files,
       boolean outOfRoom,
-      @Nullable String code)
+      @Nullable String code,
+      @Added @Nullable AttemptUsage usage)
       implements RunnerReport {
     /** Drops a malformed code, which events would store whole and unencrypted. */
     public Failed {
       code = code != null && FailureCode.isWellFormed(code) ? code : null;
+    }
+
+    /** A failure without usage. */
+    public Failed(
+        TaskId task,
+        long attempt,
+        String reason,
+        @Nullable AttemptFiles files,
+        boolean outOfRoom,
+        @Nullable String code) {
+      this(task, attempt, reason, files, outOfRoom, code, null);
     }
 
     /** A failure without a code. */
@@ -138,8 +166,18 @@ public sealed interface RunnerReport extends WireMessage {
    *
    * @param givenBack whether it has never started, and ends at {@link RunnerCommand.Watch#giveBack}
    */
-  record Cancelled(TaskId task, long attempt, @Nullable AttemptFiles files, boolean givenBack)
+  record Cancelled(
+      TaskId task,
+      long attempt,
+      @Nullable AttemptFiles files,
+      boolean givenBack,
+      @Added @Nullable AttemptUsage usage)
       implements RunnerReport {
+    /** A cancellation without usage. */
+    public Cancelled(TaskId task, long attempt, @Nullable AttemptFiles files, boolean givenBack) {
+      this(task, attempt, files, givenBack, null);
+    }
+
     /** A cancellation of an attempt that may have run. */
     public Cancelled(TaskId task, long attempt, @Nullable AttemptFiles files) {
       this(task, attempt, files, false);

@@ -243,6 +243,11 @@ public record FleetView(
     default boolean runsOn(ComponentId component, String platform) {
       return true;
     }
+
+    /** Whether the newest release of the component is a program. */
+    default boolean isProgram(ComponentId component) {
+      return false;
+    }
   }
 
   /** The dependencies of a release. */

@@ -124,6 +124,11 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
   }
 
   @Override
+  public boolean isProgram(ComponentId component) {
+    return registry.log().newestFirst(component).limit(1).anyMatch(is -> is.traits().program());
+  }
+
+  @Override
   public Besides besides(NodeId node, ReleaseFacts release) {
     ReleaseLog log = registry.log();
     ComponentVersionRegistry versions = ComponentVersionRegistry.of(log);

@@ -37,6 +37,11 @@ public final class RunSteps {
     return request;
   }
 
+  /** The attempt of the run; 0 before the first event. */
+  public long attempt() {
+    return attempt;
+  }
+
   /** The steps, each after those that it needs. */
   public List<StepsRecorded.Step> steps() {
     return List.copyOf(steps.values());

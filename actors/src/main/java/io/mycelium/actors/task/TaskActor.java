@@ -321,7 +321,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       return Decision.persistAll(content.encrypted(report, earlier.stale(state, report)));
     }
     if (state instanceof TaskState.Paused paused && adoption != null) {
-      return carry(state, content.encrypted(report, adoption.reported(paused, report)));
+      return carry(state, stored(report, adoption.reported(paused, report)));
     }
     runner.reported();
     memory.endSilence();
@@ -350,8 +350,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
       case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
     }
-    return carry(
-        state, content.encrypted(report, TaskDecisions.report(state, report, queue.view())));
+    return carry(state, stored(report, TaskDecisions.report(state, report, queue.view())));
+  }
+
+  private List<TaskEvent> stored(RunnerReport report, List<TaskEvent> events) {
+    return content.encrypted(report, ReportedUsage.added(events, report, ports.fleet()));
   }
 
   private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
@@ -471,6 +474,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         origin = current.order().cause();
         if (memory.attempt() != current.attempt()) {
           memory = new AttemptProgress(current.attempt(), ports.nanos().getAsLong());
+          ReportedUsage.expect(current, ports.fleet());
         }
         leases.acquire(current, memory, origin);
         alarms.attempting();

@@ -75,15 +75,17 @@ public final class TaskCipher {
    */
   public static TaskEvent encrypted(TaskEvent event, Optional<TaskCipher> cipher) {
     return switch (event) {
-      case TaskEvent.Succeeded(long attempt, byte[] result, var files) ->
+      case TaskEvent.Succeeded(long attempt, byte[] result, var files, var usage) ->
           cipher
-              .<TaskEvent>map(is -> new TaskEvent.Succeeded(attempt, is.encrypt(result), files))
+              .<TaskEvent>map(
+                  is -> new TaskEvent.Succeeded(attempt, is.encrypt(result), files, usage))
               .orElseGet(
                   () ->
                       new TaskEvent.Failed(
-                          attempt,
-                          FailureCode.marked("key-missing", "the task's key is gone"),
-                          files));
+                              attempt,
+                              FailureCode.marked("key-missing", "the task's key is gone"),
+                              files)
+                          .with(usage));
       case TaskEvent.AttemptLost lost ->
           new TaskEvent.AttemptLost(
               lost.attempt(), "its worker lacks a module of the JDK", lost.orderly());
@@ -123,20 +125,31 @@ public final class TaskCipher {
 
   private static TaskEvent withReason(TaskEvent event, NewReason change) {
     return switch (event) {
-      case TaskEvent.Failed(long attempt, String reason, var files, var code, var givenUp) ->
-          new TaskEvent.Failed(attempt, change.of(code, reason), files, code, givenUp);
-      case TaskEvent.Cancelled(long attempt, String reason, var files, var givenUp) ->
+      case TaskEvent.Failed(
+              long attempt,
+              String reason,
+              var files,
+              var code,
+              var givenUp,
+              var usage) ->
+          new TaskEvent.Failed(attempt, change.of(code, reason), files, code, givenUp, usage);
+      case TaskEvent.Cancelled(long attempt, String reason, var files, var givenUp, var usage) ->
           new TaskEvent.Cancelled(
-              attempt, change.of(FailureCode.OPERATION_FAILED.text(), reason), files, givenUp);
+              attempt,
+              change.of(FailureCode.OPERATION_FAILED.text(), reason),
+              files,
+              givenUp,
+              usage);
       case TaskEvent.AttemptFailed(
               long attempt,
               String reason,
               int retry,
               var backoff,
               var code,
-              var givenUp) ->
+              var givenUp,
+              var usage) ->
           new TaskEvent.AttemptFailed(
-              attempt, change.of(code, reason), retry, backoff, code, givenUp);
+              attempt, change.of(code, reason), retry, backoff, code, givenUp, usage);
       default -> event;
     };
   }

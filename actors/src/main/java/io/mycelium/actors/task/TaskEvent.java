@@ -12,6 +12,7 @@ import io.mycelium.actors.task.body.NetworkTask;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.AttemptUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The events that end an attempt have up to two fields that are stored only once every node runs
  * version 0.3.0: {@code code} as in {@link TaskFailure#of(String, String)}, and {@code givenUp},
- * which is true if the attempt may still have been running, and null otherwise.
+ * which is true if the attempt may still have been running, and null otherwise. Their {@code usage}
+ * is stored from version 0.4.0 on.
  */
 public sealed interface TaskEvent {
 
@@ -113,21 +115,42 @@ public sealed interface TaskEvent {
     }
   }
 
+  /** An end of an attempt that its node may have reported. */
+  sealed interface Measured extends TaskEvent, Extensible {
+    /** The resources that its program has used; null if they were not measured. */
+    @Nullable AttemptUsage usage();
+
+    /** A copy with this usage. */
+    Measured with(@Nullable AttemptUsage used);
+  }
+
   /**
    * The operation has failed, and is repeated after a backoff.
    *
    * @param retry the number of the retries that are used, with the one that follows
    * @param backoff zero if the node lacked disk space, and another takes over without a retry
    */
-  @EventType(name = "task.attempt-failed", version = 2, baseVersion = 1)
+  @EventType(name = "task.attempt-failed", version = 3, baseVersion = 1)
   record AttemptFailed(
       long attempt,
       String reason,
       int retry,
       Duration backoff,
       @Added @Nullable String code,
-      @Added @Nullable Boolean givenUp)
-      implements TaskEvent, Extensible {
+      @Added @Nullable Boolean givenUp,
+      @Added @Nullable AttemptUsage usage)
+      implements Measured {
+    /** A failure without usage. */
+    public AttemptFailed(
+        long attempt,
+        String reason,
+        int retry,
+        Duration backoff,
+        @Nullable String code,
+        @Nullable Boolean givenUp) {
+      this(attempt, reason, retry, backoff, code, givenUp, null);
+    }
+
     /** A failure without a code. */
     public AttemptFailed(long attempt, String reason, int retry, Duration backoff) {
       this(attempt, reason, retry, backoff, null, null);
@@ -136,6 +159,16 @@ public sealed interface TaskEvent {
     @Override
     public boolean usesAddedFields() {
       return code != null || givenUp != null;
+    }
+
+    @Override
+    public int version(int base, int latest) {
+      return usage != null ? latest : Measured.super.version(base, latest - 1);
+    }
+
+    @Override
+    public AttemptFailed with(@Nullable AttemptUsage used) {
+      return new AttemptFailed(attempt, reason, retry, backoff, code, givenUp, used);
     }
 
     /** Whether the next attempt is one of the task's retries. */
@@ -228,9 +261,12 @@ public sealed interface TaskEvent {
   record LogKept(long attempt, TaskFile log) implements TaskEvent {}
 
   /** The task has ended. */
-  sealed interface Outcome extends TaskEvent, Extensible {
+  sealed interface Outcome extends Measured {
     /** The version of the outcomes that has added their files. */
     int WITH_FILES = 2;
+
+    /** The version that has added {@code code} and {@code givenUp}. */
+    int WITH_CODES = 3;
 
     /** The last attempt; 0 if there was none. */
     long attempt();
@@ -245,24 +281,54 @@ public sealed interface TaskEvent {
   }
 
   /** The task has succeeded; {@code result} must not be modified. */
-  @EventType(name = "task.succeeded", version = 2, baseVersion = 1, openness = Openness.CLOSED)
-  record Succeeded(long attempt, byte[] result, @Added @Nullable AttemptFiles files)
+  @EventType(name = "task.succeeded", version = 3, baseVersion = 1, openness = Openness.CLOSED)
+  record Succeeded(
+      long attempt,
+      byte[] result,
+      @Added @Nullable AttemptFiles files,
+      @Added @Nullable AttemptUsage usage)
       implements Outcome {
+    /** A success without usage. */
+    public Succeeded(long attempt, byte[] result, @Nullable AttemptFiles files) {
+      this(attempt, result, files, null);
+    }
+
     /** A success without files. */
     public Succeeded(long attempt, byte[] result) {
       this(attempt, result, null);
     }
+
+    @Override
+    public int version(int base, int latest) {
+      return usage != null ? latest : Outcome.super.version(base, WITH_FILES);
+    }
+
+    @Override
+    public Succeeded with(@Nullable AttemptUsage used) {
+      return new Succeeded(attempt, result, files, used);
+    }
   }
 
   /** The task has failed, and is not retried unless an operator asks for that. */
-  @EventType(name = "task.failed", version = 3, baseVersion = 1, openness = Openness.CLOSED)
+  @EventType(name = "task.failed", version = 4, baseVersion = 1, openness = Openness.CLOSED)
   record Failed(
       long attempt,
       String reason,
       @Added @Nullable AttemptFiles files,
       @Added @Nullable String code,
-      @Added @Nullable Boolean givenUp)
+      @Added @Nullable Boolean givenUp,
+      @Added @Nullable AttemptUsage usage)
       implements Outcome {
+    /** A failure without usage. */
+    public Failed(
+        long attempt,
+        String reason,
+        @Nullable AttemptFiles files,
+        @Nullable String code,
+        @Nullable Boolean givenUp) {
+      this(attempt, reason, files, code, givenUp, null);
+    }
+
     /** A failure without a code. */
     public Failed(long attempt, String reason, @Nullable AttemptFiles files) {
       this(attempt, reason, files, null, null);
@@ -275,18 +341,32 @@ public sealed interface TaskEvent {
 
     @Override
     public int version(int base, int latest) {
-      return code != null || givenUp != null ? latest : Outcome.super.version(base, WITH_FILES);
+      int earlier =
+          code != null || givenUp != null ? WITH_CODES : Outcome.super.version(base, WITH_FILES);
+      return usage != null ? latest : earlier;
+    }
+
+    @Override
+    public Failed with(@Nullable AttemptUsage used) {
+      return new Failed(attempt, reason, files, code, givenUp, used);
     }
   }
 
   /** The task was stopped on request. */
-  @EventType(name = "task.cancelled", version = 3, baseVersion = 1, openness = Openness.CLOSED)
+  @EventType(name = "task.cancelled", version = 4, baseVersion = 1, openness = Openness.CLOSED)
   record Cancelled(
       long attempt,
       String reason,
       @Added @Nullable AttemptFiles files,
-      @Added @Nullable Boolean givenUp)
+      @Added @Nullable Boolean givenUp,
+      @Added @Nullable AttemptUsage usage)
       implements Outcome {
+    /** A cancellation without usage. */
+    public Cancelled(
+        long attempt, String reason, @Nullable AttemptFiles files, @Nullable Boolean givenUp) {
+      this(attempt, reason, files, givenUp, null);
+    }
+
     /** The cancellation of an attempt that is known not to run. */
     public Cancelled(long attempt, String reason, @Nullable AttemptFiles files) {
       this(attempt, reason, files, null);
@@ -299,7 +379,13 @@ public sealed interface TaskEvent {
 
     @Override
     public int version(int base, int latest) {
-      return givenUp != null ? latest : Outcome.super.version(base, WITH_FILES);
+      int earlier = givenUp != null ? WITH_CODES : Outcome.super.version(base, WITH_FILES);
+      return usage != null ? latest : earlier;
+    }
+
+    @Override
+    public Cancelled with(@Nullable AttemptUsage used) {
+      return new Cancelled(attempt, reason, files, givenUp, used);
     }
   }
 

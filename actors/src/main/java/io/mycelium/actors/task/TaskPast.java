@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.api.NodeId;
+import io.mycelium.runtime.AttemptUsage;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,8 @@ final class TaskPast {
   private long waitingSinceMs;
   private boolean ready;
   private int adoptions;
+  private boolean attempting;
+  private @Nullable AttemptUsage usage;
   private @Nullable Instant waitsUntil;
   private ActivityTimes times = new ActivityTimes();
 
@@ -19,6 +22,13 @@ final class TaskPast {
     if (event.sequenceNr() == 1) {
       times = new ActivityTimes();
     }
+    if (event.sequenceNr() == 1 || after instanceof TaskState.Attempting) {
+      usage = null;
+    } else if (attempting
+        && TaskActor.EVENTS.decode(event.payload()) instanceof TaskEvent.Measured end) {
+      usage = end.usage();
+    }
+    attempting = after instanceof TaskState.Attempting;
     times.applied(after, event.time().wall());
     if (after instanceof TaskState.Waiting) {
       adoptions = 0;
@@ -47,14 +57,17 @@ final class TaskPast {
 
   /** The facts; null for a task that is absent or archived. */
   TaskReply.@Nullable Past facts() {
-    return past == null || (adoptions == 0 && waitsUntil == null)
-        ? past
+    return past == null
+        ? null
         : new TaskReply.Past(
             past.submittedMs(),
             past.lastNode(),
             past.principal(),
             past.version(),
-            new TaskReply.Pauses(adoptions, waitsUntil));
+            adoptions == 0 && waitsUntil == null
+                ? null
+                : new TaskReply.Pauses(adoptions, waitsUntil),
+            usage);
   }
 
   /** When a waiting task began to wait, or its last predecessor succeeded. */

@@ -10,6 +10,7 @@ import io.mycelium.actors.wording.ReleasedWording;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.health.Health;
 import java.time.Instant;
 import java.util.List;
@@ -239,21 +240,23 @@ public sealed interface TaskReply extends WireMessage {
    * @param submittedMs the time of its submission
    * @param lastNode the node of its current or final attempt; null if it waits, or ended waiting
    * @param pauses null if that attempt was never paused
+   * @param usage of the last attempt; null while it is open, or if it was not measured
    */
   record Past(
       long submittedMs,
       @Nullable NodeId lastNode,
       @Added @Nullable String principal,
       @Added @Nullable Version version,
-      @Added @Nullable Pauses pauses) {
+      @Added @Nullable Pauses pauses,
+      @Added @Nullable AttemptUsage usage) {
 
-    /** The past of a task that was never paused. */
+    /** The past of a task that was never paused or measured. */
     public Past(
         long submittedMs,
         @Nullable NodeId lastNode,
         @Nullable String principal,
         @Nullable Version version) {
-      this(submittedMs, lastNode, principal, version, null);
+      this(submittedMs, lastNode, principal, version, null, null);
     }
   }
 

@@ -30,6 +30,7 @@ class EndedTaskTest {
   private static final Duration LONGER_THAN_IT_STAYS = Duration.ofMillis(400);
 
   private final RecordingEntities instances = new RecordingEntities();
+  private final FakeFleet fleet = new FakeFleet(Tasks.fleetOf(1));
   private final TestProbe<RunnerCommand> runner = ACTORS.createTestProbe();
   private final TestProbe<ClusterSharding.ShardCommand> shard = ACTORS.createTestProbe();
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
@@ -39,7 +40,7 @@ class EndedTaskTest {
               Tasks.TASK,
               new TaskPorts(
                   instances,
-                  new FakeFleet(Tasks.fleetOf(1)),
+                  fleet,
                   Tasks.queue(10),
                   InstantSource.fixed(Instant.ofEpochMilli(1_000)),
                   () -> 0,
@@ -114,6 +115,36 @@ class EndedTaskTest {
         .returns(1_000L, TaskReply.Past::submittedMs)
         .returns(node, TaskReply.Past::lastNode)
         .returns(Tasks.CAUSE.principal(), TaskReply.Past::principal);
+  }
+
+  private static TaskCommand measuredFailure() {
+    return new TaskCommand.FromRunner(
+        new RunnerReport.Failed(Tasks.TASK, 1, "boom", null, false, null, Tasks.USAGE));
+  }
+
+  @Test
+  void usage_isInTheOutcome_survivesARecovery_andEndsWithTheNextAttempt() {
+    fleet.readsCodes = true;
+    run();
+
+    assertThat(task.runCommand(measuredFailure()).events()).hasSize(1);
+
+    task.restart();
+    assertThat(past()).returns(Tasks.USAGE, TaskReply.Past::usage);
+    task.<TaskReply>runCommand(to -> new TaskCommand.Retry(Tasks.CAUSE.withCommand("retry"), to));
+    assertThat(past()).returns(null, TaskReply.Past::usage);
+  }
+
+  @Test
+  void usage_besideAnOlderNode_isNotStored() {
+    fleet.readsCodes = false;
+    run();
+
+    var success = new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[0], null, Tasks.USAGE);
+
+    assertThat(task.runCommand(new TaskCommand.FromRunner(success)).events())
+        .map(event -> event.payload().version())
+        .containsExactly(1);
   }
 
   @Test

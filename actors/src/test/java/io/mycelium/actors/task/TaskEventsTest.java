@@ -23,6 +23,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TaskEventsTest {
@@ -99,6 +101,29 @@ class TaskEventsTest {
     assertThat(events)
         .map(event -> TaskActor.EVENTS.encode(EventCodes.without(event)).version())
         .containsExactly(2, 1, 2, 1);
+  }
+
+  @Test
+  void events_withUsage_haveTheNextVersion_andKeepItWhenEncrypted() {
+    List<TaskEvent> events =
+        Stream.<TaskEvent.Measured>of(
+                new TaskEvent.AttemptFailed(2, "boom", 1, Duration.ofSeconds(1)),
+                new TaskEvent.Succeeded(2, new byte[] {4, 5}),
+                new TaskEvent.Failed(2, "boom"),
+                new TaskEvent.Cancelled(2, "stopped on request"))
+            .<TaskEvent>map(end -> end.with(Tasks.USAGE))
+            .toList();
+    TaskCipher cipher = TaskCipher.of(new byte[TaskCipher.KEY_BYTES], search().work());
+
+    events.forEach(event -> Golden.verify(TaskActor.EVENTS, event));
+    assertThat(events)
+        .map(event -> TaskActor.EVENTS.encode(event).version())
+        .containsExactly(3, 3, 4, 4);
+    assertThat(events)
+        .map(
+            event ->
+                ((TaskEvent.Measured) TaskCipher.encrypted(event, Optional.of(cipher))).usage())
+        .containsOnly(Tasks.USAGE);
   }
 
   @Test

@@ -102,7 +102,12 @@ class TaskMessagesTest {
                 List.of(new TaskEvent.LogKept(1, Tasks.LOG)),
                 Version.parse("1.0.0"),
                 new TaskReply.Past(
-                    1_000, node(1), "olga", null, new TaskReply.Pauses(1, Instant.EPOCH)))));
+                    1_000,
+                    node(1),
+                    "olga",
+                    null,
+                    new TaskReply.Pauses(1, Instant.EPOCH),
+                    Tasks.USAGE))));
   }
 
   @Test
@@ -137,9 +142,9 @@ class TaskMessagesTest {
         List.of(
             new RunnerReport.Progress(TASK, 1, 0.5, "half", "", false, null, 0, "a1"),
             new RunnerReport.LogLines(TASK, 1, List.of("line")),
-            new RunnerReport.Succeeded(TASK, 1, new byte[] {1}, Tasks.FILES),
-            new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES, false, "trapped"),
-            new RunnerReport.Cancelled(TASK, 1, Tasks.FILES),
+            new RunnerReport.Succeeded(TASK, 1, new byte[] {1}, Tasks.FILES, Tasks.USAGE),
+            new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES, false, "trapped", Tasks.USAGE),
+            new RunnerReport.Cancelled(TASK, 1, Tasks.FILES, false, Tasks.USAGE),
             new RunnerReport.NotRunning(TASK, 1)));
   }
 }

@@ -21,6 +21,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.runtime.AttemptUsage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,6 +172,7 @@ public final class Tasks {
 
   static final TaskFile BOOK = new TaskFile("my book.txt", 1, Digest.of(new byte[] {1}));
   static final TaskFile LOG = new TaskFile("log", 1, Digest.of(new byte[] {2}));
+  static final AttemptUsage USAGE = new AttemptUsage(900L, 700L, 1L << 20, false, true, false);
   static final AttemptFiles FILES = new AttemptFiles(List.of(BOOK), LOG);
 
   public static NetworkTask reading(TaskFile... files) {

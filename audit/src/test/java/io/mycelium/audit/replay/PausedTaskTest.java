@@ -65,7 +65,7 @@ final class PausedTaskTest {
         (TaskState.Known)
             new History(log, null, _ -> {}).replay(History.Kind.TASK, "long", second(65), _ -> {});
     TaskReply.Past past =
-        new TaskReply.Past(0, NODE, null, null, new TaskReply.Pauses(2, second(120)));
+        new TaskReply.Past(0, NODE, null, null, new TaskReply.Pauses(2, second(120)), null);
 
     Resource shown = TaskView.of(RecordedViews.described(state, "").with(state, "", past), past);
 

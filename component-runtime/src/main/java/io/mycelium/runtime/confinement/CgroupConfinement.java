@@ -238,6 +238,11 @@ public final class CgroupConfinement implements Confinement {
     }
 
     @Override
+    public Counts counts() {
+      return own.counts();
+    }
+
+    @Override
     public void kill() {
       own.kill();
     }

@@ -2,6 +2,7 @@ package io.mycelium.runtime.confinement;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The port for limiting processes through the operating system, which not every system allows. */
 public interface Confinement {
@@ -26,11 +27,25 @@ public interface Confinement {
     PROCESSES
   }
 
+  /**
+   * The kernel's counts for a group; each is null if the kernel does not keep it.
+   *
+   * @param processorMs of all processes that were ever in it
+   * @param peakBytes includes the cached pages of files
+   * @param cachedBytes those pages at present, and the kernel's caches
+   */
+  record Counts(@Nullable Long processorMs, @Nullable Long peakBytes, long cachedBytes) {}
+
   /** A group of confined processes. */
   interface Held extends AutoCloseable {
     /** The limit that the processes have hit so far; still known after {@link #close}. */
     default Optional<Shortage> shortage() {
       return Optional.empty();
+    }
+
+    /** The counts so far, until {@link #close}. */
+    default Counts counts() {
+      return new Counts(null, null, 0);
     }
 
     /** Kills all processes of the group at once, where the system can. */

@@ -10,7 +10,9 @@ import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One control group of version 2: a kernel folder whose files control and describe the group.
@@ -140,6 +142,24 @@ record ControlGroup(Path path) {
     return counted("pids.events", "max")
         ? Optional.of(Confinement.Shortage.PROCESSES)
         : Optional.empty();
+  }
+
+  /** Kernels before 5.19 keep no peak. */
+  Confinement.Counts counts() {
+    Long micros = number(ProcFile.value(ProcFile.read(path.resolve("cpu.stat")), "usage_usec"));
+    String memory = ProcFile.read(path.resolve("memory.stat"));
+    return new Confinement.Counts(
+        micros == null ? null : Math.ceilDiv(micros, 1000),
+        number(ProcFile.read(path.resolve("memory.peak")).strip()),
+        bytes(memory, "file") - bytes(memory, "shmem") + bytes(memory, "slab_reclaimable"));
+  }
+
+  private static long bytes(String statistics, String key) {
+    return Objects.requireNonNullElse(number(ProcFile.value(statistics, key)), 0L);
+  }
+
+  private static @Nullable Long number(String text) {
+    return text.matches("\\d{1,18}") ? Long.valueOf(text) : null;
   }
 
   private boolean counted(String file, String event) {

@@ -25,6 +25,12 @@ public record ProcessUsage(long memoryBytes, long threads) {
   private static final Pattern PROPORTIONAL = field("Pss_Anon|Pss_Shmem|SwapPss");
   private static final Pattern THREADS = field("Threads");
   private static final Pattern BLANK = Pattern.compile(" ");
+  private static final long TICK_MS = Uptime.TICK.toMillis();
+
+  /** In proc_pid_stat(5), counted after the name: utime, stime, cutime and cstime follow. */
+  private static final int FIELDS_BEFORE_TIMES = 11;
+
+  private static final int TIMES = 4;
 
   /**
    * Measures a tree.
@@ -45,6 +51,24 @@ public record ProcessUsage(long memoryBytes, long threads) {
   /** The most private memory that one process of a tree has. */
   public static long largestPrivateBytes(ProcessHandle root) {
     return tree(root).stream().mapToLong(pid -> sum(PRIVATE, status(pid))).max().orElse(0) << 10;
+  }
+
+  /**
+   * The processor time of a tree, with that of the children that its processes have waited for.
+   * Parents are read first, so a child that ends meanwhile is never counted twice.
+   */
+  public static long processorMs(ProcessHandle root) {
+    return TICK_MS * tree(root).stream().mapToLong(ProcessUsage::ticks).sum();
+  }
+
+  private static long ticks(String pid) {
+    String stat = read(PROC.resolve(pid, "stat"));
+    return BLANK
+        .splitAsStream(stat.substring(stat.lastIndexOf(')') + 1).strip())
+        .skip(FIELDS_BEFORE_TIMES)
+        .limit(TIMES)
+        .mapToLong(Long::parseLong)
+        .sum();
   }
 
   /** The first child of a process, found without reading all processes of the machine. */

@@ -8,6 +8,7 @@ import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.distribution.file.FileStoreException.Reason;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.exec.StdoutFile;
@@ -180,6 +181,11 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   @Override
   public boolean giveBack() {
     return running.giveBack();
+  }
+
+  @Override
+  public void used(AttemptUsage usage) {
+    runner.used(usage);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Lane;
 import io.mycelium.runtime.Adoptable;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
@@ -156,6 +157,9 @@ public interface SlotTasks {
 
     /** The attempt has stored these files; its outcome follows on the same thread. */
     default void stored(AttemptFiles files) {}
+
+    /** See {@link TaskInvocation.Listener#used}. */
+    default void used(AttemptUsage usage) {}
 
     /** The node lacks disk space for the attempt; its failure follows. */
     default void outOfRoom() {}

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.FairLine;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
@@ -404,6 +405,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     private final ActorRef<Message> runner;
     private final LeaseHolder holder;
     private @Nullable AttemptFiles files;
+    private volatile @Nullable AttemptUsage usage;
     private volatile boolean outOfRoom;
     private volatile boolean lost;
     private volatile FailureCode code = FailureCode.OPERATION_FAILED;
@@ -416,6 +418,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     @Override
     public void stored(AttemptFiles left) {
       files = left;
+    }
+
+    @Override
+    public void used(AttemptUsage measured) {
+      usage = measured;
     }
 
     @Override
@@ -455,7 +462,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
     @Override
     public void succeeded(byte[] result) {
-      say(new Say.End(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result, files)));
+      end(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result, files, usage));
     }
 
     @Override
@@ -466,19 +473,22 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     @Override
     public void failed(String reason) {
       if (lost) {
-        say(new Say.End(new RunnerReport.NotRunning(holder.task(), holder.attempt())));
+        end(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
         return;
       }
       String core = FailureCode.markOf(reason).isPresent() ? null : code.text();
-      say(
-          new Say.End(
-              new RunnerReport.Failed(
-                  holder.task(), holder.attempt(), reason, files, outOfRoom, core)));
+      end(
+          new RunnerReport.Failed(
+              holder.task(), holder.attempt(), reason, files, outOfRoom, core, usage));
     }
 
     @Override
     public void cancelled() {
-      say(new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt(), files)));
+      end(new RunnerReport.Cancelled(holder.task(), holder.attempt(), files, false, usage));
+    }
+
+    private void end(RunnerReport report) {
+      say(new Say.End(report));
     }
 
     private void say(Say say) {

@@ -23,6 +23,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.FailureCode;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -362,6 +363,11 @@ public final class RuntimeSlots implements Slots {
             @Override
             public void log(String line) {
               listener.log(line);
+            }
+
+            @Override
+            public void used(AttemptUsage usage) {
+              listener.used(usage);
             }
 
             @Override
