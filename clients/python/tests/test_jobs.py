@@ -22,6 +22,9 @@ class JobTest(FleetTest):
         self.assertEqual((seen[-1].subject, seen[-1].done, seen[-1].total), (f"job {job.id}", 3, 3))
         self.assertTrue(fleet.job(job.id).done())
         self.assertFalse(job.cancel())
+        durations = job.usage()["duration-ms"]
+        slowest = max(task.usage()["duration-ms"] for task in job.tasks().values())
+        self.assertEqual((durations["items"], durations["max"]), (3, slowest))
 
     def test_more_results_than_one_answer_holds(self):
         job = self.fleet.map("probe", "flaky", np.arange(205), batch=103, parallel=np.int64(2))

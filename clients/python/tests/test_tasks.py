@@ -120,6 +120,7 @@ class PipelineTest(FleetTest):
 
         self.assertEqual(sorted(self.tree("out").values()), [b"first", b"second"])
         self.assertEqual(run.steps()["twin"]["ran"], 2)
+        self.assertEqual(run.step_usage()["twin"]["duration-ms"]["items"], 2)
         self.assertIn((2, 2, "twin 2/2"), [(p.done, p.total, p.detail) for p in seen])
         for encoding in ("utf-8-sig", "utf-16"):
             file = self.write("p.yaml", text.replace("\n", "\r\n").encode(encoding))

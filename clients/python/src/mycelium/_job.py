@@ -124,6 +124,19 @@ class Job:
             if not (cursor := page.get("next")):
                 return tasks
 
+    def usage(self) -> dict[str, Any]:
+        """The figures of `Task.usage` over the ended items, each with its "median" and "max".
+
+        The first call reads every item, which can take minutes in a large job.
+        """
+        meter = Meter(self._listener, f"job {self.id}")
+        while True:
+            facts = self._api.get(route("jobs", self.id, "usage"))["facts"]
+            read, unread = facts["items"], facts["unread"]
+            meter.report(read, read + unread, "reading usage", is_last=not unread)
+            if not unread:
+                return dict(facts)
+
     def cancel(self) -> bool:
         """Stops the open tasks, and starts no others. False if the job had ended before."""
         try:

@@ -94,6 +94,21 @@ class Task:
         """The steps of a pipeline by name, each with "state", "ran", "reused" and "failed"."""
         return self._steps(None)
 
+    def usage(self) -> dict[str, Any]:
+        """The "duration-ms", "processor-ms" and "peak-memory-bytes" of the last attempt.
+
+        Empty until that has ended. "sampled" names the figures that may be too low, and "missing"
+        says why others are left out.
+        """
+        return dict(self.facts().get("usage", {}))
+
+    def step_usage(self) -> dict[str, dict[str, Any]]:
+        """The steps of a pipeline by name, each with the figures of `Job.usage`."""
+        while True:
+            steps = self._api.get(route("tasks", self.id, "usage"))["items"]
+            if not any(step["facts"]["unread"] for step in steps):
+                return {step["name"]: step["facts"] for step in steps}
+
     def warnings(self) -> list[str]:
         """The warnings so far, such as the items that a source of a pipeline leaves out."""
         return list(self.facts().get("warnings", []))

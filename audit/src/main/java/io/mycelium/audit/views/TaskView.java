@@ -117,6 +117,9 @@ public final class TaskView {
               new TaskStatusFacts.Pauses(
                   task.awaitsAdoption(), pauses.waitsUntil(), pauses.adoptions()));
     }
+    if (past != null && (past.usage() != null || task.version() != null)) {
+      shown = shown.with(new TaskStatusFacts.Used(UsageView.of(past.usage())));
+    }
     if (task.content() != null) {
       shown =
           shown.with(new TaskStatusFacts.Content(task.content().name().toLowerCase(Locale.ROOT)));

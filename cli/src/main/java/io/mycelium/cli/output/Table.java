@@ -28,7 +28,7 @@ public final class Table {
 
   /** Facts that keep their line breaks in a description. */
   private static final Set<String> MULTILINE =
-      Set.of("reason", "input", "result", "operations", "warnings");
+      Set.of("reason", "input", "result", "operations", "warnings", "usage");
 
   /** Lists of objects that are shown as a small table. */
   private static final Set<String> NESTED =
@@ -91,6 +91,9 @@ public final class Table {
     }
     if (NESTED.contains(key) && value.path(0).isObject()) {
       return nested(value, display);
+    }
+    if (key.equals("usage") && value.isContainerNode()) {
+      return UsageText.of(value);
     }
     if (key.equals("warnings") && value.path(0).isTextual()) {
       return value.valueStream().map(JsonNode::asText).collect(Collectors.joining("\n"));

@@ -117,6 +117,9 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       @Field("How often it went on after a pause") int adoptions)
       implements TaskStatusFacts {}
 
+  /** The usage of the last attempt, once it has ended. */
+  record Used(UsageApi.AttemptUsageFacts usage) implements TaskStatusFacts {}
+
   /** Marks an archived task, whose result and files only the audit shows. */
   record Archived(boolean archived) implements TaskStatusFacts {}
 

@@ -104,6 +104,9 @@ public final class ViewsApi {
 
     /** The attempt's end. */
     record Ended(Instant ended, String outcome, String reason) implements AttemptFacts {}
+
+    /** The usage of an attempt that was measured. */
+    record Used(UsageApi.AttemptUsageFacts usage) implements AttemptFacts {}
   }
 
   /** A volume; one of an unknown format has only its name, state and detail. */

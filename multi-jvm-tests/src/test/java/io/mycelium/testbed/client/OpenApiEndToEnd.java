@@ -144,6 +144,7 @@ final class OpenApiEndToEnd {
         work("id", "run", "component", "pipelines", "operation", "run", "input-json", pipeline));
     fleet.tasks().awaitSuccess("run");
     assertThat(call("listTaskSteps", "run").path("items")).hasSize(1);
+    assertThat(call("listTaskStepUsage", "run").path("items")).hasSize(1);
     assertThat(call("listTaskStepItems", "run", "a").path("items")).hasSize(1);
   }
 
@@ -157,7 +158,7 @@ final class OpenApiEndToEnd {
         .atMost(Duration.ofSeconds(60))
         .until(() -> call("getJob", "batch").at("/facts/state").asText().equals("cancelled"));
     check("listJobResults", api.get(path("listJobResults", "batch") + "?items=1"));
-    Stream.of("listJobItems", "explainJob", "retryJob", "cancelJob")
+    Stream.of("listJobItems", "getJobUsage", "explainJob", "retryJob", "cancelJob")
         .forEach(id -> call(id, "batch"));
     send(
         "addSchedule",

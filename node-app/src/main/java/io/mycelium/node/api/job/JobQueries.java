@@ -28,6 +28,7 @@ import io.mycelium.node.api.entity.KindRefusals;
 import io.mycelium.node.api.entity.Listing;
 import io.mycelium.node.api.task.BatchedItems;
 import io.mycelium.node.api.task.WaitingTasks;
+import io.mycelium.node.api.usage.Usages;
 import io.mycelium.node.content.KeyRecords;
 import io.mycelium.node.content.PlanKeys;
 import io.mycelium.node.wiring.NodeContext;
@@ -202,6 +203,13 @@ public record JobQueries(
             .map(item -> Resource.of(item.item(), item))
             .toList(),
         found.length > LISTED_ITEMS ? Integer.toString(found[LISTED_ITEMS]) : "");
+  }
+
+  /** The usage of a job's items, of which {@code usages} may have read some. */
+  public Resource usage(JobName name, Usages usages) {
+    JobState job = require(name);
+    PlainItems reader = items(job.plan());
+    return usages.ofJob(name, job, item -> itemTasks.of(name, job, item, reader));
   }
 
   Resource shown(JobName name, JobReply.Description job) {

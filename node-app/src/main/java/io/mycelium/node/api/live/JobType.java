@@ -12,6 +12,7 @@ import io.mycelium.actors.placement.Processors;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.JobResultsApi;
 import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.UsageApi;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.Listing;
 import io.mycelium.node.api.http.ApiRequest;
@@ -19,6 +20,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.JobOrders;
 import io.mycelium.node.api.job.JobQueries;
 import io.mycelium.node.api.job.JobResults;
+import io.mycelium.node.api.usage.Usages;
 import io.mycelium.node.wiring.NodeContext;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +63,9 @@ final class JobType implements ResourceType {
     JobResults results =
         new JobResults(
             jobs.jobs(), ports.fleet().queries(), new FileGroups(jobs.admission().files().peers()));
+    Usages usages = new Usages(ports.context().journal());
     return List.of(
+        Route.of(UsageApi.GET_JOB_USAGE, request -> jobs.jobs().usage(name(request), usages)),
         Route.of(
             JobResultsApi.LIST_RESULTS,
             request ->

@@ -16,6 +16,7 @@ import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.node.api.entity.KindRefusals;
 import io.mycelium.node.api.task.StoredTasks;
 import io.mycelium.node.api.task.WaitingTasks;
+import io.mycelium.node.api.usage.Usages;
 import io.mycelium.persistence.JournalReader;
 import java.lang.ref.SoftReference;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ public final class RunRecords {
 
   private final JournalReader journal;
   private final WaitingTasks waiting;
+  private final Usages usages;
   private final SequencedMap<TaskId, SoftReference<Reading>> kept = new LinkedHashMap<>();
 
   /**
@@ -51,6 +53,7 @@ public final class RunRecords {
   public RunRecords(JournalReader journal, WaitingTasks waiting) {
     this.waiting = waiting;
     this.journal = journal;
+    this.usages = new Usages(journal);
   }
 
   /** Whether a task has recorded steps. */
@@ -98,6 +101,16 @@ public final class RunRecords {
                 Gatherers.mapConcurrent(
                     ASKED_AT_ONCE, tally -> Resource.of(tally.step().name(), facts(tally, isOpen))))
             .toList());
+  }
+
+  /** The usage of the steps of a task. */
+  public ListPage usage(TaskId run) {
+    if (!hasSteps(journal, run)) {
+      // Refuses an unknown task, and keeps the readings of runs.
+      var _ = isOpen(run);
+      return ListPage.of(List.of());
+    }
+    return usages.ofRun(run, read(run, Usages.RunItems::of));
   }
 
   private boolean isOpen(TaskId run) {

@@ -10,14 +10,17 @@ import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.TaskLine;
+import io.mycelium.audit.views.UsageView;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.ViewsApi.AttemptFacts;
 import io.mycelium.node.api.entity.EntityClient;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.runtime.AttemptUsage;
 import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +56,10 @@ public final class TaskAttempts {
       return new Attempt(number, node, hasRun, end.ended(), copy, with(end));
     }
 
+    private Attempt measured(AttemptFacts used) {
+      return new Attempt(number, node, hasRun, ended, copy, with(used));
+    }
+
     private Attempt logged(TaskFile log) {
       return new Attempt(number, node, true, ended, log, shown);
     }
@@ -62,9 +69,18 @@ public final class TaskAttempts {
     }
   }
 
+  /**
+   * The last attempt that has run.
+   *
+   * @param ended null while it runs
+   * @param usage null unless it was measured
+   */
+  public record Run(Instant started, @Nullable Instant ended, @Nullable AttemptUsage usage) {}
+
   private final NavigableMap<Long, Attempt> attempts = new TreeMap<>();
   private @Nullable NodeId placedOn;
   private Instant waitsSince = Instant.EPOCH;
+  private @Nullable Run run;
   private long latest;
   private boolean known;
   private boolean ended;
@@ -103,8 +119,10 @@ public final class TaskAttempts {
         waitsSince = time;
       }
       case TaskEvent.Placed placed -> place(placed, time);
-      case TaskEvent.Running _ ->
-          attempts.computeIfPresent(latest, (_, open) -> open.started(time));
+      case TaskEvent.Running _ -> {
+        run = new Run(time, null, null);
+        attempts.computeIfPresent(latest, (_, open) -> open.started(time));
+      }
       case TaskEvent.AttemptLost lost -> endAttempt(time, "lost", lost.reason());
       case TaskEvent.AttemptFailed failed -> endAttempt(time, "failed", failed.reason());
       case TaskEvent.LogKept(long number, TaskFile log) -> {
@@ -116,6 +134,11 @@ public final class TaskAttempts {
       case TaskEvent.Failed end -> endTask(end, time, "failed", end.reason());
       case TaskEvent.Cancelled end -> endTask(end, time, "cancelled", end.reason());
       default -> {}
+    }
+    if (event instanceof TaskEvent.Measured end && end.usage() != null && run != null) {
+      run = new Run(run.started(), run.ended(), end.usage());
+      AttemptFacts used = new AttemptFacts.Used(UsageView.of(end.usage()));
+      attempts.computeIfPresent(latest, (_, attempt) -> attempt.measured(used));
     }
   }
 
@@ -134,6 +157,9 @@ public final class TaskAttempts {
     if (attempt != null && attempt.isOpen()) {
       attempts.put(latest, attempt.over(new AttemptFacts.Ended(time, outcome, reason)));
       waitsSince = time;
+      if (run != null && run.ended() == null) {
+        run = new Run(run.started(), time, null);
+      }
     }
   }
 
@@ -161,6 +187,11 @@ public final class TaskAttempts {
   /** The attempts that have run, with numbers from {@code first} up to below {@code limit}. */
   public List<Attempt> ran(long first, long limit) {
     return attempts.subMap(first, limit).values().stream().filter(Attempt::hasRun).toList();
+  }
+
+  /** Empty if no attempt has run, or if the task's events are archived. */
+  public Optional<Run> run() {
+    return Optional.ofNullable(run);
   }
 
   public boolean hasRun(long number) {
