@@ -24,6 +24,7 @@ final class WorkerDashboardEndToEnd {
       memory: 64 MiB
       operations:
         hold: {command: [sh, -c, 'text=$(seq 1500000); sleep 1d; echo "$text"']}
+        grow: {command: [sh, -c, '{ head -c 100M /dev/zero; sleep 60; } | tail']}
         check:
           command:
             - sh
@@ -93,12 +94,20 @@ final class WorkerDashboardEndToEnd {
     show("nodes/" + worker, "main", "Worker in zone", "MiB by programs");
     assertThat(browser.text("main button")).contains("Drain").doesNotContain("Promote");
 
+    run("task submit --component tool --operation grow --id grow --on " + worker);
+    show("tasks/grow", "main", "memory-limit");
+    browser.await(".used", "Duration", "Peak memory", "MiB");
+    assertThat(run("describe task grow"))
+        .containsPattern("peak memory (6[4-9]|[7-9]\\d|1\\d\\d)\\.\\d MiB");
+    assertThat(run("describe job checks")).contains("ended items: 12", "duration median");
+
     show("jobs/checks", "tbody", "79 80 ends <b>1</b>");
     for (int item = 1; item <= 12; item++) {
       browser.script(
           "document.querySelectorAll('tbody tr')[arguments[0]].scrollIntoView()", item - 1);
       browser.await("tbody", "79 80 ends <b>%d</b>".formatted(item));
     }
+    browser.await(".used", "checks", "12", "median", "maximum");
     run("config set tool:state mended");
     confirm("Retry job");
     browser.await("header.page", "running");
@@ -121,15 +130,38 @@ final class WorkerDashboardEndToEnd {
 
     show(page, "[data-step=count]", "1 failed, 1 ran of 2 items");
     browser.await("[data-step=total]", "stopped");
+    browser.await(".time-line", "split", "count");
+    browser.await(".used", "count", "median", "maximum");
+    assertThat(
+            browser
+                .script(
+                    "return [...document.querySelectorAll('.time-line a')].map(a => a.title).join()")
+                .asText())
+        .contains("<b>.txt: failed", "a.txt: ran");
+    assertThat(
+            browser
+                .script("return document.querySelector('pre.pipeline').textContent")
+                .asText()
+                .strip())
+        .isEqualTo(PIPELINE.strip());
     browser.type("//button[@data-step='count']", "\n");
     browser.await(".step-items tbody", "<b>.txt", "failed");
     assertThat(browser.text(".step-items tbody")).doesNotContain("a.txt");
     browser.click("//a[.='Log']");
     browser.await(".log", "<b>.txt");
+    browser.await(".used", "Duration");
     show(page + "?step=split", ".step-items tbody", "ran");
     browser.click("//tbody//a");
     browser.click("//tr[td='List 2 of files']//button");
     browser.await("tbody", "List 1 of files", "<b>.txt");
+
+    Files.writeString(file, "# <b>long</b>\n".repeat(400) + "steps: {split: {run: books/split}}\n");
+    started = fleet.verbs().done("pipelines", "run", file.toString(), "--detach");
+    show(
+        "tasks/" + started.replaceFirst("(?s).*pipelines follow (\\S+).*", "$1"),
+        "pre.pipeline",
+        "# <b>long</b>",
+        "books/split");
 
     Path lines = Files.writeString(folder.resolve("lines"), "one\n");
     fleet

@@ -5,6 +5,7 @@ import { count, localTime, named, plural } from './format.js';
 import { route } from './route.js';
 import { factsOf, need, redraw, watch } from './store.js';
 import { badge, componentLink, el, empty, facts, filter, header, jobLink, meter, none, pager, section, table, taskLink, when, whyLink } from './ui.js';
+import { summaries } from './usage.js';
 
 const PAGE = 50;
 
@@ -99,6 +100,7 @@ export function jobView(name) {
   const { state, cursor } = route.query;
   const [{ facts: job }, items] = need(watch(path`/v1/jobs/${name}`),
     watch(withQuery(path`/v1/jobs/${name}/items`, { state, cursor }), { every: 3000, slot: `items of ${name}` }));
+  const usage = watch(path`/v1/jobs/${name}/usage`, { every: 3000 }).data;
   return [
     header(job.job, badge(job.state), whyLink('jobs', job.job), jobActions(job)),
     facts(['Component', componentLink(job.component)], ['Operation', job.operation], ['Progress', progress(job)],
@@ -108,5 +110,6 @@ export function jobView(name) {
       ['Reason', named(job.reason)], ['Warnings', job.warnings?.join('. ')]),
     section('Items', states('waiting', 'running', 'succeeded', 'failed'),
       table(factsOf(items), (is) => `${is.item} ${is.task}`, ITEM_COLUMNS, empty('No such items')), pager(items)),
+    usage && summaries('Job', [usage]),
   ];
 }

@@ -7,6 +7,7 @@ import { route, setQuery } from './route.js';
 import { factsOf, watch } from './store.js';
 import { hasEnded } from './tasks.js';
 import { badge, commas, el, empty, facts, filter, link, loading, meter, none, notice, pager, section, table, taskLink, tone } from './ui.js';
+import { summaries, timeLine } from './usage.js';
 
 const ITEM_STATES = ['failed', 'running', 'ran', 'reused'];
 /** With more steps, the boxes are lower and leave the reason to their tooltips. */
@@ -17,7 +18,7 @@ const MAX_DETAILED = 12;
  * store ask again when the task changes, and so once more after its end.
  */
 const follow = (task, address, slot) => watch(`${address}#${task.state}-${task.attempt}`,
-  { slot, every: (data) => (data && !hasEnded(task) ? 2000 : Infinity) });
+  { slot, every: (data) => (data && (!hasEnded(task) || factsOf(data).some((each) => each.unread > 0)) ? 2000 : Infinity) });
 
 function counts(step) {
   const parts = ITEM_STATES.filter((state) => step[state] > 0).map((state) => `${count(step[state])} ${state}`);
@@ -92,6 +93,12 @@ function items(task, step, steps) {
     data && pager(data));
 }
 
+function usageOf(task, steps) {
+  const address = path`/v1/tasks/${task.task}/usage`;
+  const usages = follow(task, address, address).data?.items ?? [];
+  return [timeLine(usages, steps), summaries('Step', usages)];
+}
+
 /** Nothing if the task has no steps, or if the node does not show them. */
 export function stepsOf(task) {
   const address = path`/v1/tasks/${task.task}/steps`;
@@ -104,5 +111,6 @@ export function stepsOf(task) {
       failed.length > 0 && el('.filters.failures', 'Failures in', failed.map((step) => el('button.danger', { onClick: () => choose(step) }, step.step))),
       graph(steps, chosen)),
     chosen && items(task, chosen, steps),
+    usageOf(task, steps),
   ];
 }

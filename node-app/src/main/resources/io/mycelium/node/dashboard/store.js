@@ -30,11 +30,11 @@ export function redraw() {
  * data stays, marked `outdated`, and one request at a time is under way. `every` may be a function of
  * the data.
  */
-export function watch(path, { every = 2000, slot = path, limitMs = 300_000 } = {}) {
+export function watch(path, { every = 2000, slot = path, limitMs = 300_000, asText = false } = {}) {
   if (!entries.has(slot)) {
     entries.set(slot, {});
   }
-  const entry = Object.assign(entries.get(slot), { path, every, limitMs, frame });
+  const entry = Object.assign(entries.get(slot), { path, every, limitMs, asText, frame });
   entry.shownAt = Date.now();
   entry.outdated = entry.loaded !== path;
   poll(entry);
@@ -87,7 +87,8 @@ async function poll(entry) {
   const stop = new AbortController();
   entry.busy = { path, begun, stop };
   try {
-    entry.data = await request(path, { limitMs: entry.limitMs, signal: stop.signal });
+    const answer = await request(path, { limitMs: entry.limitMs, signal: stop.signal, binary: entry.asText });
+    entry.data = entry.asText ? await answer.text() : answer;
     entry.error = undefined;
   } catch (error) {
     if (stop.signal.aborted) {

@@ -10,6 +10,7 @@ import { factsOf, need, watch } from './store.js';
 import { hasEnded } from './tasks.js';
 import { textBlock } from './text.js';
 import { badge, commas, componentLink, el, facts, header, jobLink, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
+import { attemptUsage, figures } from './usage.js';
 
 function taskActions({ task, state, content }) {
   if (!hasEnded({ state })) {
@@ -38,7 +39,8 @@ function timeline(attempts) {
       el('.lane', { 'aria-hidden': true }, bar('plain', 'waited', waiting, placed), bar('warn', 'prepared', placed, running),
         attempt.running && bar(tone(state), 'ran', running, end)),
       el('.right', duration(end - placed), ' ', badge(state)),
-      ['lost', 'failed'].includes(attempt.outcome) && el('p.note', `Reason: ${named(attempt.reason.split('\n')[0])}`));
+      ['lost', 'failed'].includes(attempt.outcome) && el('p.note', `Reason: ${named(attempt.reason.split('\n')[0])}`),
+      attempt.usage && el('p.note', figures(attempt.usage).map((figure) => figure.join(' ')).join(', ')));
   }),
   el('.axis', el('span', localTime(from)),
     el('span.legend', [['plain', 'waiting'], ['warn', 'fetching and loading'], ['busy', 'running'], ['bad', 'failed or lost']]
@@ -59,6 +61,28 @@ function result(task) {
   }
 }
 
+/** The input of a run is the pipeline, or JSON with it and the run's options. */
+function pipelineIn(text) {
+  try {
+    const { text: lenient, 'strict-text': strict, ...options } = JSON.parse(text);
+    return typeof (strict ?? lenient) === 'string' ? [strict ?? lenient, options] : [text, {}];
+  } catch {
+    return [text, {}];
+  }
+}
+
+function input(task, isPipeline) {
+  // The fact has only the size of a long input, which a viewer can't fetch.
+  const text = isPipeline && /^\(\d+ bytes\)$/.test(task.input)
+    ? watch(path`/v1/tasks/${task.task}/input`, { every: Infinity, asText: true }).data : task.input;
+  if (!isPipeline || text === undefined) {
+    return section('Input', textBlock(task.input, 'input'));
+  }
+  const [pipeline, options] = pipelineIn(text);
+  return [section('Pipeline', textBlock(pipeline, 'pipeline')),
+    Object.keys(options).length > 0 && section('Options', textBlock(JSON.stringify(options), 'options'))];
+}
+
 export function taskView(id) {
   const attempts = factsOf(watch(path`/v1/tasks/${id}/attempts`).data);
   const task = need(watch(path`/v1/tasks/${id}`, { every: 1000 }))[0].facts;
@@ -66,6 +90,7 @@ export function taskView(id) {
   const erased = task.content === 'erased';
   const message = task.message ?? task.reason;
   const loads = task.loads.map((load) => load.split(' ')[0]);
+  const isPipeline = loads[0] === 'pipelines';
   const log = !erased && section('Log', logs(id, attempts));
   const logFirst = route.query.show === 'log';
   return [
@@ -85,6 +110,7 @@ export function taskView(id) {
       ['Adoptions', task.adoptions > 0 && task.adoptions], ['Lost after', task['lost-after']],
       ['Progress', task.state === 'running' && !task.paused && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
     stepsOf(task),
+    !isPipeline && attemptUsage(task.usage),
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
     'result' in task && section('Result', textBlock(result(task), 'result')),
     !erased && task.outputs?.length > 0 && section('Output files', fileTable(task.outputs, id)),
@@ -92,6 +118,6 @@ export function taskView(id) {
     !logFirst && log,
     /\n {2}at /.test(task.reason) && el('details', el('summary', 'Stack trace'), textBlock(named(task.reason, String), 'trace')),
     !erased && task.inputs?.length > 0 && section('Input files', fileTable(task.inputs, id)),
-    task.input && section('Input', textBlock(task.input, 'input')),
+    task.input && input(task, isPipeline && !erased),
   ];
 }
