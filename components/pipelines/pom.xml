@@ -16,11 +16,12 @@
   <description>Runs pipelines, and repeats only the work that has changed.</description>
 
   <properties>
-    <component-api.range>^0.1.2</component-api.range>
+    <component-api.range>^0.1.3</component-api.range>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>sheets</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
   </dependencies>

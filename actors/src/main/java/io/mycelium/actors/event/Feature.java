@@ -51,6 +51,7 @@ public enum Feature {
 
   ADOPTION("0.4.0", "the adoption of a paused program"),
   USAGE("0.4.0", "the usage of an attempt"),
+  COMPONENT_API_0_1_3("0.4.0", "a release for the component API 0.1.3"),
   HEARTBEATS("0.4.0", "a heartbeat"),
   OUTAGE_NOTICES("0.4.0", "the notice of an outage", Scope.ALL_NODES_REVERSIBLY),
   ;
