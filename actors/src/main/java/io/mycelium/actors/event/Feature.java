@@ -49,6 +49,7 @@ public enum Feature {
   JOURNAL_MOVES("0.3.0", "moving the journal", Scope.MEMBERS),
   WORKER_DEPARTURES("0.3.0", "removing a worker without the root", Scope.MEMBERS),
 
+  OPERATION_SPECS("0.4.0", "an operation with sources, memory, a scratch folder or outputs"),
   ADOPTION("0.4.0", "the adoption of a paused program"),
   USAGE("0.4.0", "the usage of an attempt"),
   COMPONENT_API_0_1_3("0.4.0", "a release for the component API 0.1.3"),
