@@ -4,6 +4,7 @@ import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.ProcessUsage;
+import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.context.SlotDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +53,8 @@ final class AttemptLimits {
   }
 
   /** Throws if these processes and their descendants exceed a limit. */
-  void check(List<ProcessHandle> roots) throws AttemptException {
+  void check(List<ProcessHandle> roots, UsageMeter meter) throws AttemptException {
+    meter.sample(roots);
     List<ProcessUsage> trees =
         roots.stream().map(root -> ProcessUsage.of(root, slot.memoryBytes())).toList();
     ProcessUsage usage =
@@ -64,6 +66,7 @@ final class AttemptLimits {
       throw overProcesses("the program ran %d processes and threads".formatted(usage.threads()));
     }
     if (usage.memoryBytes() > slot.memoryBytes()) {
+      meter.saw(usage.memoryBytes());
       throw overMemory("the program used %s of memory".formatted(mebibytes(usage.memoryBytes())));
     }
     long freeBytes = written.getFirst().toFile().getUsableSpace();

@@ -8,6 +8,7 @@ import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.confinement.UsageMeter;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.supervisor.SupervisedFolder;
 import java.io.IOException;
@@ -221,6 +222,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
                 .toList(),
             invocation.listener()::outOfRoom);
     AttemptOutput output = new AttemptOutput(invocation, slot.node().programs().maxDiskBytes());
+    UsageMeter meter = new UsageMeter(child.held(), nanos);
     boolean drained;
     boolean onlyHelpers;
     boolean mayBeIncomplete;
@@ -238,10 +240,12 @@ final class ProgramAttempt implements RunningTask, Runnable {
                       stdout.sizeBytes() + AttemptLimits.usedBytes(resultFolders(folders))),
               slot.node().programs().stopGrace(),
               invocation.listener());
-      onlyHelpers = awaitExit(child, output, measured, leftovers);
+      onlyHelpers = awaitExit(child, output, measured, leftovers, meter);
       mayBeIncomplete = onlyHelpers && leftovers.sawUnknownProcess();
       child.awaitOthers(invocation, () -> killAtNanos != null);
     } finally {
+      Optional<SupervisedFolder> adopted = supervised().filter(_ -> resumes);
+      invocation.listener().used(meter.usage(adopted.map(folder -> folder.report().ran())));
       left = child.end();
       drained = child.process().drain(output, slot.node().processes().kill());
     }
@@ -281,7 +285,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
    * over. The result tells whether it has succeeded and left idle helpers behind.
    */
   private boolean awaitExit(
-      AttemptProcess child, AttemptOutput output, AttemptLimits measured, LeftoverWatch leftovers)
+      AttemptProcess child,
+      AttemptOutput output,
+      AttemptLimits measured,
+      LeftoverWatch leftovers,
+      UsageMeter meter)
       throws AttemptException, InterruptedException {
     limits = measured;
     long begun = nanos.getAsLong();
@@ -308,7 +316,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       }
       output.check();
       if (isMeasured) {
-        measured.check(running.get());
+        measured.check(running.get(), meter);
       }
     }
   }

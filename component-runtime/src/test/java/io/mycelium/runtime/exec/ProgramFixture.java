@@ -18,6 +18,7 @@ import io.mycelium.distribution.bundle.SandboxSpec;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.Adoptable;
 import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.AttemptUsage;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
@@ -78,6 +79,7 @@ final class ProgramFixture implements AutoCloseable {
   private Adoptable.@Nullable Terms terms;
 
   volatile boolean lost;
+  final List<AttemptUsage> used = new CopyOnWriteArrayList<>();
   Consumer<String> alsoLog = _ -> {};
   private final NodeId node;
   final ProgramTier tier;
@@ -289,6 +291,11 @@ final class ProgramFixture implements AutoCloseable {
           public void log(String line) {
             log.add(line);
             alsoLog.accept(line);
+          }
+
+          @Override
+          public void used(AttemptUsage usage) {
+            used.add(usage);
           }
 
           @Override

@@ -1,0 +1,55 @@
+package io.mycelium.runtime.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.runtime.AttemptUsage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The sampled usage of real programs. */
+final class ProgramUsageTest {
+  enum Way {
+    PLAIN,
+    SANDBOXED,
+    SUPERVISED
+  }
+
+  @TempDir Path folder;
+
+  private AttemptUsage usage(Way way, String script, String outcome) throws IOException {
+    var mode = way == Way.PLAIN ? ProgramSettings.Mode.OFF : ProgramSettings.Mode.REQUIRED;
+    try (ProgramFixture node = new ProgramFixture(folder, mode)) {
+      if (way == Way.SUPERVISED) {
+        node.supervise(Duration.ZERO, ProgramFixture.SOON);
+      }
+      assertThat(node.run(script).text()).contains(outcome);
+      assertThat(node.used).hasSize(1);
+      return node.used.getFirst();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void processorTime_includesChildrenThatHaveExited(Way way) throws IOException {
+    AttemptUsage usage =
+        usage(way, "(ulimit -t 1; while :; do :; done); sleep 3; echo done", "done");
+
+    assertThat(usage.processorMs()).isBetween(900L, 1_400L);
+    assertThat(usage.durationMs()).isGreaterThanOrEqualTo(3_900);
+    assertThat(usage.peakMemoryBytes()).isBetween(1L, 16L << 20);
+    assertThat(usage.processorSampled()).isTrue();
+    assertThat(usage.memorySampled()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void program_killedForItsMemory_hasAPeakAboveTheLimit(Way way) throws IOException {
+    AttemptUsage usage = usage(way, "{ head -c 100M /dev/zero; sleep 20; } | tail", "memory-limit");
+
+    assertThat(usage.peakMemoryBytes()).isBetween(ProgramFixture.MEMORY_BYTES, 128L << 20);
+  }
+}
