@@ -33,6 +33,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.StepsApi;
+import io.mycelium.fleet.routes.UsageApi;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.job.FollowedJobs;
 import io.mycelium.node.api.job.Launches;
@@ -88,6 +89,7 @@ public final class StepPorts {
   public List<Route> routes() {
     return List.of(
         Route.of(StepsApi.LIST_STEPS, request -> records.steps(new TaskId(request.path("task")))),
+        Route.of(UsageApi.LIST_STEP_USAGE, request -> records.usage(request.task())),
         Route.of(
             StepsApi.LIST_STEP_ITEMS,
             request ->
