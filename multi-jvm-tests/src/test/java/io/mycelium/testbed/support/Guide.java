@@ -12,13 +12,18 @@ import java.nio.file.Path;
 public record Guide(Fleet fleet) {
   /** Writes its files, runs its commands, and compares their output with its texts. */
   public void run(String page) throws IOException, InterruptedException {
+    run(fleet.projectHome().resolve(page), shell());
+  }
+
+  /** A shell in the work folder, whose {@code mycelium} uses the fleet. */
+  public Shell shell() throws IOException {
     Path work = fleet.work();
     Path programs = Files.createDirectories(work.resolve("programs"));
     Shell.program(
         programs.resolve("mycelium"),
         "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA=%s exec %s \"$@\""
             .formatted(fleet.directory(), Internals.launcher(fleet.verbs())));
-    run(fleet.projectHome().resolve(page), new Shell(work, programs, work));
+    return new Shell(work, programs, work);
   }
 
   /** Runs a page in a shell whose {@code mycelium} the caller has provided. */
