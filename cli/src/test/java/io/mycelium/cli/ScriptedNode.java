@@ -3,6 +3,7 @@ package io.mycelium.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.cli.keys.PrivateKeys;
@@ -30,7 +31,10 @@ final class ScriptedNode implements AutoCloseable {
   /** The exit code of a command, and all that it has printed. */
   record Ran(int code, String said) {}
 
-  /** The script gets the path and the body of a task; it answers with JSON, bytes or a status. */
+  /**
+   * The script gets the path, and the body of a task or the query for statements; it answers with
+   * JSON, bytes or a status.
+   */
   ScriptedNode(Path data, BiFunction<String, JsonNode, Object> script) throws IOException {
     this.data = data;
     var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
@@ -45,7 +49,11 @@ final class ScriptedNode implements AutoCloseable {
     String path = exchange.getRequestURI().getPath();
     byte[] body = exchange.getRequestBody().readAllBytes();
     Object answer =
-        script.apply(path, Json.MAPPER.readTree(path.equals("/v1/tasks") ? body : new byte[0]));
+        script.apply(
+            path,
+            path.equals("/v1/statements")
+                ? new TextNode(exchange.getRequestURI().getQuery())
+                : Json.MAPPER.readTree(path.equals("/v1/tasks") ? body : new byte[0]));
     int status = answer instanceof Integer given ? given : 200;
     String code = status == ApiError.NOT_FOUND.status() ? ApiError.NOT_FOUND.code() : "scripted";
     Object error = Map.of("error", Map.of("code", code, "message", "status " + status));
@@ -66,6 +74,11 @@ final class ScriptedNode implements AutoCloseable {
     return Map.of("items", List.of(resources));
   }
 
+  /** The options that name this node. */
+  String options() {
+    return "--data %s --url http://127.0.0.1:%d".formatted(data, server.getAddress().getPort());
+  }
+
   Ran run(String command) {
     StringWriter said = new StringWriter();
     return run(command, new PrintWriter(said, true), said);
@@ -73,10 +86,7 @@ final class ScriptedNode implements AutoCloseable {
 
   /** The same with a standard output of its own. */
   Ran run(String command, PrintWriter out, StringWriter said) {
-    String[] words =
-        "%s --data %s --url http://127.0.0.1:%d"
-            .formatted(command, data, server.getAddress().getPort())
-            .split(" ", -1);
+    String[] words = (command + " " + options()).split(" ", -1);
     CommandLine line = RootCommand.commandLineFor(new PrivateKeys(_ -> null, _ -> null), words);
     line.setOut(out);
     line.setErr(new PrintWriter(said, true));

@@ -7,6 +7,7 @@ import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.BundleCopy;
+import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.LogEntry;
@@ -174,6 +175,18 @@ public final class FleetReleases {
    */
   public int copyTo(BundleTarget target, List<Release> releases) {
     return copy(this::chunks, releases, target::put);
+  }
+
+  /** Writes the entries of a bundle below a folder, each checked against its release. */
+  public void extract(Release bundle, Path into) {
+    copy(
+        this::chunks,
+        List.of(bundle),
+        (_, file) -> {
+          try (BundleReader reader = BundleReader.open(file)) {
+            return !reader.extract(bundle.verified(), _ -> true, into).isEmpty();
+          }
+        });
   }
 
   private BundleCopy.Chunks chunks(Release release) {

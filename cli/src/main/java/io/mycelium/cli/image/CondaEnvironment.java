@@ -29,6 +29,11 @@ public final class CondaEnvironment implements ImageSource {
   /** The field of {@code component.yaml} with the packages whose post-link scripts do not run. */
   public static final String SKIP_FIELD = "skip-post-link";
 
+  /** The field of {@code component.yaml} that asks for the variables of the activation. */
+  public static final String ACTIVATE_FIELD = "activate";
+
+  private static final String ACTIVATED = " with activation";
+  private static final String SKIPPING = " with " + SKIP_FIELD + " ";
   private static final String MICROMAMBA = System.getenv().getOrDefault("MAMBA_EXE", "micromamba");
   private static final String SKIP_SCRIPTS = "--skip-run-link-scripts";
   private static final String EXPLICIT = "@EXPLICIT";
@@ -53,21 +58,26 @@ public final class CondaEnvironment implements ImageSource {
   private final Path file;
   private final String platform;
   private final List<String> skipped;
+  private final boolean activates;
   private final String subdir;
   private final Path lock;
   private final String packages;
 
+  /**
+   * What {@code component.yaml} asks of an environment.
+   *
+   * @param skipped the packages whose post-link scripts do not run
+   */
+  public record Options(List<String> skipped, boolean activates) {}
+
   /** Reads a lock file. For an {@code environment.yml}, it first writes one if that has changed. */
   public CondaEnvironment(
-      Path file,
-      String platform,
-      List<String> skipped,
-      Consumer<String> status,
-      Consumer<String> notes)
+      Path file, String platform, Options options, Consumer<String> status, Consumer<String> notes)
       throws IOException {
     this.file = file;
     this.platform = platform;
-    this.skipped = skipped.stream().distinct().sorted().toList();
+    this.skipped = options.skipped().stream().distinct().sorted().toList();
+    this.activates = options.activates();
     this.subdir =
         Optional.ofNullable(SUBDIRS.get(platform))
             .orElseThrow(
@@ -196,11 +206,34 @@ public final class CondaEnvironment implements ImageSource {
     String without =
         skipped.isEmpty()
             ? ""
-            : " with %s %s"
-                .formatted(
-                    SKIP_FIELD, Digest.of(String.join(" ", skipped).getBytes(UTF_8)).shortForm());
+            : SKIPPING + Digest.of(String.join(" ", skipped).getBytes(UTF_8)).shortForm();
     return new Image(
-        lock.getFileName() + without, Digest.of(withoutLogins(packages).getBytes(UTF_8)), true);
+        lock.getFileName() + (activates ? ACTIVATED : "") + without,
+        Digest.of(withoutLogins(packages).getBytes(UTF_8)),
+        true);
+  }
+
+  /** Whether two environments have the same packages, and skip the same scripts. */
+  static boolean sameFiles(Image one, Image other) {
+    return one.conda()
+        && other.conda()
+        && one.digest().equals(other.digest())
+        && skipping(one).equals(skipping(other));
+  }
+
+  private static String skipping(Image image) {
+    int at = image.source().lastIndexOf(SKIPPING);
+    return at < 0 ? "" : image.source().substring(at);
+  }
+
+  @Override
+  public Map<String, String> activate(
+      List<Layer> layers, Consumer<String> status, Consumer<String> notes) throws IOException {
+    if (!activates) {
+      return Map.of();
+    }
+    status.accept("activating the environment");
+    return Activation.of(layers, platform, notes);
   }
 
   /** Also the other locks and the {@code environment.yml} beside it, since any may have logins. */

@@ -18,11 +18,15 @@ import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -55,6 +59,7 @@ public record ImageReleases(
   public PreparedBundle attach(
       PreparedBundle program, List<ImageSource> sources, Publisher publisher) throws IOException {
     List<Dependency> images = new ArrayList<>();
+    Declaration activated = program.declaration();
     for (ImageSource source : sources) {
       FleetReleases releases = new FleetReleases(fleet, status);
       Declaration declared = program.declaration();
@@ -84,24 +89,42 @@ public record ImageReleases(
                       && !withdrawn.hasDigestOf(source.image())
                       && is.declaration().retention().equals(declared.retention())
                       && releases.has(is, _ -> {}));
-      Version version =
+      Declaration image =
           reused.isPresent()
-              ? reused.get().declaration().version()
+              ? reused.get().declaration()
               : publish(declared, source, withdrawn, publisher);
       notes.accept(
           "%s %s %s %s%s"
               .formatted(
                   name,
-                  version,
+                  image.version(),
                   reused.isPresent() ? "already has" : "has",
                   source.image(),
                   before
                       .filter(_ -> !same)
                       .map(old -> "; before, it was sha256:" + old.shortForm())
                       .orElse("")));
-      images.add(new Dependency(name, VersionRange.exactly(version)));
+      images.add(new Dependency(name, VersionRange.exactly(image.version())));
+      activated = withVariablesOf(image, activated);
     }
-    return program.withDependencies(images);
+    return new PreparedBundle(
+        activated.withDependencies(images), program.files(), program.counted());
+  }
+
+  /** The release of an environment keeps the variables of its activation as its {@code env}. */
+  private static Declaration withVariablesOf(Declaration image, Declaration program) {
+    try {
+      return program.withEnv(Activation.appliedTo(env(program), env(image)));
+    } catch (VerificationException e) {
+      throw new RefusedException(
+          "'env' and the activation do not fit together: %s; shorten 'env', or remove '%s'"
+              .formatted(e.getMessage(), CondaEnvironment.ACTIVATE_FIELD),
+          e);
+    }
+  }
+
+  private static Map<String, String> env(Declaration declared) {
+    return Objects.requireNonNull(declared.extras().program()).env();
   }
 
   /** Why a release that has the digest of an image can't be reused for it. */
@@ -113,7 +136,9 @@ public record ImageReleases(
               : "Mycelium 0.3.0 did not list its jars and npm packages");
     }
     return wanted.conda() && !release.image().equals(Optional.of(wanted))
-        ? Optional.of("the lock's name or '%s' has changed".formatted(CondaEnvironment.SKIP_FIELD))
+        ? Optional.of(
+            "the lock's name, '%s' or '%s' has changed"
+                .formatted(CondaEnvironment.SKIP_FIELD, CondaEnvironment.ACTIVATE_FIELD))
         : Optional.empty();
   }
 
@@ -125,19 +150,27 @@ public record ImageReleases(
         .toList();
   }
 
-  private Version publish(
+  private Declaration publish(
       Declaration program, ImageSource source, WithdrawnImages withdrawn, Publisher publisher) {
     try (WorkFolder work = new WorkFolder()) {
       withdrawn.refuseDigestOf(source.image());
-      ImageContent content =
-          new ImageContent(source.layers(work.path(), status, notes), work.path(), status);
+      Optional<List<ImageSource.Layer>> copied =
+          source.image().conda()
+              ? copy(source.image(), program.platform(), work.path())
+              : Optional.empty();
+      List<ImageSource.Layer> layers =
+          copied.isPresent() ? copied.get() : source.layers(work.path(), status, notes);
+      Map<String, String> variables = source.activate(layers, status, notes);
+      ImageContent content = new ImageContent(layers, work.path(), status);
       content.addEnv(source.env(), work.path());
       PreparedBundle image =
           new PreparedBundle(
-              program.ofImage(source.image(), FIRST_VERSION, content.size(), UNPACKER),
+              program
+                  .ofImage(source.image(), FIRST_VERSION, content.size(), UNPACKER)
+                  .withEnv(variables),
               content.files());
       withdrawn.refuseFilesOf(image);
-      return publisher.publish(image);
+      return image.declaration().withVersion(publisher.publish(image));
     } catch (IOException | SourceException e) {
       throw new RefusedException(
           "%s can't be published: %s"
@@ -146,6 +179,29 @@ public record ImageReleases(
                   e instanceof IOException io ? RefusedException.reason(io) : e.getMessage()),
           e);
     }
+  }
+
+  /** The layers of an earlier build of a lock, if the fleet has one that this client may read. */
+  private Optional<List<ImageSource.Layer>> copy(Image wanted, String platform, Path work) {
+    FleetReleases releases = new FleetReleases(fleet, status);
+    for (Release build :
+        new EarlierBuilds(releases.log(), key, isDevelopment).of(wanted, platform)) {
+      String name = build.component() + " " + build.version();
+      Path folder = work.resolve("copy");
+      try {
+        releases.extract(build, folder);
+      } catch (RefusedException e) {
+        notes.accept("note: the build in %s is not used: %s".formatted(name, e.getMessage()));
+        continue;
+      }
+      notes.accept("%s has this lock, so it is not built again".formatted(name));
+      return Optional.of(
+          build.verified().manifest().entries().stream()
+              .filter(entry -> entry.path().startsWith(Image.LAYERS))
+              .map(entry -> new ImageSource.Layer(folder.resolve(entry.path()), null))
+              .toList());
+    }
+    return Optional.empty();
   }
 
   private static void requireUnpacker(ReleaseLog log) {

@@ -22,6 +22,12 @@ public interface ImageSource {
     return Map.of();
   }
 
+  /** The variables that a program gets from the activation of these layers. */
+  default Map<String, String> activate(
+      List<Layer> layers, Consumer<String> status, Consumer<String> notes) throws IOException {
+    return Map.of();
+  }
+
   /** Fetches or builds its layers, lowest first, with an empty folder for their files. */
   List<Layer> layers(Path work, Consumer<String> status, Consumer<String> notes) throws IOException;
 

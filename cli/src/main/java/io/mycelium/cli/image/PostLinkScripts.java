@@ -125,7 +125,7 @@ record PostLinkScripts(WorkFolder work, Path env) {
   }
 
   /** The root is put together from its parts, since the author may not create the mount point. */
-  private List<String> atPrefix(String... command) throws IOException {
+  List<String> atPrefix(String... command) throws IOException {
     List<String> words = new ArrayList<>(List.of("bwrap", "--die-with-parent"));
     addMountsBesidePrefix(Path.of("/"), words);
     words.addAll(List.of("--bind", env.toString(), Image.CONDA_PREFIX));

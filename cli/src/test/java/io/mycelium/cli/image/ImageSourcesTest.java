@@ -387,7 +387,11 @@ final class ImageSourcesTest {
 
   private CondaEnvironment lock(String text) throws IOException {
     return new CondaEnvironment(
-        Files.writeString(temp.resolve("a.lock"), text), ARM, List.of(), _ -> {}, _ -> {});
+        Files.writeString(temp.resolve("a.lock"), text),
+        ARM,
+        new CondaEnvironment.Options(List.of(), false),
+        _ -> {},
+        _ -> {});
   }
 
   private ContainerImage open(String reference, String platform) throws IOException {

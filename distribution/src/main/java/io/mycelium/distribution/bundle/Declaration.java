@@ -342,6 +342,11 @@ public record Declaration(
         new Extras(0, 0, List.of(), Map.of(), "", program, null));
   }
 
+  /** The same program with other variables. */
+  public Declaration withEnv(Map<String, String> env) {
+    return withExtras(extras.withEnv(env));
+  }
+
   /** The declaration of an image for this program. */
   public Declaration ofImage(Image image, Version first, Unpacked size, Dependency unpacker) {
     Program none =

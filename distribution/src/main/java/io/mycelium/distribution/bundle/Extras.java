@@ -124,6 +124,20 @@ public record Extras(
     return new Extras(dataBytes, scratchBytes, permissions, inputs, extension, listed, null);
   }
 
+  Extras withEnv(Map<String, String> env) {
+    Program run = Objects.requireNonNull(program);
+    Program changed =
+        new Program(
+            run.operations(),
+            env,
+            run.network(),
+            run.executables(),
+            run.links(),
+            run.packed(),
+            run.sandbox());
+    return new Extras(dataBytes, scratchBytes, permissions, inputs, extension, changed, unpacked);
+  }
+
   static VerificationException malformed(String message) {
     return new VerificationException(VerificationException.Reason.MALFORMED_MANIFEST, message);
   }

@@ -183,7 +183,8 @@ final class ImagePublishingEndToEnd {
         }
         record='printf "<$PKG_NAME at $PREFIX>" >>$PREFIX/ran'
         package data '"tool >=1"' "$record"'; echo no cache >$PREFIX/.messages.txt'
-        package tool '' "$record"
+        package tool '' "$record"'; mkdir -p $PREFIX/etc/conda/activate.d
+          echo "export WORD=\\$(cat /opt/env/ran)" >$PREFIX/etc/conda/activate.d/tool.sh'
         package broken '' 'echo no http://me:secret@host/file >&2; exit 3'
         """);
     String publish =
@@ -201,6 +202,16 @@ final class ImagePublishingEndToEnd {
         .doesNotContain("linked.conda");
     assertThat(FLEET.fleet().verbs().refused("audit", "exposure", "pkg:cran/a"))
         .containsPattern("linked.conda@\\S+ +only these types");
+
+    write(
+        "second",
+        "component.yaml",
+        "component: second\nconda: ../linked/a.lock\nskip-post-link: [broken]\nactivate: true\n"
+            + ECHO);
+    assertThat(shell(publish.replace("linked", "second")))
+        .contains("linked.conda 0.1.0 has this lock")
+        .doesNotContain("no cache");
+    assertThat(done("run", "second", "main")).contains("<tool at /opt/env>");
   }
 
   /** The bytes of all statements of the release log. */

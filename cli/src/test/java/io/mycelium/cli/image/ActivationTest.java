@@ -1,0 +1,91 @@
+package io.mycelium.cli.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.mycelium.distribution.bundle.Platform;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("images")
+final class ActivationTest {
+  private final Path temp;
+  private final List<String> notes = new ArrayList<>();
+
+  ActivationTest(@TempDir Path temp) {
+    this.temp = temp;
+  }
+
+  @Test
+  void scripts_runInOrderAfterTheFiles_atTheFinalPrefix_withoutTheAuthorsVariables()
+      throws IOException {
+    write("etc/conda/env_vars.d/a.json", "{\"A\": \"it's $(a)\", \"MYCELIUM_TASK\": \"x\"}");
+    write("conda-meta/state", "{\"env_vars\": {\"STATE\": \"1\"}}");
+    write("word", "w");
+    write("etc/conda/activate.d/1.sh", "echo hello; export B=\"$A\n$(cat /opt/env/word)\"; false");
+    write("etc/conda/activate.d/2.sh", "function f { :; }; export C=$B PATH=$CONDA_PREFIX/x:$PATH");
+    write("etc/conda/activate.d/3.fish", "exit 1");
+
+    Map<String, String> found = activate(Platform.HERE);
+
+    assertThat(found).containsOnlyKeys("A", "B", "C", "PATH", "STATE");
+    assertThat(String.join("\n", notes)).contains("hello", "MYCELIUM_TASK");
+    assertThat(Activation.appliedTo(Map.of("A", "own", "PATH", "/opt/env/bin:bin"), found))
+        .contains(
+            entry("A", "own"),
+            entry("C", "it's $(a)\nw"),
+            entry("PATH", "/opt/env/x:/opt/env/bin:bin"));
+  }
+
+  @Test
+  void environment_withoutScripts_needsNoMachineOfItsPlatform() throws IOException {
+    write("bin/a", "");
+    assertThat(activate("linux-other")).isEmpty();
+    write("etc/conda/env_vars.d/a.json", "{\"A\": \"1\"}");
+    assertThat(activate("linux-other")).containsOnly(entry("A", "1"));
+    write("etc/conda/activate.d/a.sh", "");
+    assertThatThrownBy(() -> activate("linux-other")).hasMessageContaining("is linux-other");
+  }
+
+  @Test
+  void script_thatEndsTheShell_failsTheActivation() throws IOException {
+    for (int status : List.of(0, 3)) {
+      write("etc/conda/activate.d/a.sh", "echo no tool; exit " + status);
+      assertThatThrownBy(() -> activate(Platform.HERE))
+          .hasMessageContainingAll("status " + status, "no tool", "'activate'");
+    }
+  }
+
+  @Test
+  void postLinkScript_thatFails_failsTheBuild() throws IOException {
+    write("conda-meta/a-1-0.json", "{\"name\": \"a\"}");
+    write("bin/.a-post-link.sh", "echo no data >&2; exit 3");
+    try (WorkFolder work = new WorkFolder()) {
+      PostLinkScripts scripts = new PostLinkScripts(work, temp.resolve("env"));
+      assertThatThrownBy(() -> scripts.run(scripts.packagesWith("post-link").getFirst(), _ -> {}))
+          .hasMessageContainingAll("script of a failed with status 3", "no data");
+    }
+  }
+
+  private void write(String name, String text) throws IOException {
+    Path file = temp.resolve("env").resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    Files.writeString(file, text);
+  }
+
+  private Map<String, String> activate(String platform) throws IOException {
+    Path layer = temp.resolve("001");
+    try (WorkFolder work = new WorkFolder()) {
+      var _ = work.run(List.of("tar", "-czf", layer.toString(), "-C", temp + "/env", "."));
+    }
+    return Activation.of(List.of(new ImageSource.Layer(layer, null)), platform, notes::add);
+  }
+}
