@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
       TaskCancelCommand.class,
       TaskRetryCommand.class,
       TaskRerunCommand.class,
+      TaskReproduceCommand.class,
       TaskLogsCommand.class,
       TaskOutputCommand.class,
       TaskEraseCommand.class
@@ -19,6 +20,6 @@ import picocli.CommandLine.Command;
 public final class TaskCommand extends CommandGroup {
 
   public TaskCommand() {
-    super("submit, cancel, retry, rerun, logs, output or erase");
+    super("submit, cancel, retry, rerun, reproduce, logs, output or erase");
   }
 }

@@ -123,6 +123,15 @@ public final class TasksApi {
               "Moves a task off a drained node: by the step that its component declares, or by a restart if another node can run it")
           .with(IDEMPOTENT);
 
+  public static final Operation<Void, byte[]> GET_TASK_INPUT =
+      API.get(
+              "/v1/tasks/{task}/input",
+              "getTaskInput",
+              Body.BYTES,
+              "The exact bytes of a task's input")
+          .needs(Access.OPERATOR)
+          .fails(INVALID, NOT_FOUND);
+
   public static final Operation<Void, FeedPage> GET_TASK_LOG =
       API.get(
               "/v1/tasks/{task}/log",

@@ -171,6 +171,7 @@ final class AccessEndToEnd {
             "task logs foreign",
             "task output foreign",
             "task rerun foreign",
+            "task reproduce foreign --dir " + path("no"),
             "run other main",
             "logs --grep log",
             "events",
@@ -312,6 +313,8 @@ final class AccessEndToEnd {
     assertThat(done("audit why task gone")).contains("'operator' erased the input");
     assertThat(refused("task rerun gone") + refused("task output gone"))
         .containsPattern("(?s)was erased.*was erased");
+    assertThat(refused("task reproduce gone --dir %s", path("no"))).contains("was erased");
+    assertThat(fleet.anyReady().api().get("/v1/tasks/gone/input").status()).isEqualTo(404);
     assertThat(done("audit verify")).startsWith("intact");
   }
 

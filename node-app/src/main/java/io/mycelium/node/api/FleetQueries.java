@@ -33,6 +33,9 @@ public interface FleetQueries {
    */
   Optional<Resource> awaitEnd(TaskId task, Duration limit);
 
+  /** The input of a task; empty if the task is unknown, erased or archived. */
+  Optional<byte[]> input(TaskId task);
+
   /**
    * Some signed statements of the release log, in its order; none when there are no more.
    *

@@ -438,6 +438,11 @@ public final class FakeFleet
   }
 
   @Override
+  public Optional<byte[]> input(TaskId task) {
+    return Optional.empty();
+  }
+
+  @Override
   public Optional<Resource> awaitEnd(TaskId task, Duration limit) {
     waiting.accept(task, limit);
     return Optional.empty();

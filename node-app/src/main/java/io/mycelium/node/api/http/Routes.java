@@ -108,6 +108,7 @@ public final class Routes {
         Route.responding(NodesApi.GET_METRICS, _ -> metrics(fleet)),
         Route.responding(AuditApi.LIST_EVENTS, feed::events),
         Route.responding(TasksApi.GET_TASK_LOG, feed::log),
+        Route.responding(TasksApi.GET_TASK_INPUT, request -> input(queries, request.task())),
         Route.of(TasksApi.SEARCH_LOGS, feed::searchLogs),
         Route.responding(TasksApi.SUBMIT_TASK, request -> submit(fleet, submits, request)),
         Route.of(TasksApi.SUBMIT_TASKS, submits::many),
@@ -118,6 +119,18 @@ public final class Routes {
             ResourcesApi.LIST_RESOURCES,
             request -> queries.page(kind(request), ListParameters.of(request))),
         Route.responding(ResourcesApi.GET_RESOURCE, request -> describe(fleet, request)));
+  }
+
+  private static ApiResponse input(FleetQueries queries, TaskId task) {
+    byte[] input =
+        queries
+            .input(task)
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ApiError.NOT_FOUND,
+                        "task %s is unknown, erased or archived".formatted(task)));
+    return new ApiResponse.Download("application/octet-stream", out -> out.write(input));
   }
 
   private static ApiResponse readiness(Readiness readiness) {

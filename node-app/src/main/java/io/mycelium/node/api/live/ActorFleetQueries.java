@@ -120,6 +120,11 @@ final class ActorFleetQueries implements FleetQueries {
     return tasks.awaitEnd(task, limit);
   }
 
+  @Override
+  public Optional<byte[]> input(TaskId task) {
+    return tasks.input(task);
+  }
+
   private List<Resource> updates() {
     return new UpdateCheck(asking)
         .of(instances.descriptions(), versions(), InstantSource.system().instant());

@@ -81,6 +81,17 @@ public record TaskListing(EntityClient asking, TaskBoard board) implements Listi
         line.map(known -> TaskView.of(task, known)).orElseGet(() -> TaskView.of(task, "")));
   }
 
+  /** See {@link FleetQueries#input}. */
+  public Optional<byte[]> input(TaskId id) {
+    TaskReply reply = asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new);
+    return (reply instanceof TaskReply.Description task
+            ? Optional.of(task)
+            : new BatchedItems(asking).describe(id))
+        .filter(task -> task.content() == null || task.content() == TaskReply.Content.ERASABLE)
+        .filter(task -> !TaskView.of(task, "").facts().containsKey("archived"))
+        .map(task -> task.body().work().input());
+  }
+
   /** The view of an item of a batch. */
   public static Resource ofItem(TaskReply.Description item) {
     return withPast(item).orElseGet(() -> TaskView.of(item, ""));
