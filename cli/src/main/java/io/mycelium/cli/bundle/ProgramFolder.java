@@ -77,6 +77,7 @@ public record ProgramFolder(
           "image",
           "conda",
           CondaEnvironment.SKIP_FIELD,
+          CondaEnvironment.ACTIVATE_FIELD,
           "user",
           "folders",
           "devices",
@@ -311,7 +312,7 @@ public record ProgramFolder(
     return variables;
   }
 
-  private static boolean flag(String text) {
+  static boolean flag(String text) {
     if (!text.equals("true") && !text.equals("false")) {
       throw new IllegalArgumentException("'%.80s' is neither true nor false".formatted(text));
     }

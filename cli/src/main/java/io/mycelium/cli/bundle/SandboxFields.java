@@ -52,24 +52,29 @@ final class SandboxFields {
             "image",
             access,
             (text, given) -> new ContainerImage(text, folder, chosen, given.registry()));
-    List<String> skipped = skippedScripts();
+    YamlField skipped = needingConda(CondaEnvironment.SKIP_FIELD);
+    YamlField activate = needingConda(CondaEnvironment.ACTIVATE_FIELD);
+    CondaEnvironment.Options options =
+        new CondaEnvironment.Options(
+            skipped == null ? List.of() : skipped.list("[gdk-pixbuf]"),
+            activate != null && activate.as(ProgramFolder::flag));
     var _ =
         open(
             "conda",
             access,
             (text, given) ->
                 new CondaEnvironment(
-                    folder.resolve(text), chosen, skipped, given.status(), notes::add));
+                    folder.resolve(text), chosen, options, given.status(), notes::add));
     this.platform = sources.isEmpty() ? asked : chosen;
   }
 
-  private List<String> skippedScripts() {
-    YamlField field = fields.get(CondaEnvironment.SKIP_FIELD);
+  private @Nullable YamlField needingConda(String name) {
+    YamlField field = fields.get(name);
     if (field != null && !fields.containsKey("conda")) {
       throw field.refusal(
           "it applies only to a conda environment: add 'conda', or remove this line");
     }
-    return field == null ? List.of() : field.list("[gdk-pixbuf]");
+    return field;
   }
 
   private <T extends ImageSource> @Nullable T open(
