@@ -3,10 +3,10 @@ package io.mycelium.cli.task;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.cli.base.FleetCommand;
+import io.mycelium.cli.client.FleetLog;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.keys.Statements;
 import io.mycelium.cli.output.Refusals;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ConfidentialFiles;
@@ -153,7 +153,8 @@ public final class TaskReproduceCommand extends FleetCommand {
   }
 
   private Optional<Release> release(ComponentId component, Version version) {
-    return Statements.about(fleet, LogExcerpt.version(component, version))
+    return new FleetLog(fleet.client(), fleet.root(), _ -> {})
+        .about(List.of(LogExcerpt.version(component, version)))
         .release(component, version);
   }
 

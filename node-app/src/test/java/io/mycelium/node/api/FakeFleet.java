@@ -439,7 +439,7 @@ public final class FakeFleet
 
   @Override
   public Optional<byte[]> input(TaskId task) {
-    return Optional.empty();
+    return describe(ResourceKind.TASKS, task.value()).map(_ -> new byte[] {1});
   }
 
   @Override
