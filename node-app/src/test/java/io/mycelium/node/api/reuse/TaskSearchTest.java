@@ -100,7 +100,8 @@ final class TaskSearchTest {
           new Recipe(
               COUNT,
               VERSION,
-              Recipe.contentOf(registry.log().release(COUNT, VERSION).stream().toList()),
+              Recipe.contentOf(
+                  registry.log().release(COUNT, VERSION).stream().toList(), COUNT, "main"),
               KEY,
               List.of(),
               false);
