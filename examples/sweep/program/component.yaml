@@ -1,5 +1,5 @@
+# Compares the weights of a forecast by exponential smoothing.
 component: forecast
-description: Compares the weights of a forecast by exponential smoothing.
 memory: 64 MiB
 operations:
   fit:

@@ -1,5 +1,5 @@
+# Finds the variants of paired reads, with bwa, samtools and bcftools.
 component: genome
-description: Finds the variants of paired reads, with bwa, samtools and bcftools.
 memory: 64 MiB
 operations:
   reference:
